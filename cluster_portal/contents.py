@@ -13,6 +13,7 @@ import applications.desk.start_page
 import applications.erasure
 import applications.mail_kinds
 import applications.member_facts
+import applications.retention
 import applications.tasks
 import cluster_portal.desk.notes
 import cluster_portal.identity.admin
@@ -214,7 +215,7 @@ members.privacy.erasure.COVERED += [applications.erasure.COVERED]
 members.privacy.tables.TABLES += applications.erasure.TABLES
 members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER]
 members.privacy.tables.NAMELESS |= {**applications.erasure.NAMELESS, **news.erasure.NAMELESS}
-retention.RULES |= {rule.name: rule for rule in [*applications.erasure.RULES, *members.retention.RULES]}
+retention.RULES |= {rule.name: rule for rule in [*applications.retention.RULES, *members.retention.RULES]}
 
 # Operations: what a cluster's file holds, what the doctor checks, what is watched
 

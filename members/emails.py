@@ -64,7 +64,7 @@ def record_change_decided(change: RecordChange) -> None:
     """To who asked for the change, if still at work there, and the member's owners: that it was accepted or refused, with the
     coordinator's word.
     """
-    people, _voters = acting_for(change.member)
+    people, _voters = people_acting_for(change.member)
     people = people.filter(Q(pk=change.asked_by_id) | Q(pk__in=MemberInvitation(organisation=change.member).hosts()))
     tell(f"record_change_{change.outcome}", people, change.member, edits=change.changes, answer=change.answer)
 
@@ -77,7 +77,7 @@ def confirmation_asked(asked: YearlyConfirmation, owner: User, path: str) -> Non
 
 def departure(announced: Departure) -> None:
     """To all who act for the member, and the coordinator's staff: that its people say that it leaves, or have taken that back."""
-    editors, voters = acting_for(announced.member)
+    editors, voters = people_acting_for(announced.member)
     others = staff(DeskArea.MEMBERS).exclude(pk__in=editors).exclude(pk__in=voters)
     for people in (editors, voters, others):
         tell(
@@ -120,7 +120,7 @@ def tell_of_vote(founder: Member, by: User | None, changes: list[Any]) -> None:
 
 def membership_step(step: MembershipStep, put: Callable[..., None] = queue_mails) -> None:
     """To all who act for the member: that it is suspended, has left, will leave or is back, from which day and why."""
-    editors, voters = acting_for(step.member)
+    editors, voters = people_acting_for(step.member)
     lies_ahead = step.kind == MembershipStep.Kind.END and step.day > timezone.localdate()
     for people in (editors, voters):
         put(
@@ -249,7 +249,7 @@ def access_declined(request: AccessRequest) -> None:
     tell("access_declined", [request.person], request.organisation, request=request)
 
 
-def acting_for(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:
+def people_acting_for(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:
     """Who acts for the member: those who may open the page on which its data are kept, and its other voters, who may not."""
     people = User.objects.filter(is_active=True).order_by("email")
     roles, voter = member.representatives.all(), Representative.Role.VOTER

@@ -182,7 +182,7 @@ class Post(models.Model):
 
     @staticmethod
     def free_slug(title: str) -> str:
-        """An address for `title` that no post has (see there)."""
+        """An address for `title` that no post has."""
         return free_slug(Post, title, "naujiena")
 
 

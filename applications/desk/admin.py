@@ -21,7 +21,6 @@ from django.urls import URLPattern, path
 from django.utils.html import format_html
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_POST
-from django.views.generic import RedirectView
 
 from applications import emails
 from applications.desk import dossier
@@ -102,7 +101,6 @@ class ApplicationAdmin(DeskAdmin):
                 for verb, step in STEPS.items()
             ),
             path("<int:pk>/tally/", wrap(self.tally_view), name=f"{name}_tally"),
-            path("<int:pk>/admit/mail/", wrap(RedirectView.as_view(pattern_name=f"admin:{name}_admit"))),
             *super().get_urls(),
         ]
 

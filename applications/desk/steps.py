@@ -18,7 +18,7 @@ from applications.desk.dossier import Event, history
 from applications.form.uploads import CheckedFileField, size_limit
 from applications.models import Application, Ballot, ClosingReason, Colleague, DecisionRule, Section, Status, Vote
 from applications.models.application import TIME_TO_REOPEN
-from applications.models.ballot import TIME_TO_OBJECT, FoundersVote
+from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
 from applications.workflow import admission, balloting, closing, joining, voting
 from applications.workflow.transitions import Verb
 from cluster_portal.base.dates import day_until_now
@@ -485,10 +485,12 @@ class RecordVotes(ApplicationStep):
             )
             % {"moment": closes},
         ]
-        if ballot.ends_at - timezone.now() < TIME_TO_OBJECT:
+        if ballot.ends_at - timezone.now() < TIME_TO_OBJECT_TO_RECORDED:
             sentences.append(gettext("That is little time to object, so you may want to extend the vote first."))
         else:
-            until = formats.date_format(timezone.localtime(timezone.now() + TIME_TO_OBJECT), "DATETIME_FORMAT")
+            until = formats.date_format(
+                timezone.localtime(timezone.now() + TIME_TO_OBJECT_TO_RECORDED), "DATETIME_FORMAT"
+            )
             sentences.append(
                 gettext(
                     "If the recorded votes decide, you can close the vote from %(moment)s; otherwise it closes at its deadline."

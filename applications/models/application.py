@@ -78,7 +78,7 @@ FOR_APPLICANT: dict[str, Any] = {
 
 
 class Section(models.TextChoices):
-    """The sections in which an application is filled in, in their order."""
+    """The parts of an application that a question may be about, in their order."""
 
     CODE = "code", _("Company code")
     ORGANISATION = "organisation", _("Organisation")

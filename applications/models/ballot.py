@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from applications.ballot.counting import Tally, count
+from applications.counting import Tally, count
 from applications.models.application import Application, KeptFile, reminder_due
 from applications.models.rule import DecisionRule
 from applications.models.vote import Recusal, Vote, only_by_workflow
@@ -54,7 +54,8 @@ class FoundersVote:
         return "objected" if self.vote.objected_at else self.vote.choice
 
 
-TIME_TO_OBJECT = timedelta(days=2)  # how long a recorded vote stands before the coordinator may close a ballot on it
+# How long a recorded vote stands before the coordinator may close a ballot on it.
+TIME_TO_OBJECT_TO_RECORDED = timedelta(days=2)
 
 
 @pghistory.track(
@@ -211,7 +212,7 @@ class Ballot(models.Model):
             if stand.recusal:
                 times.append(stand.recusal.declared_at + to_change)
             elif stand.vote and stand.counts:
-                times.append(stand.vote.cast_at + (TIME_TO_OBJECT if stand.is_recorded else to_change))
+                times.append(stand.vote.cast_at + (TIME_TO_OBJECT_TO_RECORDED if stand.is_recorded else to_change))
         until = min(max(times), self.closes_at) if times else None
         return until if until and until > timezone.now() else None
 

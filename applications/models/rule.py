@@ -17,7 +17,7 @@ from django.utils.text import get_text_list
 from django.utils.translation import gettext, ngettext, npgettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.ballot.counting import Majority, votes_needed
+from applications.counting import Majority, votes_needed
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise

@@ -11,7 +11,7 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from applications.ballot.counting import votes_needed
+from applications.counting import votes_needed
 from applications.models import DecisionRule
 from cluster_portal.base.text.cleaning import ascii_address
 from cluster_portal.identity.current import identity

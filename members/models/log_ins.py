@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy as _
 
 
 class LogIn(models.Model):
-    """A log-in, or an attempt at one that was refused. Kept for a limited time (`members/tasks.py`)."""
+    """A log-in, or an attempt at one that was refused. Kept for a limited time (`members/retention.py`)."""
 
     class Means(models.TextChoices):
         """By allauth's names."""

@@ -273,7 +273,7 @@ class Member(Organisation):
 
     @staticmethod
     def free_slug(name: str, used: set[str] | None = None) -> str:
-        """An address for `name` that no member has or had (see there)."""
+        """An address for `name` that no member has or had."""
         return free_slug(apps.get_model("members.MemberAddress"), name, Member.SLUG, used)
 
 

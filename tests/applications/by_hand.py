@@ -1,6 +1,6 @@
 """The founders' ballot counted by hand: the design's rule in its own words, and every way to go on, one founder at a time.
 
-Slow and simple on purpose; `applications/ballot/counting.py` is held against it.
+Slow and simple on purpose; `applications/counting.py` is held against it.
 """
 
 from collections import Counter

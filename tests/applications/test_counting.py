@@ -8,8 +8,8 @@ import pytest
 from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
 
-from applications.ballot import counting
-from applications.ballot.counting import Majority, Result
+from applications import counting
+from applications.counting import Majority, Result
 from tests.applications import by_hand
 
 HALF = Fraction(1, 2)

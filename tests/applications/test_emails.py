@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from django.utils import formats, timezone, translation
 
-from applications import emails, erasure
+from applications import emails, retention
 from applications.models import Application
 from applications.workflow import admission, balloting, closing, joining, voting
 from cluster_portal.mail.models import OutgoingMail
@@ -306,7 +306,7 @@ def test_a_rejection_gives_its_reason_as_it_was_written(application, applicant, 
 def test_whoever_is_named_in_a_draft_gets_no_email(applicant, mails):
     draft = factories.application(applicant, contact_email="svetimas@example.org")
     Application.objects.filter(pk=draft.pk).update(updated_at=timezone.now() - timedelta(days=180))
-    erasure.tell_of_erasure(timedelta(days=180))
+    retention.tell_of_erasure(timedelta(days=180))
     assert [to for to, _subject in mails()] == ["applicant@example.org"]
 
 

@@ -385,7 +385,7 @@ def check(history: History) -> None:
 @pytest.mark.django_db(transaction=True)
 def test_every_history_ends_as_its_votes_say(monkeypatch, caplog, applicant, coordinator, founders):
     # Two days to object would keep the coordinator's closing out of all histories.
-    monkeypatch.setattr("applications.models.ballot.TIME_TO_OBJECT", timedelta(0))
+    monkeypatch.setattr("applications.models.ballot.TIME_TO_OBJECT_TO_RECORDED", timedelta(0))
     voters = [(founder, founder.voter) for founder in founders]
     for founder in founders[:2]:  # two organisations that send two people each
         second = factories.person()

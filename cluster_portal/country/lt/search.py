@@ -1,7 +1,7 @@
 """Search that understands Lithuanian, in PostgreSQL itself.
 
-The functions behind the expressions (`f_unaccent`, `member_query`, the configuration `lt_unaccent`) are made by the
-first migrations of members.
+The functions behind the expressions (`f_unaccent`, `member_query`, the configuration `lt_unaccent`) are made by
+`sql/words.sql` here and `members/sql/search.sql`.
 """
 
 import re
