@@ -13,8 +13,8 @@ from django.utils import timezone
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
-from applications.ballot.links import VoteLink
 from applications.models import Application, Colleague, DecisionRule
+from applications.vote_links import VoteLink
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.permissions import staff as people_of_the_desk
 from cluster_portal.mail.models import Announcement

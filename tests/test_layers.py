@@ -73,15 +73,32 @@ def test_a_room_imports_only_what_is_below_it(name):
     assert wrong == []
 
 
+MEMBERS_ROOMS = ["desk", "files", "accounts", "organisation", "directory", "privacy", "people", "models"]
+
+
+@pytest.mark.parametrize("name", MEMBERS_ROOMS[1:])
+def test_the_rooms_of_members_read_from_top_to_bottom(name):
+    above = tuple(f"members.{one}." for one in MEMBERS_ROOMS[: MEMBERS_ROOMS.index(name)])
+    files = sorted((ROOT / "members" / name).rglob("*.py"))
+    assert files
+    wrong = [
+        f"{path.relative_to(ROOT)}:{line} imports {module}"
+        for path in files
+        for line, module in imports(path)
+        if f"{module}.".startswith(above)
+    ]
+    assert wrong == []
+
+
 def test_what_the_verbs_of_an_application_need_knows_no_forms_and_pages():
     """The verbs, their emails and minutes, and the models are below all that is filled in and shown."""
-    below = {"models", "workflow", "minutes.py", "minutes_words.py", "emails.py", "copies.py"}
+    below = {"models", "workflow", "minutes.py", "minutes_words.py", "emails.py", "vote_links.py", "copies.py"}
     wrong = [
         f"{path.relative_to(ROOT)}:{line} imports {module}"
         for path in sorted((ROOT / "applications").rglob("*.py"))
         if path.relative_to(ROOT).parts[1] in below
         for line, module in imports(path)
-        if module.startswith(("applications.form.", "applications.desk."))
+        if module.startswith(("applications.form.", "applications.ballot.", "applications.desk."))
     ]
     assert wrong == []
 

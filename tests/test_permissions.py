@@ -22,8 +22,8 @@ from django.db import connection, transaction
 from django.urls import URLPattern, URLResolver, get_resolver, reverse
 from django.utils import timezone, translation
 
-from applications.ballot.links import VoteLink
 from applications.models import Application, ApplicationAccessRequest, Attachment, Colleague
+from applications.vote_links import VoteLink
 from applications.workflow import joining
 from cluster_portal.desk import site
 from cluster_portal.desk.models import Note

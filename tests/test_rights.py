@@ -9,8 +9,8 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from applications.ballot.links import VoteLink
 from applications.models import Application, ApplicationAccessRequest, Colleague, ColleagueRole, Vote
+from applications.vote_links import VoteLink
 from cluster_portal.base.database import lock_table
 from members.models import Member, MemberInvitation, Representative, Tag, User
 from members.people.invitations import token_of

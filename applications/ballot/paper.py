@@ -13,9 +13,9 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from applications.ballot.links import VoteLink
 from applications.models import Application, Ballot, Status, Vote
 from applications.permissions import may_see_ballot
+from applications.vote_links import VoteLink
 from applications.workflow.transitions import Refused, VotingClosed
 from cluster_portal.base.requests.emailed_links import (
     NOT_VALID,

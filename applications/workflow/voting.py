@@ -10,8 +10,8 @@ from django.utils import formats, timezone
 from django.utils.translation import gettext as _
 
 from applications import emails
-from applications.ballot.links import VoteLink
 from applications.models import Application, Ballot, Recusal, Scan, Status, Vote
+from applications.vote_links import VoteLink
 from applications.workflow.balloting import ENDS, being_counted, settle
 from applications.workflow.transitions import (
     Actor,

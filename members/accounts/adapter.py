@@ -20,13 +20,14 @@ from django.utils import translation
 from django.utils.crypto import get_random_string
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.requests.rate_limits import client, within
-from cluster_portal.base.text.cleaning import clean_address, mailbox
+from cluster_portal.base.requests.rate_limits import may_write_to
+from cluster_portal.base.requests.sessions import end_sessions
+from cluster_portal.base.text.cleaning import clean_address
 from cluster_portal.mail.models import Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.accounts import attempts
 from members.accounts.changes import address_changes_before, stop_url
-from members.accounts.log_ins import end_sessions, record, steps
+from members.accounts.log_ins import record, steps
 from members.accounts.one_time_link import came_by_link
 from members.models import AccountChange, LogIn, User
 from members.permissions import Roles
@@ -37,17 +38,6 @@ WORK: dict[str, str] = {}
 TO_STRANGERS = {f"account/email/{name}" for name in ("email_confirmation", "unknown_account")}
 # What the owner of an account asks for; but the address of an account may be a stranger's until it is confirmed.
 TO_OWNERS = {f"account/email/{name}" for name in ("login_code", "password_reset_key")}
-
-
-def may_write_to(address: str, request: HttpRequest) -> bool:
-    """Whether a stranger's mailbox gets another email this hour: five for a client, and twenty for all; then each client still
-    has one, so that nobody keeps its owner out.
-    """
-    box = mailbox(address)
-    pair = f"{box} {client(request)}"
-    return within("strangers", pair, 5, 3600) and (
-        within("strangers, all", box, 20, 3600) or within("strangers, one", pair, 1, 3600)
-    )
 
 
 class AccountAdapter(DefaultAccountAdapter):

@@ -22,10 +22,10 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, only_for
+from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.mail.models import Subscription
-from members.accounts.addresses import people_with
-from members.accounts.log_ins import end_sessions
 from members.models import AccountChange, User
+from members.people.addresses import people_with
 
 A_MOMENT = timedelta(minutes=1)  # within which a change is recorded after it was made
 signer = signing.Signer(salt="members.people.account_changes")

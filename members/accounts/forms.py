@@ -13,9 +13,9 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.sessions import ENDS_WITH_BROWSER
-from members.accounts.addresses import release
 from members.accounts.attempts import count_try
 from members.models import LogIn
+from members.people.addresses import release
 
 EMAIL = _("Enter your email address, for example, vardas@example.org.")
 NO_PASSKEY = _("The passkey was not accepted. Try again, or choose another way.")

@@ -1,17 +1,12 @@
-"""Log-ins are recorded, and those that were refused with the reason; and the sessions that they began are ended."""
+"""Log-ins are recorded, and those that were refused with the reason."""
 
 import logging
 from typing import Any
 
 from allauth.account.authentication import get_authentication_records
-from allauth.account.internal.stagekit import LOGIN_SESSION_KEY
 from allauth.account.signals import login_code_rejected, user_logged_in
-from allauth.account.utils import user_pk_to_url_str
 from allauth.mfa.models import Authenticator
 from allauth.mfa.signals import authentication_failed
-from django.contrib.auth import SESSION_KEY
-from django.contrib.sessions.models import Session
-from django.db import transaction
 from django.dispatch import receiver
 from django.http import HttpRequest
 
@@ -79,13 +74,3 @@ def code_refused(request: HttpRequest, user: User, **_context: Any) -> None:
 @receiver(authentication_failed)
 def second_factor_refused(request: HttpRequest, user: User, authenticator: Authenticator, **_context: Any) -> None:
     record(request, user, steps(request, user)[0], LogIn.Refusal.WRONG, authenticator.type)
-
-
-@transaction.atomic
-def end_sessions(user: User, keep: str = "") -> None:
-    """End all sessions of the person but that of the key `keep`, and the log-ins that still wait for a code."""
-    for session in Session.objects.exclude(session_key=keep).iterator():
-        data = session.get_decoded()
-        waiting = data.get(LOGIN_SESSION_KEY) or {}
-        if data.get(SESSION_KEY) == str(user.pk) or waiting.get("user_pk") == user_pk_to_url_str(user):
-            session.delete()

@@ -20,7 +20,8 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, by_emailed_link, only_for
-from members.accounts.log_ins import browser, end_sessions
+from cluster_portal.base.requests.sessions import end_sessions
+from members.accounts.log_ins import browser
 from members.models import User
 from members.people.forms import DetailsForm
 from members.permissions import signed_in

@@ -39,7 +39,6 @@ from members.desk.filters import (
     OffersFilter,
     SeeksFilter,
 )
-from members.desk.inviting import invite_contacts, outdated, to_invite, unrepresented
 from members.desk.record_changes import ChangeAnswer
 from members.desk.renaming import Rename
 from members.desk.representatives import RepresentativeInline
@@ -53,6 +52,7 @@ from members.organisation.forms import MemberForm
 from members.organisation.history import editions
 from members.organisation.logo import scale_logo
 from members.people.access_pages import revoke
+from members.people.contact_persons import invite_contacts, outdated, to_invite, unrepresented
 from members.permissions import signed_in
 
 

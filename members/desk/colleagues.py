@@ -18,8 +18,8 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_address
 from cluster_portal.desk.permissions import DeskArea, is_lead, staff
 from members import emails
-from members.accounts.addresses import people_with
 from members.models import Representative, User
+from members.people.addresses import people_with
 from members.permissions import signed_in
 
 

@@ -12,8 +12,8 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.country.lt.search import key_words
 from members.desk.duplicates import resembling
-from members.desk.inviting import invite_contacts
 from members.models import Member, MembershipStep, User
+from members.people.contact_persons import invite_contacts
 
 
 class EntryForm(Prompts, forms.ModelForm):

@@ -12,10 +12,10 @@ from django.utils.html import escape
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.filters import TextFilter
-from members.desk.inviting import unrepresented
 from members.directory.query import TITLES, canonical
 from members.models import Member, Representative
 from members.models.member import LACKS
+from members.people.contact_persons import unrepresented
 
 
 class AreaFilter(admin.RelatedFieldListFilter):

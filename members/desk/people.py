@@ -24,11 +24,11 @@ from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.accounts import lost_factor
-from members.accounts.addresses import may_be_corrected
 from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
 from members.desk.representatives import RepresentativeInline
 from members.desk.start_page import people_found
 from members.models import ErasureRequest, Member, Representative, User
+from members.people.addresses import may_be_corrected
 from members.people.forms import PersonForm
 from members.permissions import signed_in
 from members.privacy.download import data_of

@@ -14,8 +14,8 @@ from cluster_portal.desk.rows import Source
 from cluster_portal.desk.start_page import Item
 from cluster_portal.mail.models import BadAddress
 from members.accounts.second_factor import FACTORS
-from members.desk.inviting import unrepresented
 from members.models import Member, MemberAccessRequest, User, YearlyConfirmation
+from members.people.contact_persons import unrepresented
 
 PAGE = "admin:members_member_change"
 LIST = "admin:members_member_changelist"

@@ -18,12 +18,12 @@ from cluster_portal.base.forms.changes import Change, own_field
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import StaffReads
 from cluster_portal.desk.permissions import DeskArea
-from members.desk.inviting import outdated, to_invite
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.files.importing import Importer, RowEffect
 from members.files.reading import TOO_LONG, MemberTable, read_table
 from members.files.titles import recognised
 from members.models import Member, Tag, Transfer, Upload
+from members.people.contact_persons import outdated, to_invite
 from members.people.invitations import revoke
 from members.permissions import signed_in
 

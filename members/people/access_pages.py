@@ -13,8 +13,8 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link
+from cluster_portal.base.requests.rate_limits import may_write_to
 from cluster_portal.desk.entrance import asks_staff
-from members.accounts.adapter import may_write_to
 from members.models import AccessRequest, Invitation, MemberAccessRequest, MemberInvitation
 from members.people import invitations
 from members.people.forms import NameForm

@@ -10,8 +10,8 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm, RecordRows
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import RecordSelect
-from members.accounts.addresses import people_with
 from members.models import Representative, User
+from members.people.addresses import people_with
 from members.people.roles import announcing
 from members.people.voters import ask_about_voters, left_without_voter
 

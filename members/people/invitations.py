@@ -19,8 +19,8 @@ from cluster_portal.base.text.cleaning import ascii_address, mailbox
 from cluster_portal.desk.permissions import keeps_rights, works_on
 from cluster_portal.mail.outbox import discard_unsent
 from members import emails
-from members.accounts.addresses import people_with
 from members.models import Access, AccessRequest, Invitation, Member, MemberAccessRequest, User
+from members.people.addresses import people_with
 
 INVITED_A_DAY = 20  # by one person, who is not of the coordinator's staff: strangers get them
 ASKED_A_DAY = 5  # by one person

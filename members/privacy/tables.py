@@ -19,10 +19,10 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.erased import stand_in
+from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import LEAVE_MARK, Content
-from members.accounts.log_ins import end_sessions
 from members.models import Member, User
 
 

@@ -10,9 +10,9 @@ from django.core.files.base import ContentFile
 from django.urls import reverse
 from django.utils import timezone
 
-from applications.ballot.links import VoteLink
 from applications.desk import dossier
 from applications.models import Application, DecisionRule, Status
+from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
 from applications.workflow.transitions import guard_lifted
 from cluster_portal.mail.models import OutgoingMail

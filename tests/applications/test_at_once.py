@@ -7,8 +7,8 @@ from django.db import connection, transaction
 from django.test import Client
 from django.urls import reverse
 
-from applications.ballot.links import VoteLink
 from applications.models import Application, DecisionRule, Minutes, Status
+from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, joining, voting
 from applications.workflow.transitions import AlreadyKnown, Refused, WrongStatus
 from members.models import Member

@@ -9,9 +9,9 @@ from django.core.files.base import ContentFile
 from django.urls import reverse
 from django.utils import timezone, translation
 
-from applications.ballot.links import VoteLink
 from applications.desk.start_page import votes_under_way
 from applications.models import Application, Attachment, Ballot, Recusal, Status, Vote
+from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
 from applications.workflow.transitions import guard_lifted
 from cluster_portal.mail.models import OutgoingMail

@@ -8,9 +8,9 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from applications.ballot.links import VoteLink
 from applications.desk.steps import STEPS, next_steps
 from applications.models import Status
+from applications.vote_links import VoteLink
 from tests import factories
 from tests.applications.test_admin import url
 from tests.applications.test_reading import writes

@@ -17,8 +17,8 @@ from django.db import connection, transaction
 from django.utils import timezone
 
 from applications import emails, tasks
-from applications.ballot.links import VoteLink
 from applications.models import Application, Ballot, ClosingReason, DecisionRule, Minutes, Status, Vote
+from applications.vote_links import VoteLink
 from applications.workflow import balloting
 from applications.workflow.transitions import VERBS, Actor, LinkSpent, NotEntitled, Refused, VotingClosed, WrongStatus
 from cluster_portal.base.required import required

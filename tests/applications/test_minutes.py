@@ -18,10 +18,10 @@ from django.utils import timezone, translation
 from hypothesis import HealthCheck, given, settings, strategies
 from PIL import Image
 
-from applications.ballot.links import VoteLink
 from applications.minutes import LANGUAGES, LAYOUT, checked_pdf, rendered
 from applications.minutes_words import at, on, words_of
 from applications.models import Application, DecisionRule, Minutes, Status
+from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, joining, voting
 from applications.workflow.transitions import VERBS, Actor, HistoryLine, verb
 from cluster_portal.base.required import required

@@ -9,9 +9,9 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone, translation
 
-from applications.ballot.links import VoteLink
 from applications.minutes_words import words_of
 from applications.models import Vote
+from applications.vote_links import VoteLink
 from applications.workflow import voting
 from applications.workflow.transitions import NotEntitled
 from cluster_portal.base.required import required

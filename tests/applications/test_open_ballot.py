@@ -6,9 +6,9 @@ import pytest
 from django.utils import timezone, translation
 
 from applications import tasks
-from applications.ballot.links import VoteLink
 from applications.minutes_words import words_of
 from applications.models import Application, Ballot, DecisionRule, Status, Vote
+from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, closing, voting
 from applications.workflow.transitions import (
     VERBS,

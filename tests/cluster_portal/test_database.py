@@ -3,7 +3,7 @@
 import pytest
 from django.db import connection
 
-from members.accounts.log_ins import end_sessions
+from cluster_portal.base.requests.sessions import end_sessions
 from tests import factories
 from tests.members.test_files import download
 from tests.page_cache.test_page_cache import PAGES

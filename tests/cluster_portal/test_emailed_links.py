@@ -19,8 +19,8 @@ from pghistory.models import Context
 from sentry_sdk.envelope import Envelope
 from sentry_sdk.transport import Transport
 
-from applications.ballot.links import VoteLink
 from applications.models import Vote
+from applications.vote_links import VoteLink
 from cluster_portal.base.requests.masking import TokenFilter, masked, masked_event
 from cluster_portal.base.requests.middleware import SECRETS
 from cluster_portal.base.required import required

@@ -7,8 +7,8 @@ import pytest
 from django.utils import timezone
 from playwright.sync_api import expect
 
-from applications.ballot.links import VoteLink
 from applications.models import Recusal
+from applications.vote_links import VoteLink
 from applications.workflow import joining
 from members.models import User, YearlyConfirmation
 from members.organisation.confirming import link

@@ -11,9 +11,9 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.timezone import localtime
 
+from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail, Subscription
-from members.accounts.log_ins import end_sessions
 from members.models import AccountChange, Representative, User
 from members.tasks import forget_account_changes
 from tests import factories

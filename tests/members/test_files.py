@@ -13,12 +13,12 @@ from django.urls import reverse
 from django.utils import timezone
 from openpyxl import Workbook, load_workbook
 
-from members.desk.inviting import invite_contacts
 from members.desk.merging import Merge
 from members.desk.steps import take_step
 from members.files.reading import read_table
 from members.files.titles import recognised
 from members.models import Area, Member, MemberInvitation, Municipality, Representative, Transfer, Upload, User
+from members.people.contact_persons import invite_contacts
 from members.tasks import UPLOADS_KEPT, forget_uploads
 from tests import factories
 

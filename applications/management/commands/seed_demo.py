@@ -17,8 +17,8 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
 from django.utils import timezone
 
-from applications.ballot.links import VoteLink
 from applications.models import Application, Ballot
+from applications.vote_links import VoteLink
 from applications.workflow import balloting, closing, joining, voting
 from applications.workflow.transitions import Verb, guard_lifted
 from cluster_portal.base.numbering import next_number

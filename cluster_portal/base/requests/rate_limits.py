@@ -6,6 +6,7 @@ from django.http import HttpRequest
 from django.utils.crypto import salted_hmac
 
 from cluster_portal.base.models import Limit
+from cluster_portal.base.text.cleaning import mailbox
 
 
 def within(name: str, key: str, amount: int, seconds: int) -> bool:
@@ -42,3 +43,14 @@ def hashed(name: str, key: str) -> str:
 def client(request: HttpRequest) -> str:
     """The address that the request came from, behind our proxies; of an IPv6 address the network, which is one client's."""
     return get_ip(request)
+
+
+def may_write_to(address: str, request: HttpRequest) -> bool:
+    """Whether a stranger's mailbox gets another email this hour: five for a client, and twenty for all; then each client still
+    has one, so that nobody keeps its owner out.
+    """
+    box = mailbox(address)
+    pair = f"{box} {client(request)}"
+    return within("strangers", pair, 5, 3600) and (
+        within("strangers, all", box, 20, 3600) or within("strangers, one", pair, 1, 3600)
+    )

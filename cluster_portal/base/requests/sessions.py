@@ -8,10 +8,15 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+from allauth.account.internal.stagekit import LOGIN_SESSION_KEY
+from allauth.account.utils import user_pk_to_url_str
 from allauth.core.ratelimit import respond_429
 from django.conf import settings
 from django.contrib import auth
+from django.contrib.auth.base_user import AbstractBaseUser
 from django.contrib.auth.signals import user_logged_in
+from django.contrib.sessions.models import Session
+from django.db import transaction
 from django.dispatch import receiver
 from django.http import HttpRequest
 from django.http.response import HttpResponseBase
@@ -58,3 +63,13 @@ class SessionEndMiddleware(MiddlewareMixin):
                 return respond_429(request)
             session.set_expiry(STRANGERS)
         return response
+
+
+@transaction.atomic
+def end_sessions(user: AbstractBaseUser, keep: str = "") -> None:
+    """End all sessions of the person but that of the key `keep`, and the log-ins that still wait for a code."""
+    for session in Session.objects.exclude(session_key=keep).iterator():
+        data = session.get_decoded()
+        waiting = data.get(LOGIN_SESSION_KEY) or {}
+        if data.get(auth.SESSION_KEY) == str(user.pk) or waiting.get("user_pk") == user_pk_to_url_str(user):
+            session.delete()

@@ -15,11 +15,11 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import clean_address
 from cluster_portal.desk.permissions import DeskArea, is_coordinator
 from cluster_portal.operations.command import ServerCommand
-from members.accounts.addresses import release
 from members.accounts.attempts import owner
 from members.accounts.entrance import account_of
 from members.accounts.one_time_link import SECONDS, new_link
 from members.models import Representative, User
+from members.people.addresses import release
 
 
 class Command(ServerCommand):

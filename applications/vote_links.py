@@ -20,7 +20,7 @@ from members.permissions import founder_of
 
 def signer() -> signing.Signer:
     """Not the one that adds the time of signing: a link holds its own, and reads the same whenever it is written."""
-    return signing.Signer(salt="applications.ballot.links")
+    return signing.Signer(salt="applications.ballot.links")  # never changes: links that were sent bear it
 
 
 @dataclass(frozen=True)
