@@ -52,7 +52,7 @@ def queue(
 
 
 def discard(application: Application, *mails: str) -> None:
-    """Take back the unsent emails of these names about the application."""
+    """Recall the unsent emails of these names about the application."""
     discard_unsent(*(f"{application.topic}:{mail}" for mail in mails))
 
 

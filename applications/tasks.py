@@ -75,12 +75,12 @@ def remind_of_drafts() -> int:
     return Application.objects.filter(pk__in=[draft.pk for draft in drafts]).update(reminded_at=now)
 
 
-TURNS = timedelta(minutes=10)  # the scheduled task has had several by then
+GRACE = timedelta(minutes=10)  # the scheduled task has run several times by then
 
 
 def overdue_ballots() -> int:
-    """How many ballots are open though their end came some turns of the scheduled task ago."""
-    return Application.objects.with_ballot_over_at(timezone.now() - TURNS).count()
+    """How many ballots are open though their end came some runs of the scheduled task ago."""
+    return Application.objects.with_ballot_over_at(timezone.now() - GRACE).count()
 
 
 @by_the_clock

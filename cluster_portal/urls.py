@@ -37,7 +37,7 @@ from members.organisation.views import (
     organisation_record,
     stay_in_cluster,
     suggest_tags,
-    take_change_back,
+    withdraw_change,
 )
 from members.people.access_pages import access_request, invitation
 from members.privacy.download import my_data
@@ -45,7 +45,7 @@ from members.privacy.erasure import ask_erasure
 
 own_pages = [
     path(pgettext_lazy("url", "record/"), organisation_record, name="organisation-record"),
-    path(pgettext_lazy("url", "record/take-back/"), take_change_back, name="take-change-back"),
+    path(pgettext_lazy("url", "record/take-back/"), withdraw_change, name="take-change-back"),
     path(pgettext_lazy("url", "history/"), organisation_history, name="organisation-history"),
     path(pgettext_lazy("url", "people/"), people.people, name="organisation-people"),
     path(pgettext_lazy("url", "people/<int:pk>/"), people.person, name="organisation-person"),

@@ -99,7 +99,7 @@ def check_redis(port: int) -> None:
 
 
 def check_cluster(file: Path) -> None:
-    """It is there and is TOML; what it says the portal checks itself, and lays out all of it or nothing."""
+    """It is there and is TOML; what it says the portal checks itself, and loads all of it or nothing."""
     try:
         tomllib.loads(file.read_text("utf-8-sig"))
     except UnicodeDecodeError as error:

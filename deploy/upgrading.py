@@ -98,7 +98,7 @@ def diagnose() -> None:
     doctor = subprocess.run([CURRENT / "deploy/portal", "doctor"], stdout=subprocess.PIPE, text=True)
     if doctor.returncode not in (0, 1):
         faults = "\n".join(line for line in doctor.stdout.splitlines() if line.startswith("fault"))
-        raise Refusal(f"{faults}\nThe portal has a fault: mend it first, or add --anyway. Nothing was changed.")
+        raise Refusal(f"{faults}\nThe portal has a fault: fix it first, or add --anyway. Nothing was changed.")
 
 
 def make_backup(old: Path, new: Path) -> str:

@@ -44,10 +44,10 @@ class MembersTable(Table):
             raise ValidationError({"municipality": error}) from error
         return member
 
-    def save(self, record: Member, key: str, entry: dict[str, Any], laid_out: dict[str, int]) -> None:
+    def save(self, record: Member, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
         record.number, record.slug = next_number(Member), Member.free_slug(record.name)
-        super().save(record, key, entry, laid_out)
-        record.areas.set(Area.objects.filter(pk__in=self.referred("areas", entry, laid_out)))
+        super().save(record, key, entry, loaded)
+        record.areas.set(Area.objects.filter(pk__in=self.referred("areas", entry, loaded)))
 
 
 class FoundersTable(MembersTable):
@@ -63,9 +63,9 @@ class FoundersTable(MembersTable):
         founder.is_founder, founder.is_coordinator = True, key == file.get("coordinator")
         return founder
 
-    def save(self, record: Member, key: str, entry: dict[str, Any], laid_out: dict[str, int]) -> None:
+    def save(self, record: Member, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
         record.joined_on = record.joined_on or Identity.objects.values_list("formed_on", flat=True).first()
-        super().save(record, key, entry, laid_out)
+        super().save(record, key, entry, loaded)
 
     def faults(self, file: File) -> Iterator[Fault]:
         yield from super().faults(file)

@@ -44,7 +44,7 @@ class StateFilter(admin.SimpleListFilter):
 
 @admin.register(Post)
 class PostAdmin(DeskAdmin):
-    """A draft is written, published and taken back by steps, each with a page that says what it does."""
+    """A draft is written, published and unpublished by steps, each with a page that says what it does."""
 
     section = "news"
     form = PostForm
@@ -79,7 +79,7 @@ class PostAdmin(DeskAdmin):
         return [*self.texts, *([self.corrections] if was_read else []), more]
 
     def has_delete_permission(self, request: HttpRequest, obj: Post | None = None) -> bool:
-        """Drafts may go; what is public is taken back first."""
+        """Drafts may go; what is public is unpublished first."""
         return self.has_view_permission(request, obj) and (obj is None or obj.status == Post.Status.DRAFT)
 
     @admin.display(description=_("status"), ordering="status")
@@ -98,7 +98,7 @@ class PostAdmin(DeskAdmin):
         wrap = self.admin_site.admin_view
         return [
             path("publish/", wrap(self.publish_view), name="news_post_publish"),
-            path("take-back/", wrap(self.take_back_view), name="news_post_take_back"),
+            path("take-back/", wrap(self.unpublish_view), name="news_post_take_back"),
             path("<int:pk>/look/<slug:language>/", wrap(self.look), name="news_post_look"),
             *super().get_urls(),
         ]
@@ -231,7 +231,7 @@ class PostAdmin(DeskAdmin):
         messages.add_message(request, messages.SUCCESS if count else messages.WARNING, " ".join(said))
         return self.after(posts)
 
-    def take_back_view(self, request: HttpRequest) -> HttpResponse:
+    def unpublish_view(self, request: HttpRequest) -> HttpResponse:
         """GET says what taking the posts back does, POST does it."""
         posts = self.chosen(request)
         if request.method == "POST":
@@ -239,7 +239,7 @@ class PostAdmin(DeskAdmin):
             for post in drafts:
                 post.status, post.mailed_at, post.to_members_by = Post.Status.DRAFT, None, None
                 post.save()
-            unsent = sum(emails.take_back(post) for post in drafts)
+            unsent = sum(emails.recall(post) for post in drafts)
             text = ngettext("%(count)d post is a draft again.", "%(count)d posts are drafts again.", len(drafts))
             said = [text % {"count": len(drafts)}]
             if unsent:

@@ -35,6 +35,6 @@ class PostsTable(Table):
         post.slug, post.status = key, Post.Status.PUBLISHED
         return post
 
-    def save(self, record: Post, key: str, entry: dict[str, Any], laid_out: dict[str, int]) -> None:
-        record.member = Member.objects.filter(pk__in=self.referred("member", entry, laid_out)).first()
-        super().save(record, key, entry, laid_out)
+    def save(self, record: Post, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
+        record.member = Member.objects.filter(pk__in=self.referred("member", entry, loaded)).first()
+        super().save(record, key, entry, loaded)

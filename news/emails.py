@@ -119,12 +119,12 @@ def mails_about(post: Post) -> OutgoingMailQuerySet:
     return OutgoingMail.objects.filter(key__startswith=f"{post.topic}:")
 
 
-def take_back(post: Post) -> int:
+def recall(post: Post) -> int:
     """Discard the emails about the post that have not left; returns how many. They give their keys up, for the post may appear
     again.
     """
     mails = mails_about(post).filter(announcement__in=[Announcement.NEWS, Announcement.MAILINGS])
-    count = mails.take_back()
+    count = mails.recall()
     mails.filter(status=OutgoingMail.Status.DISCARDED).update(key=Concat(Value("taken back:"), Cast("pk", CharField())))
     return count
 

@@ -152,7 +152,7 @@ class Post(models.Model):
     @property
     def page_html(self) -> SafeString:
         """The same as the post's page shows it."""
-        return mark_safe(text.laid_out(self.html))
+        return mark_safe(text.for_page(self.html))
 
     @property
     def beginning(self) -> str:

@@ -48,7 +48,7 @@ def as_html(text: str) -> str:
     return HEADING.sub(r"\1h2>", clean_html(html).strip())
 
 
-def laid_out(html: str) -> str:
+def for_page(html: str) -> str:
     """Clean HTML for a page: pictures in the size of the screen, tables that scroll by themselves."""
     return TABLE.sub(r'<div class="table-scroll" tabindex="0">\g<0></div>', SHOWN.sub(sized, html))
 

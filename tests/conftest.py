@@ -45,7 +45,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
     from tests import logs
 
-    post_migrate.connect(lay_out_the_cluster)
+    post_migrate.connect(load_the_cluster)
     post_init.connect(logs.remember_content, "mail.Content")
     logs.write_to(Path(os.environ["DATA_DIR"], "tests.log"))
     settle_for_tests()
@@ -151,7 +151,7 @@ def start_services(config: pytest.Config) -> None:
     (folder / "data" / "static").mkdir(parents=True)
 
 
-def lay_out_the_cluster(sender, **details):
+def load_the_cluster(sender, **details):
     """Our cluster's identity and areas, and the places: in a new database, and again after a transactional test's flush.
 
     Its members and posts are the tests' own.
@@ -167,9 +167,9 @@ def lay_out_the_cluster(sender, **details):
         return
     import_module("members.migrations.0003_places").load(apps, None)
     file = cluster_file.read_file(cluster_file.OWN_FILE)
-    laid_out: dict[str, int] = {}
+    loaded: dict[str, int] = {}
     for table in ("identity", "areas"):
-        cluster_file.load_table(cluster_file.TABLES[table], file, laid_out)
+        cluster_file.load_table(cluster_file.TABLES[table], file, loaded)
 
 
 @pytest.fixture(scope="session")

@@ -10,7 +10,7 @@ from pathlib import Path
 import requests
 
 from tests.cluster_portal.local_services.supervisor import (
-    PATIENCE,
+    TIMEOUT,
     environment,
     left_after,
     limit,
@@ -71,12 +71,12 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
         assert "Baltijos medienos klasteris" in read(port, "/").text
     finally:
         portal.send_signal(signal.SIGINT)
-        portal.communicate(timeout=PATIENCE)
+        portal.communicate(timeout=TIMEOUT)
     assert portal.returncode == 0
     assert left_after(data) == []
 
 
 def read(port, path):
-    response = requests.get(f"http://127.0.0.1:{port}{path}", timeout=PATIENCE)
+    response = requests.get(f"http://127.0.0.1:{port}{path}", timeout=TIMEOUT)
     assert response.status_code == 200, path
     return response

@@ -117,7 +117,7 @@ NAMES = {
     "here": "current",
     "own": "what it is: its_applications, listed",
     "dress": "create_records, decorate",
-    "dressed": "laid_out, decorated",
+    "dressed": "records, decorated",
     "Once": "a noun for what it keeps",
     "Staffs": "StaffOnly",
     "anew": "again, fresh",

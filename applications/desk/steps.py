@@ -605,7 +605,7 @@ class Admit(ApplicationStep):
 
     def letters(self) -> list[Letter]:
         """Every email that the step would cause, with the words that are typed, or where they have a fault the usual ones."""
-        admission.refuse_known(self.record)
+        admission.refuse_duplicate(self.record)
         member, post = self.to_come
         preview = MailPreview()
         words = (

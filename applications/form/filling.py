@@ -106,8 +106,8 @@ def new(request: HttpRequest) -> HttpResponse:
         closed = person.applications.filter(status__in=[Status.REJECTED, Status.WITHDRAWN, Status.CLOSED])
         closed = closed.exclude(status=Status.REJECTED, applicant_told_at=None)
         earlier = closed.filter(pk=key_of(Application, request.GET.get("from", ""))).first()
-        held = {name: getattr(earlier, name) for name in (*Application.COPIED, "motivation")} if earlier else {}
-        new = Application(applicant=person, **(held or {"contact_email": person.email}))
+        copied = {name: getattr(earlier, name) for name in (*Application.COPIED, "motivation")} if earlier else {}
+        new = Application(applicant=person, **(copied or {"contact_email": person.email}))
         return fill_in(request, new, "code", typed_before, earlier=earlier)
 
 

@@ -92,7 +92,7 @@ class CodeForm(SectionForm):
         """Where who gives a member's code goes on: address and words of a link."""
         return reverse("how-to-join"), _("How applications are handled")
 
-    def refuse_known(self) -> str:
+    def refuse_duplicate(self) -> str:
         """The code; refused, with a link, where it is a member's or of another open application of this person."""
         if not (code := self.cleaned_data[self.code]):
             return code
@@ -162,7 +162,7 @@ class CompanyCodeForm(CodeForm):
         return f"{reverse('applications:access')}?code={signed}", _("If it is yours, ask for access.")
 
     def clean_company_code(self) -> str:
-        code = self.refuse_known()
+        code = self.refuse_duplicate()
         if "separate" in self.fields and not self.data.get("separate"):
             refuse(_("There already is an application for this organisation."), *self.way_on(code))
         return code
@@ -211,7 +211,7 @@ class OrganisationForm(CodeForm):
         vars(self.fields["municipality"])["empty_label"] = _("Choose a municipality")
 
     def clean_vat_code(self) -> str:
-        return self.refuse_known()
+        return self.refuse_duplicate()
 
 
 class ActivityForm(SectionForm):

@@ -188,7 +188,7 @@ def copy(request: HttpRequest, pk: int, number: int, as_pdf: bool = False) -> Ht
 
 @require_safe
 def preview(request: HttpRequest, pk: int) -> HttpResponse:
-    """The page in the directory as it would stand: the member is made, shown and taken back."""
+    """The page in the directory as it would stand: the member is made, shown and rolled back."""
     application = own_application(request, pk)
     if words := already_member(application):
         messages.error(request, words)

@@ -17,8 +17,8 @@ from members.models import Member
 
 
 def only_by_workflow() -> pgtrigger.Trigger:
-    """Refuses every change that a verb's step (`workflow/transitions.py`) has not opened the door to (a setting of its
-    transaction).
+    """Refuses every change outside a verb, which lifts this guard by a setting of its transaction (`guard_lifted` in
+    `workflow/transitions.py`). The setting's name stands in released migrations.
     """
     return pgtrigger.Trigger(
         name="only_by_workflow",

@@ -33,7 +33,7 @@ def admit(
     From a lapse, and only then, `outside_decision` names the decision that admits. `words` by language are the announcement's.
     """
     lock_table(Member)  # numbers and addresses are each given once
-    refuse_known(application)
+    refuse_duplicate(application)
     if application.status == Status.LAPSED:  # all founders had recused themselves: see `holds`
         outside_decision = required_text(outside_decision, _("Name the decision that admits the organisation."))
     else:
@@ -70,7 +70,7 @@ def member_to_be(application: Application) -> Member:
     return member
 
 
-def refuse_known(application: Application) -> None:
+def refuse_duplicate(application: Application) -> None:
     """Raises AlreadyKnown where the organisation is a member, or its applicant has another open application for it."""
     if words := already_member(application):
         raise AlreadyKnown(words)

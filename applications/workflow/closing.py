@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy
 
 from applications import emails
 from applications.models import Application, Ballot, ClosingReason, Status
-from applications.workflow.admission import already_member, refuse_known
+from applications.workflow.admission import already_member, refuse_duplicate
 from applications.workflow.balloting import decided_already
 from applications.workflow.joining import DAYS_TO_ANSWER, is_not_told_of_a_rejection, set_status_unless_duplicate
 from applications.workflow.transitions import Actor, AlreadyKnown, HistoryLine, Refused, required_text, set_status, verb
@@ -98,7 +98,7 @@ def refuse_reopening(application: Application) -> None:
     """Raises what `reopen` raises; also asked before it."""
     if not application.applicant.is_active:
         raise Refused(_("The applicant’s account is closed, so nobody could answer for the organisation."))
-    refuse_known(application)
+    refuse_duplicate(application)
     if hasattr(application, "ballot") and (words := decided_already(application)):
         raise AlreadyKnown(words)
 

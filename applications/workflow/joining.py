@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import copies, emails
 from applications.models import ONE_OPEN_APPLICATION, Application, Ballot, DecisionRule, Revision, Status
-from applications.workflow.admission import refuse_known
+from applications.workflow.admission import refuse_duplicate
 from applications.workflow.transitions import (
     Actor,
     AlreadyKnown,
@@ -216,7 +216,7 @@ def set_status_unless_duplicate(application: Application, status: Status, **valu
     """Save it in a status of an open application, of which a person has one for an organisation; of two at once the database
     takes one.
     """
-    refuse_known(application)
+    refuse_duplicate(application)
     try:
         with transaction.atomic():
             set_status(application, status, **values)

@@ -1,8 +1,8 @@
-"""The one door to an application's state: what a verb declares, and the way through that every call of it takes.
+"""Transitions of an application's state: what a verb declares, and what happens at every call of it.
 
 Calling a verb opens a transaction, locks and re-reads the application, checks what `@verb` declares of it, and only then runs the
-function, on the locked row. Last it looks whether the actor still has the right. The database's own door to votes, recusals and
-ballots (see `models/vote.py`) is open for that long. A refusal is a `Refused` and leaves everything as it was.
+function, on the locked row. Last it looks whether the actor still has the right. The database's guard of votes, recusals and
+ballots (see `models/vote.py`) is lifted for that long. A refusal is a `Refused` and leaves everything as it was.
 """
 
 from collections.abc import Callable, Iterator

@@ -43,7 +43,7 @@ class ConcurrencyLimit:
 
 
 def refused_while_busy(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
-    """The view, answering 503 and when to come again where there is no turn for it."""
+    """The view, answering 503 and when to come again where there is no slot for it."""
 
     @wraps(view)
     def answer(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:

@@ -8,5 +8,5 @@ T = TypeVar("T")
 def required(value: T | None) -> T:
     """The value that a status or a constraint of the database says is there; raises LookupError where it is not."""
     if value is None:
-        raise LookupError("a value that must be known here is missing")
+        raise LookupError("a required value is missing")
     return value

@@ -49,7 +49,7 @@ class Step(SeenForm):
     button: "ClassVar[StrOrPromise]" = ""  # the title, where it is empty
     done: "ClassVar[StrOrPromise]"
     template: ClassVar[str] = "admin/step.html"
-    is_final: ClassVar[bool] = False  # cannot be taken back, and looks so
+    is_final: ClassVar[bool] = False  # cannot be undone, and looks so
 
     do_not_call_in_templates = True  # a record's page lists the classes
 

@@ -1,4 +1,4 @@
-"""Laying a cluster out from its file: checked as a whole first, then each entry becomes a record, once.
+"""Loading a cluster from its file: checked as a whole first, then each entry becomes a record, once.
 
 Each app says how the tables of the file that are its own are read (see `contents.py`). `LaidOut` remembers which entries have
 become records: run again, they are left as people made them.
@@ -80,8 +80,8 @@ class Table:
             **{name: value.strip() if isinstance(value, str) else value for name, value in values.items()}
         )
 
-    def save(self, record: Any, key: str, entry: dict[str, Any], laid_out: dict[str, int]) -> None:
-        """Give the record what it is still lacking, and save it; `laid_out` has the keys of the records referred to."""
+    def save(self, record: Any, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
+        """Give the record what it is still lacking, and save it; `loaded` has the keys of the records referred to."""
         record.full_clean()
         record.save()
 
@@ -138,10 +138,10 @@ class Table:
         except ValidationError as error:
             yield from faults_of(error, self.place(key))
 
-    def referred(self, name: str, entry: dict[str, Any], laid_out: dict[str, int]) -> list[int]:
+    def referred(self, name: str, entry: dict[str, Any], loaded: dict[str, int]) -> list[int]:
         """The primary keys of the records whose keys the entry names in a field or note."""
         places = [[f"{table}.{key}" for table in self.refers_to[name]] for key in as_list(entry.get(name, []))]
-        return [next(laid_out[place] for place in known if place in laid_out) for known in places]
+        return [next(loaded[place] for place in known if place in loaded) for known in places]
 
 
 def is_key(text: str) -> bool:
@@ -215,17 +215,17 @@ def load(file: File) -> dict[str, int]:
     if found := check(file):
         raise FileRefused(*found)
     lock_table(LaidOut)
-    laid_out = {str(entry): entry.record for entry in LaidOut.objects.all()}
-    if f"identity.{file['key']}" not in laid_out and (present := Identity.objects.first()):
+    loaded = {str(entry): entry.record for entry in LaidOut.objects.all()}
+    if f"identity.{file['key']}" not in loaded and (present := Identity.objects.first()):
         words = _("This portal has already been set up as “%(name)s”, not from this file.")
         raise FileRefused(Fault("key", words % {"name": present}))
-    return {table.name: load_table(table, file, laid_out) for table in TABLES.values()}
+    return {table.name: load_table(table, file, loaded) for table in TABLES.values()}
 
 
-def load_table(table: Table, file: File, laid_out: dict[str, int]) -> int:
-    """Make records of one table's entries that are none yet, and add them to `laid_out`; returns how many."""
-    new = {key: entry for key, entry in table.entries(file).items() if f"{table.name}.{key}" not in laid_out}
-    if new and table.comes_whole and any(place.startswith(f"{table.name}.") for place in laid_out):
+def load_table(table: Table, file: File, loaded: dict[str, int]) -> int:
+    """Make records of one table's entries that are none yet, and add them to `loaded`; returns how many."""
+    new = {key: entry for key, entry in table.entries(file).items() if f"{table.name}.{key}" not in loaded}
+    if new and table.comes_whole and any(place.startswith(f"{table.name}.") for place in loaded):
         words = _(
             "This was not in the file when the portal was set up. Add it at the desk, or remove it from the file."
         )
@@ -233,11 +233,11 @@ def load_table(table: Table, file: File, laid_out: dict[str, int]) -> int:
     for key, entry in new.items():
         record = table.record(key, entry, file)
         try:
-            table.save(record, key, entry, laid_out)
+            table.save(record, key, entry, loaded)
         except ValidationError as error:
             raise FileRefused(*faults_of(error, table.place(key))) from error
         LaidOut.objects.create(table=table.name, key=key, record=record.pk)
-        laid_out[f"{table.name}.{key}"] = record.pk
+        loaded[f"{table.name}.{key}"] = record.pk
     return len(new)
 
 

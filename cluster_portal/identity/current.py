@@ -45,7 +45,7 @@ def at_hand() -> Identity:
 
 @contextmanager
 def read_once() -> Iterator[None]:
-    """Within it the identity is read at most once: for the time of a request, or of one turn of a task."""
+    """Within it the identity is read at most once: for the time of a request, or of one run of a task."""
     if _shown.get() is not None:
         yield
         return

@@ -155,7 +155,7 @@ class SetUpForm(Prompts, forms.Form):
         }
 
     def take(self, faults: tuple[Fault, ...]) -> None:
-        """Show the faults that the laying out has found, each at its field."""
+        """Show the faults that loading has found, each at its field."""
         file = self.file()
         for fault in faults:
             table, _dot, rest = fault.place.partition(".")

@@ -68,7 +68,7 @@ def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
     finally:
         for number in STOPS:
             signal.signal(number, signal.SIG_IGN)
-        stop(children, 6)  # a turn of delivering mail takes up to 5 s; with the servers 10 s at most
+        stop(children, 6)  # a run of delivering mail takes up to 5 s; with the servers 10 s at most
         services.stop()
 
 

@@ -27,7 +27,7 @@ from cluster_portal.mail.claims import claim, due, mark_abandoned, persist
 from cluster_portal.mail.conversation import About, Refusal, Unknown, close, converse, reason
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.outbox import closed_addresses
-from cluster_portal.mail.pace import TURN, reserve_moment
+from cluster_portal.mail.pace import RUN_SECONDS, reserve_moment
 from cluster_portal.mail.stoppage import LONGEST_STOP, growing_pause, stop
 
 Status = OutgoingMail.Status
@@ -49,7 +49,7 @@ def can_send() -> bool:
 
 
 def deliver_due() -> int:
-    """Deliver due emails over one connection for up to `TURN` seconds; returns how many were sent.
+    """Deliver due emails over one connection for up to `RUN_SECONDS` seconds; returns how many were sent.
 
     Any number of workers may do this at once. Without EMAIL_URL a demo counts its emails as sent (they are
     read at /demo/mail/); elsewhere they wait.
@@ -58,15 +58,15 @@ def deliver_due() -> int:
     if not can_send():
         return 0
     with read_once():
-        identity()  # who the emails come from, for the whole turn
-        return Turn(EmailBackend() if settings.EMAIL_URL else None).run()
+        identity()  # who the emails come from, for the whole run
+        return DeliveryRun(EmailBackend() if settings.EMAIL_URL else None).run()
 
 
-class Turn:
-    """One worker's turn at the outbox: `TURN` seconds at most, over one connection (None: a demo's pretence)."""
+class DeliveryRun:
+    """One worker's run through the outbox: `RUN_SECONDS` seconds at most, over one connection (None: a demo's pretence)."""
 
     def __init__(self, smtp: EmailBackend | None) -> None:
-        self.smtp, self.end, self.sent = smtp, time.monotonic() + TURN, 0
+        self.smtp, self.end, self.sent = smtp, time.monotonic() + RUN_SECONDS, 0
         self.refused: list[tuple[OutgoingMail, str]] = []  # since one was taken, and not for their addresses
         self.doubts = 1 if Stoppage.objects.exists() else DOUBTS
         self.closed = closed_addresses()
@@ -100,7 +100,7 @@ class Turn:
         return True
 
     def next_mail(self) -> OutgoingMail | None:
-        """The mail whose turn it is, claimed; None where none is due, or MAIL_RATE lets none go in this turn."""
+        """The mail whose turn it is, claimed; None where none is due, or MAIL_RATE lets none go in this run."""
         if settings.MAIL_RATE:
             urgent = due().order_by("-urgent").values_list("urgent", flat=True).first()
             if urgent is None or (pause := reserve_moment(self.end - time.monotonic(), is_urgent=urgent)) is None:
@@ -172,7 +172,7 @@ def record(mail: OutgoingMail, status: str, **fields: Any) -> None:
     after the lease ran out.
     """
     of_mail = OutgoingMail.objects.filter(pk=mail.pk, claim=mail.claim, status__in=[Status.SENDING, Status.UNCERTAIN])
-    if status in (Status.QUEUED, Status.FAILED):  # what was taken back meanwhile is wanted no more
+    if status in (Status.QUEUED, Status.FAILED):  # what was recalled meanwhile is wanted no more
         fields["status"] = Case(When(recalled=True, then=Value(Status.DISCARDED)), default=Value(status))
     else:
         fields["status"] = status

@@ -53,7 +53,7 @@ class Content(models.Model):
 
 
 class OutgoingMailQuerySet(models.QuerySet):
-    def take_back(self) -> int:
+    def recall(self) -> int:
         """Discard those that wait, for they no longer hold; one that is on its way is not tried a second time. Returns
         how many.
 
@@ -177,7 +177,7 @@ class SubscriptionQuerySet(models.QuerySet):
     def choose(self, address: str, announcement: str, wanted: bool, language: str) -> None:
         """Remember that an address wants an announcement, or does not; the last word holds, for what waits as well."""
         if not wanted:
-            OutgoingMail.objects.filter(announcement=announcement, to__iexact=address).take_back()
+            OutgoingMail.objects.filter(announcement=announcement, to__iexact=address).recall()
         self.update_or_create(
             address=address.lower(), announcement=announcement, defaults={"wanted": wanted, "language": language}
         )

@@ -204,9 +204,9 @@ def wake_up(after: timedelta = timedelta()) -> None:
 
 
 def discard_unsent(key: str, *more: str) -> int:
-    """Take back the emails whose key begins with one of these, because they no longer hold; returns how many."""
+    """Recall the emails whose key begins with one of these, because they no longer hold; returns how many."""
     begins = Q(*(("key__startswith", f"{key}:") for key in (key, *more)), _connector=Q.OR)
-    return OutgoingMail.objects.filter(begins).take_back()
+    return OutgoingMail.objects.filter(begins).recall()
 
 
 def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
@@ -252,7 +252,7 @@ def forget_mails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
     numbers = list(mails.values_list("pk", flat=True))
     mails = OutgoingMail.objects.filter(pk__in=numbers)
     contents = list(mails.exclude(content=None).values_list("content", flat=True))
-    mails.take_back()
+    mails.recall()
     mails.update(key=Concat(Value("forgotten:"), Cast("pk", CharField())), to=stand_in, content=None, error="")
     Content.objects.filter(pk__in=contents, mails=None).delete()
 

@@ -10,7 +10,7 @@ from django.db.models.functions import Greatest, Least, Now
 from cluster_portal.mail.models import Pace
 
 AHEAD = 10  # emails that people wait for may go so many moments before their own
-TURN = 5.0  # seconds: a worker that is told to stop ends its turn before it would be killed mid-send
+RUN_SECONDS = 5.0  # seconds: a worker that is told to stop ends its run before it would be killed mid-send
 
 
 def interval() -> timedelta:
@@ -31,7 +31,7 @@ def reserve_moment(longest: float, *, is_urgent: bool = False) -> float | None:
     """
     ahead = AHEAD * interval()
     # None is farther away than this: a clock put back must not stop the mail.
-    next_at = Least(F("next_at"), Now() + ahead + interval() + timedelta(seconds=TURN))
+    next_at = Least(F("next_at"), Now() + ahead + interval() + timedelta(seconds=RUN_SECONDS))
     with transaction.atomic():
         Pace.objects.get_or_create(pk=1, defaults={"next_at": Now()})
         pace = Pace.objects.select_for_update().annotate(wait=next_at - Now()).get(pk=1)

@@ -78,7 +78,7 @@ class PageCacheMiddleware:
             or not is_our_host(request.META.get("HTTP_HOST", request.META["SERVER_NAME"]), *settings.ALLOWED_HOSTS)
         ):
             return self.get_response(request)
-        now = generation.latest.current()  # before the page is made (see there)
+        now = generation.latest.current()  # first, so that a page is never older than its generation says
         encoding = accepted_encoding(request.META.get("HTTP_ACCEPT_ENCODING", ""))
         # Neither the host nor the scheme: all addresses in a page are paths or begin with SITE_URL.
         key = now, request.method, get_language_from_request(request), encoding, request.path, query

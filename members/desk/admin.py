@@ -110,7 +110,7 @@ class MemberAdmin(CertificateSteps):
 
     def lock(self, object_id: str | None) -> None:
         """The whole table, in which a company code, an address and the coordinator are there once; then that of roles. Nobody
-        takes back meanwhile what is being answered.
+        withdraws meanwhile what is being answered.
         """
         lock_table(Member)
         lock_table(Representative)

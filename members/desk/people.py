@@ -212,7 +212,7 @@ class UserAdmin(DeskAdmin):
             return redirect("admin:members_user_change", pk)
         person = self.found(request, pk)
         is_sent = request.method == "POST"
-        asked = open_request(person, holds=is_sent)
+        asked = open_request(person, lock=is_sent)
         form = ErasureForm(request.POST if is_sent else None, asked=asked)
         if is_sent and form.is_valid():
             try:

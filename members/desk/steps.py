@@ -1,4 +1,4 @@
-"""The steps of a membership: making founders and the coordinator, suspending, ending, taking back."""
+"""The steps of a membership: making founders and the coordinator, suspending, ending, readmitting."""
 
 from contextlib import suppress
 from datetime import date, timedelta

@@ -99,9 +99,9 @@ def people_rows(members: QuerySet[Member], is_plain: bool) -> Iterator[list[Any]
         .order_by("member__sort_key", "member", "user__last_name", "user", "role")
     )
     for _keys, group in groupby(roles, lambda role: (role.member_id, role.user_id)):
-        held = list(group)
-        member, person = held[0].member, held[0].user
-        role = ", ".join(one.get_role_display() for one in held) if is_plain else "|".join(one.role for one in held)
+        rows = list(group)
+        member, person = rows[0].member, rows[0].user
+        role = ", ".join(one.get_role_display() for one in rows) if is_plain else "|".join(one.role for one in rows)
         language = person.get_language_display() if is_plain else person.language
         yield [member.name, member.company_code, person.first_name, person.last_name, person.email, role, language]
 

@@ -157,7 +157,7 @@ class Member(Organisation):
     search_name = search_name_field()
     # One a line, by the trigger of this name: those of its history, and of the records merged into it.
     former_names = models.TextField(default="", db_default="", editable=False)
-    # Laid out by the database's trigger `member_lay_out`, whoever writes.
+    # Written by the database's trigger `member_lay_out`, whoever writes.
     search_vector = SearchVectorField(null=True, editable=False)
 
     SLUG = "narys"  # of a name without a letter of the alphabet

@@ -1,4 +1,4 @@
-"""Counties and municipalities, which migrations lay out."""
+"""Counties and municipalities, which migrations create."""
 
 from django.core.exceptions import ValidationError
 from django.db import models

@@ -59,7 +59,7 @@ class MemberRequest(models.Model):
         """Say what has become of it, without saving."""
         self.outcome, self.decided_by, self.decided_at = outcome, by, timezone.now()
 
-    def take_back(self, by: Any) -> None:
+    def withdraw(self, by: Any) -> None:
         self.decide(self.Outcome.TAKEN_BACK, by)
         self.save()
 
@@ -105,7 +105,7 @@ class Departure(MemberRequest):
     """A member's people say that it leaves the cluster: from which day, and why.
 
     The coordinator may confirm it ahead, with what the register is to say. It waits until that day, on which the scheduled task
-    ends the membership, and may be taken back until then.
+    ends the membership, and may be withdrawn until then.
     """
 
     AHEAD = timedelta(days=366)  # what is announced for later is forgotten
@@ -140,7 +140,7 @@ class ConfirmationQuerySet(models.QuerySet):
     def left_alone(self) -> Self:
         """Open ones whose owners have had time to answer."""
         return self.open().filter(
-            member__status=Member.Status.ACTIVE, asked_at__lte=timezone.now() - YearlyConfirmation.PATIENCE
+            member__status=Member.Status.ACTIVE, asked_at__lte=timezone.now() - YearlyConfirmation.TIME_TO_ANSWER
         )
 
     def to_ask(self) -> Self:
@@ -158,7 +158,7 @@ class YearlyConfirmation(models.Model):
     """A member's owners are asked whether its data and people still hold: once, and twice more where nobody answers."""
 
     ASKED_MOST = 3
-    PATIENCE = timedelta(days=14)  # until they are asked again, and in the end until the coordinator sees it
+    TIME_TO_ANSWER = timedelta(days=14)  # until they are asked again, and in the end until the coordinator sees it
 
     member = models.ForeignKey(Member, models.CASCADE, related_name="confirmations")
     times_asked = models.PositiveSmallIntegerField(default=0)

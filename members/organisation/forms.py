@@ -187,7 +187,7 @@ class RecordForm(MemberForm):
         after = {name: value for name, value in wished.items() if (value or "") != (self.kept[name] or "")}
         if not after:
             if self.waiting:
-                self.waiting.take_back(by)
+                self.waiting.withdraw(by)
             return None
         if after != change.after:
             change.before, change.after = {name: self.kept[name] for name in after}, after

@@ -132,7 +132,7 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
 
 
 def preview(request: HttpRequest, form: ProfileForm) -> HttpResponse:
-    """The public page with what the valid form says: saved, shown and taken back."""
+    """The public page with what the valid form says: saved, shown and rolled back."""
     with transaction.atomic():
         response = member_page.preview(request, form.save().slug)
         transaction.set_rollback(True)
@@ -163,9 +163,9 @@ def organisation_record(request: HttpRequest, member: Member) -> HttpResponse:
 
 @require_POST
 @for_its_people
-def take_change_back(request: HttpRequest, member: Member) -> HttpResponse:
+def withdraw_change(request: HttpRequest, member: Member) -> HttpResponse:
     if waiting := RecordChange.waiting_of(member):
-        waiting.take_back(signed_in(request))
+        waiting.withdraw(signed_in(request))
         messages.success(request, _("Withdrawn: the record stays as it is."))
     else:
         messages.info(
@@ -249,7 +249,7 @@ def stay_in_cluster(request: HttpRequest, member: Member) -> HttpResponse:
     if not keeps_ownership(person, member):
         raise PermissionDenied
     if waiting:
-        waiting.take_back(person)
+        waiting.withdraw(person)
         emails.departure(waiting)
         messages.success(request, _("Withdrawn: your organisation stays in the cluster."))
     return redirect("edit-organisation", member.slug)

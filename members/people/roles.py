@@ -49,12 +49,12 @@ def is_last_owner(member: Member, person: User) -> bool:
 def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[None]:
     """Email what the block changes in these roles to those whom it concerns; of voters others are told (`people/voters.py`)."""
 
-    def held() -> set[tuple[Member, User, str]]:
+    def current() -> set[tuple[Member, User, str]]:
         return {(row.member, row.user, row.role) for row in roles.select_related("member", "user")}
 
-    before = held()
+    before = current()
     yield
-    now = held()
+    now = current()
     changes: dict[Member, dict[User, list[Any]]] = defaultdict(dict)
     for member, person, changed in sorted(before ^ now, key=lambda one: one[1].pk):
         if changed != Role.VOTER:

@@ -117,10 +117,10 @@ def in_a_month(day: date) -> date:
     return following.replace(day=min(day.day, monthrange(following.year, following.month)[1]))
 
 
-def open_request(user: User, *, holds: bool = False) -> ErasureRequest | None:
-    """What the person asks for; `holds` it until the transaction ends, so that it is not taken back meanwhile."""
+def open_request(user: User, *, lock: bool = False) -> ErasureRequest | None:
+    """What the person asks for; `lock` keeps it until the transaction ends, so that it is not withdrawn meanwhile."""
     requests = ErasureRequest.objects.filter(user=user, ended_at=None)
-    return (requests.select_for_update() if holds else requests).first()
+    return (requests.select_for_update() if lock else requests).first()
 
 
 def asked_for(request: ErasureRequest) -> str:

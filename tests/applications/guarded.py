@@ -9,7 +9,7 @@ from applications.models import Application, Status
 from applications.workflow import balloting, voting
 from tests import factories
 
-REFUSED_BY_DOOR = "change only through the workflow"
+REFUSED_BY_GUARD = "change only through the workflow"
 REFUSED_FOR_GOOD = "Cannot update or delete rows from"
 
 # One row of each guarded table comes from `create_records`. {ballot}, {founder}, {person} are numbers of its rows.
@@ -66,7 +66,7 @@ COLUMNS = {
     "pghistory_context": "metadata = 'null'",
 }
 STATEMENTS = [
-    *((sql, REFUSED_BY_DOOR) for changes in CHANGES.values() for sql in changes),
+    *((sql, REFUSED_BY_GUARD) for changes in CHANGES.values() for sql in changes),
     *((f"UPDATE {table} SET {COLUMNS[table]}", REFUSED_FOR_GOOD) for table in RECORDS),
     *((f"DELETE FROM {table}", REFUSED_FOR_GOOD) for table in RECORDS),
     *((f"TRUNCATE {table} CASCADE", "Cannot truncate table") for table in (*CHANGES, *RECORDS)),
@@ -115,7 +115,7 @@ def everything():
         return found
 
 
-def door():
+def guard_setting():
     """What the setting says in this transaction."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT current_setting('portal.door', true)")

@@ -14,12 +14,12 @@ from tests.applications.guarded import (
     CHANGES,
     COLUMNS,
     RECORDS,
-    REFUSED_BY_DOOR,
+    REFUSED_BY_GUARD,
     REFUSED_FOR_GOOD,
     STATEMENTS,
     create_records,
-    door,
     everything,
+    guard_setting,
 )
 
 pytestmark = pytest.mark.django_db
@@ -32,20 +32,20 @@ def shared(module_rows):
 
 
 @pytest.fixture
-def laid_out(db, shared):
+def records(db, shared):
     return deepcopy(shared)
 
 
 @pytest.mark.parametrize(("sql", "words"), STATEMENTS)
-def test_sql_past_the_workflow_is_refused(laid_out, sql, words):
+def test_sql_past_the_workflow_is_refused(records, sql, words):
     before = everything()
     with pytest.raises(DatabaseError, match=words), transaction.atomic(), connection.cursor() as cursor:
-        cursor.execute(sql.format(**laid_out.numbers))
+        cursor.execute(sql.format(**records.numbers))
     assert everything() == before
 
 
 @pytest.mark.parametrize("table", RECORDS)
-def test_the_open_door_does_not_lead_to_the_record(laid_out, table):
+def test_the_history_stays_protected_with_the_guard_lifted(records, table):
     for sql in (f"UPDATE {table} SET {COLUMNS[table]}", f"DELETE FROM {table}"):
         with (
             pytest.raises(DatabaseError, match=REFUSED_FOR_GOOD),
@@ -73,74 +73,74 @@ def test_the_open_door_does_not_lead_to_the_record(laid_out, table):
         lambda ballot, founder: ballot.entitled.add(factories.founder()),
     ],
 )
-def test_djangos_own_ways_are_refused(laid_out, change):
+def test_djangos_own_ways_are_refused(records, change):
     before = everything()
-    ballot = Ballot.objects.get(pk=laid_out.numbers["ballot"])
+    ballot = Ballot.objects.get(pk=records.numbers["ballot"])
     with pytest.raises(DatabaseError), transaction.atomic():
-        change(ballot, laid_out.founders[3])
+        change(ballot, records.founders[3])
     assert everything() == before
 
 
-# The door closes again
+# The guard is back afterwards
 
 
 def refused():
-    with pytest.raises(DatabaseError, match=REFUSED_BY_DOOR), transaction.atomic():
+    with pytest.raises(DatabaseError, match=REFUSED_BY_GUARD), transaction.atomic():
         Vote.objects.update(choice="for")
     return True
 
 
-def test_it_closes_after_a_step(laid_out):
+def test_it_is_back_after_a_step(records):
     assert connection.in_atomic_block  # the test's transaction goes on after the step's
-    voting.cast_vote(laid_out.application, laid_out.founders[2].voter, "abstain")
-    assert door() == ""
+    voting.cast_vote(records.application, records.founders[2].voter, "abstain")
+    assert guard_setting() == ""
     assert refused()
 
 
-def test_it_closes_after_a_refusal_within_the_step(laid_out):
+def test_it_is_back_after_a_refusal_within_the_step(records):
     with pytest.raises(Refused):
-        voting.cast_vote(laid_out.application, laid_out.founders[2].voter, "perhaps")
-    assert door() != "open"
+        voting.cast_vote(records.application, records.founders[2].voter, "perhaps")
+    assert guard_setting() != "open"
     assert refused()
 
 
-def test_it_closes_after_a_failure_within_the_step(laid_out, monkeypatch):
+def test_it_is_back_after_a_failure_within_the_step(records, monkeypatch):
     def fail(*arguments, **about):  # an email template that breaks cannot be had otherwise
         raise RuntimeError
 
     monkeypatch.setattr("applications.emails.tell_staff", fail)
     with pytest.raises(RuntimeError):
-        voting.recuse(laid_out.application, laid_out.founders[2].voter, "competitor")
-    assert door() != "open"
+        voting.recuse(records.application, records.founders[2].voter, "competitor")
+    assert guard_setting() != "open"
     assert refused()
-    assert Recusal.objects.filter(founder=laid_out.founders[2]).count() == 0
+    assert Recusal.objects.filter(founder=records.founders[2]).count() == 0
 
 
-def test_it_closes_after_the_database_itself_refused_a_row(laid_out):
+def test_it_is_back_after_the_database_itself_refused_a_row(records):
     with (
         pytest.raises(DatabaseError),
-        voting.cast_vote.step(laid_out.application, laid_out.founders[1].voter) as locked,
+        voting.cast_vote.step(records.application, records.founders[1].voter) as locked,
     ):
         Vote.objects.create(
             ballot=locked.ballot,
-            founder=laid_out.founders[1],  # has voted
-            voter=laid_out.founders[1].voter,
+            founder=records.founders[1],  # has voted
+            voter=records.founders[1].voter,
             choice="for",
             cast_at=timezone.now(),
         )
-    assert door() != "open"
+    assert guard_setting() != "open"
     assert refused()
 
 
-def test_it_does_not_open_for_a_step_that_is_not_legal(laid_out):
-    factories.past_deadline(laid_out.application)
-    balloting.close_voting(laid_out.application, None)
-    with pytest.raises(VotingClosed), voting.cast_vote.step(laid_out.application, laid_out.founders[2].voter):
+def test_it_is_not_lifted_for_a_step_that_is_not_legal(records):
+    factories.past_deadline(records.application)
+    balloting.close_voting(records.application, None)
+    with pytest.raises(VotingClosed), voting.cast_vote.step(records.application, records.founders[2].voter):
         pytest.fail("it opened")
     assert refused()
 
 
-# Constraints behind the open door
+# Constraints with the guard lifted
 
 
 @pytest.mark.parametrize(
@@ -159,8 +159,8 @@ def test_it_does_not_open_for_a_step_that_is_not_legal(laid_out):
         ("UPDATE applications_ballot SET closes_at = opened_at", "closes_after_opening"),
     ],
 )
-def test_nonsense_is_refused_with_the_door_open(laid_out, sql, constraint):
-    numbers = {**laid_out.numbers, "voted": laid_out.founders[1].pk, "recused": laid_out.founders[0].pk}
+def test_nonsense_is_refused_with_the_guard_lifted(records, sql, constraint):
+    numbers = {**records.numbers, "voted": records.founders[1].pk, "recused": records.founders[0].pk}
     with (
         pytest.raises(DatabaseError, match=constraint),
         transaction.atomic(),
@@ -170,7 +170,7 @@ def test_nonsense_is_refused_with_the_door_open(laid_out, sql, constraint):
         cursor.execute(sql.format(**numbers))
 
 
-def test_the_minutes_number_is_given_once(laid_out):
+def test_the_minutes_number_is_given_once(records):
     columns = "application_id, year, sequence, edition, round, issued_at, content, pdf_lt, pdf_en, sha256_lt, sha256_en"
     with pytest.raises(DatabaseError, match="minutes_number_once"), transaction.atomic(), connection.cursor() as cursor:
         cursor.execute(f"INSERT INTO applications_minutes ({columns}) SELECT {columns} FROM applications_minutes")

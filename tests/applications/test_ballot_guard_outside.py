@@ -4,7 +4,7 @@ import psycopg2
 import pytest
 
 from applications.workflow import voting
-from tests.applications.guarded import REFUSED_BY_DOOR, STATEMENTS, create_records, door, everything
+from tests.applications.guarded import REFUSED_BY_GUARD, STATEMENTS, create_records, everything, guard_setting
 from tests.processes import database_url
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -31,9 +31,9 @@ def test_it_is_open_in_no_other_connection_meanwhile():
     outside = psycopg2.connect(database_url())
     try:
         with voting.cast_vote.step(guarded.application, guarded.founders[2].voter):
-            assert door() == "open"
-            with pytest.raises(psycopg2.Error, match=REFUSED_BY_DOOR):
+            assert guard_setting() == "open"
+            with pytest.raises(psycopg2.Error, match=REFUSED_BY_GUARD):
                 outside.cursor().execute("UPDATE applications_vote SET choice = 'for'")
     finally:
         outside.close()
-    assert door() != "open"
+    assert guard_setting() != "open"

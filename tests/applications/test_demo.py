@@ -71,7 +71,7 @@ def test_made_up_members_and_posts_say_so_and_find_one_another():
     assert mail_new_posts() == 0
 
 
-def test_the_demo_laid_out_again_stays_as_people_have_made_it():
+def test_the_demo_created_again_stays_as_people_have_made_it():
     founders = Member.objects.founders().order_by("number")
     Representative.objects.filter(member=founders[0]).update(member=founders[1])
     Representative.objects.get(member=founders[4]).delete()

@@ -429,10 +429,10 @@ def test_the_year_is_that_of_vilnius(applicant, coordinator, founders, clock):
         "DELETE FROM applications_minutes",
     ],
 )
-@pytest.mark.parametrize("door", ["", "open"])
-def test_the_database_refuses_every_change(statement, door, decided):
+@pytest.mark.parametrize("setting", ["", "open"])
+def test_the_database_refuses_every_change(statement, setting, decided):
     with connection.cursor() as cursor:
-        cursor.execute("SELECT set_config('portal.door', %s, true)", [door])
+        cursor.execute("SELECT set_config('portal.door', %s, true)", [setting])
         with pytest.raises(DatabaseError, match="Cannot update or delete"), transaction.atomic():
             cursor.execute(statement)
     kept = Minutes.objects.get()

@@ -16,7 +16,7 @@ from tests.identity.test_second_cluster import FILE as SECOND
 pytestmark = pytest.mark.django_db
 
 
-def test_the_cluster_is_laid_out_once():
+def test_the_cluster_is_created_once():
     call_command("seed_cluster")
     call_command("seed_cluster")
     assert list(Member.objects.filter(is_founder=True).order_by("number").values_list("name", flat=True)) == [

@@ -1,4 +1,4 @@
-"""The one door: every verb from every status, and what each does."""
+"""Transitions: every verb from every status, and what each does."""
 
 import sys
 from collections.abc import Callable
@@ -37,13 +37,13 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("standings")]
 
 def actor(verb, applicant, coordinator, founders):
     """Who takes the step."""
-    takers = {
+    actors = {
         Actor.APPLICANT: applicant,
         Actor.VOTER: founders[0].voter,
         Actor.COORDINATOR: coordinator,
         Actor.CLOCK: None,
     }
-    return takers[VERBS[verb].actor]
+    return actors[VERBS[verb].actor]
 
 
 def steps(application):

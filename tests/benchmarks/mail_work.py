@@ -15,7 +15,7 @@ import django
 
 from cluster_portal.base.required import required
 
-PATIENCE = 600  # seconds
+TIMEOUT = 600  # seconds
 
 
 def main(does: str, count: int) -> None:
@@ -91,10 +91,10 @@ def deliver(count: int) -> float:
         announce(count, occasion)
         began = timezone.now()  # within: on a busy machine the workers may be done before this process goes on
     mails = OutgoingMail.objects.filter(key__startswith=f"bench:{occasion}:")
-    until = time.monotonic() + PATIENCE
+    until = time.monotonic() + TIMEOUT
     while mails.exclude(status="sent").exists():
         if time.monotonic() > until:
-            sys.exit(f"not all was sent in {PATIENCE} s")
+            sys.exit(f"not all was sent in {TIMEOUT} s")
         time.sleep(0.2)
     return (mails.aggregate(last=Max("sent_at"))["last"] - began).total_seconds()
 

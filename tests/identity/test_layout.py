@@ -134,7 +134,7 @@ def test_a_broken_file_is_refused_as_a_whole_with_the_place_of_each_fault(bare, 
     assert rows() == before
 
 
-def test_a_fault_that_only_the_database_knows_takes_back_all_that_was_laid_out(bare, tmp_path, capsys):
+def test_a_fault_that_only_the_database_knows_takes_back_all_that_was_created(bare, tmp_path, capsys):
     file = tmp_path / "twice.toml"
     code = 'company_code = "301844044"\n'
     file.write_text(

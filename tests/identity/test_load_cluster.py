@@ -71,7 +71,7 @@ def test_a_file_whose_keys_have_changed_gives_no_founder_a_second_vote(tmp_path,
         ("[identity]", "[identity", "line 8"),
     ],
 )
-def test_a_fault_is_named_by_its_place_and_nothing_is_laid_out(old, new, place, tmp_path, capsys):
+def test_a_fault_is_named_by_its_place_and_nothing_is_created(old, new, place, tmp_path, capsys):
     text = cluster_file.OWN_FILE.read_text()
     assert old in text
     file = tmp_path / "klasteris.toml"
@@ -96,7 +96,7 @@ def test_the_guide_names_every_field_that_a_file_may_have():
     assert named == fields
 
 
-def test_the_example_of_the_guide_is_laid_out(tmp_path):
+def test_the_example_of_the_guide_is_created(tmp_path):
     factories.bare_portal()
     (example,) = re.findall(r"```toml\n(.*?)```", Path(settings.BASE_DIR, "docs", "identity.md").read_text(), re.S)
     file = tmp_path / "klasteris.toml"
@@ -129,7 +129,7 @@ def test_what_only_the_database_refuses_is_said_in_words(tmp_path, capsys):
         assert refusal in capsys.readouterr().err
 
 
-def test_a_portal_that_is_laid_out_takes_no_second_cluster(tmp_path, capsys):
+def test_a_portal_that_is_created_takes_no_second_cluster(tmp_path, capsys):
     file = tmp_path / "kitas.toml"
     file.write_text(cluster_file.OWN_FILE.read_text().replace('key = "gamybos-inovaciju-slenis"', 'key = "kitas"'))
     with pytest.raises(CommandError):

@@ -37,7 +37,7 @@ def desk(client, superuser):
     return client
 
 
-def nothing_is_laid_out() -> bool:
+def nothing_is_created() -> bool:
     return not any(model._base_manager.exists() for model in (Identity, LaidOut, Area, Member))
 
 
@@ -109,14 +109,14 @@ def test_a_mistake_is_told_at_its_field_and_all_that_was_typed_is_kept(wrong, wo
     kept = {field: answer.context["form"][field].value().strip() for field in typed}
     # As text comes in everywhere: without blanks at its ends and characters that nobody sees.
     assert kept == {field: value.replace("\u200b", "").strip() for field, value in typed.items()}
-    assert nothing_is_laid_out()
+    assert nothing_is_created()
     assert desk.get("/").status_code == 503
 
 
 def test_mistakes_in_several_fields_are_told_at_once(desk):
     answer = desk.post(ADDRESS, {**TYPED, "name_en": "", "areas": "Pjovimas", "primary_colour": "#ffff00"})
     assert {"name_en", "areas"} <= set(answer.context["form"].errors)
-    assert nothing_is_laid_out()
+    assert nothing_is_created()
 
 
 def test_nobody_but_a_superuser_sets_the_portal_up(client, coordinator):
@@ -128,7 +128,7 @@ def test_nobody_but_a_superuser_sets_the_portal_up(client, coordinator):
         for answer in (client.get(ADDRESS), client.post(ADDRESS, TYPED)):
             assert answer.status_code in (302, 403)
             assert answer.status_code == 403 or "/login/" in answer.url
-    assert nothing_is_laid_out()
+    assert nothing_is_created()
 
 
 def test_staff_who_are_no_superusers_read_that_the_portal_is_being_set_up(client, coordinator):

@@ -179,12 +179,12 @@ def test_pauses_grow_up_to_four_hours():
     assert 3 < days < 6
 
 
-def test_a_turn_ends_in_time(sink, settings, monkeypatch):
-    monkeypatch.setattr(delivery, "TURN", 0.0)
+def test_a_run_ends_in_time(sink, settings, monkeypatch):
+    monkeypatch.setattr(delivery, "RUN_SECONDS", 0.0)
     queued()
     begun = time.monotonic()
     assert delivery.deliver_due() == 0
-    assert time.monotonic() - begun < 5  # of a turn as it is elsewhere
+    assert time.monotonic() - begun < 5  # of a run as it is elsewhere
 
 
 def test_an_address_refused_for_good_is_flagged_until_it_takes_mail_again(sink):
@@ -226,7 +226,7 @@ def test_the_operators_rate_holds_for_all_workers_together(sink, settings):
     assert Pace.objects.count() == 1
 
 
-def test_a_rate_too_slow_for_this_turn_leaves_the_rest_for_later(sink, settings):
+def test_a_rate_too_slow_for_this_run_leaves_the_rest_for_later(sink, settings):
     settings.MAIL_RATE = 1
     mails = [queued(), queued("kita@example.org")]
     assert delivery.deliver_due() == 1
@@ -264,7 +264,7 @@ def test_what_is_taken_back_while_it_is_on_its_way_is_not_tried_again(sink, monk
     converse = delivery.converse
 
     def meanwhile(server, one):
-        assert OutgoingMail.objects.all().take_back() == 1
+        assert OutgoingMail.objects.all().recall() == 1
         assert state(mail)[0] == "sending"
         converse(server, one)
 
@@ -321,7 +321,7 @@ def test_a_claim_whose_answer_the_database_could_not_give_is_taken_up(sink, monk
 
 @pytest.fixture
 def woken(monkeypatch):
-    """The seconds after which another turn was asked for, one number each."""
+    """The seconds after which another run was asked for, one number each."""
     from cluster_portal.mail import tasks
 
     seconds = []
@@ -330,14 +330,14 @@ def woken(monkeypatch):
 
 
 @pytest.fixture
-def short_turn(monkeypatch):
-    """Each turn ends after one email, and others are due."""
+def short_run(monkeypatch):
+    """Each run ends after one email, and others are due."""
     monkeypatch.setattr(delivery, "deliver_due", lambda: 1)
     queued()
 
 
-@pytest.mark.usefixtures("short_turn")
-def test_a_turn_that_leaves_some_behind_asks_for_the_next_one_but_no_sweep_begins_a_second_chain(woken):
+@pytest.mark.usefixtures("short_run")
+def test_a_run_that_leaves_some_behind_asks_for_the_next_one_but_no_sweep_begins_a_second_chain(woken):
     from cluster_portal.mail import tasks
 
     assert (tasks.deliver(sweep=True), woken) == (1, [])
@@ -365,7 +365,7 @@ def test_a_backlog_that_cannot_leave_wakes_nobody(settings, woken, sweep):
     assert (tasks.deliver(sweep=sweep), woken) == (0, [])
 
 
-def test_at_a_set_rate_one_turn_follows_the_other_and_none_spins(sink, settings, woken):
+def test_at_a_set_rate_one_run_follows_the_other_and_none_spins(sink, settings, woken):
     from cluster_portal.mail import tasks
 
     settings.MAIL_RATE = 6
@@ -377,7 +377,7 @@ def test_at_a_set_rate_one_turn_follows_the_other_and_none_spins(sink, settings,
     assert (tasks.deliver(), woken) == (1, [10, 10])
 
 
-def test_at_a_set_rate_a_sweep_takes_up_the_turns_that_have_lost_their_moment_to_another(sink, settings, woken):
+def test_at_a_set_rate_a_sweep_resumes_the_runs_that_have_lost_their_moment_to_another(sink, settings, woken):
     """Else three emails a minute would go, whatever the rate."""
     from cluster_portal.mail import tasks
 
@@ -385,7 +385,7 @@ def test_at_a_set_rate_a_sweep_takes_up_the_turns_that_have_lost_their_moment_to
     for number in range(5):
         queued(f"g{number}@example.org")
     Pace.objects.create(pk=1, next_at=timezone.now() + timedelta(seconds=0.5))
-    assert (tasks.deliver(sweep=True), woken) == (1, [])  # it has the moment for which a turn was to come
+    assert (tasks.deliver(sweep=True), woken) == (1, [])  # it has the moment for which a run was to come
     assert (tasks.deliver(), woken) == (0, [])
     Pace.objects.update(next_at=timezone.now())
     assert (tasks.deliver(sweep=True), woken) == (1, [10])

@@ -174,7 +174,7 @@ def test_two_votes_on_one_page_are_refused_too(desk, founders, applicant):
     assert applicant.representations.count() == 0
 
 
-def test_a_page_is_not_laid_out_with_all_the_rows_that_somebody_says_they_sent(desk, applicant):
+def test_a_page_is_not_created_with_all_the_rows_that_somebody_says_they_sent(desk, applicant):
     refused = desk.post(
         page("user_change", applicant.pk), person_data(applicant) | {"representations-TOTAL_FORMS": 9**9}
     )

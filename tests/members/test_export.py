@@ -58,16 +58,16 @@ def test_a_file_of_many_members_takes_as_many_statements_as_one_of_few(client, k
 
 
 @pytest.mark.parametrize(
-    ("path", "turns"),
+    ("path", "limit"),
     [
         ("/nariai/export.csv", "EXPORTS"),
         ("/en/members/export.json?kind=other", "EXPORTS"),
         ("/nariai/alfa/share.png", "PICTURES"),
     ],
 )
-def test_who_comes_when_too_many_are_served_is_told_when_to_come_again(client, path, turns, monkeypatch):
+def test_who_comes_when_too_many_are_served_is_told_when_to_come_again(client, path, limit, monkeypatch):
     factories.member("Alfa")
-    monkeypatch.setattr(views, turns, full := ConcurrencyLimit(1))
+    monkeypatch.setattr(views, limit, full := ConcurrencyLimit(1))
     with full.slot():
         answer = client.get(path)
     page = answer.content.decode()
@@ -111,14 +111,14 @@ def test_phone_numbers_are_written_as_they_are_dialled(client):
 
 def test_so_many_at_once_so_many_wait_and_nobody_more(monkeypatch):
     monkeypatch.setattr(ConcurrencyLimit, "SECONDS", 0)
-    turns = ConcurrencyLimit(at_once=2, waiting=1)
+    limit = ConcurrencyLimit(at_once=2, waiting=1)
     for _round in range(2):
         with ExitStack() as working:
             for _number in range(2):
-                working.enter_context(turns.slot())
-            with pytest.raises(Busy), turns.slot():  # it waited in vain, and left its place
+                working.enter_context(limit.slot())
+            with pytest.raises(Busy), limit.slot():  # it waited in vain, and left its place
                 pass
-        with turns.slot():
+        with limit.slot():
             pass
 
 

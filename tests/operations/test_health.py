@@ -86,7 +86,7 @@ def test_a_process_whose_connection_was_cut_is_seen_again_at_its_next_turn(at_wo
 def test_a_ballot_that_nobody_closes_is_told(client, at_work, coordinator, founders, monkeypatch):
     factories.voting(factories.person(), coordinator)
     assert client.get("/healthz/full").json()["checks"]["ballots"]["state"] == "ok"
-    monkeypatch.setattr("applications.tasks.TURNS", -timedelta(days=365))  # a year from now it should have been closed
+    monkeypatch.setattr("applications.tasks.GRACE", -timedelta(days=365))  # a year from now it should have been closed
     assert client.get("/healthz/full").json()["checks"]["ballots"]["state"] == "fault"
     assert "portal_ballots_overdue 1.0" in client.get("/metrics").content.decode()
     assert Ballot.objects.get().closed_at is None

@@ -114,7 +114,7 @@ def test_nothing_recorded_can_be_changed(transactional_db):
 
 
 def test_what_it_changes_past_the_workflow_is_recorded(transactional_db):
-    """A setting opens the door, for the workflow is the portal's own code; none keeps the history from telling."""
+    """A setting lifts the guard, for the workflow is the portal's own code; none keeps the history from telling."""
     guarded = create_records()
     rows = guarded.application.ballot.votes.earliest("pk").history.count
     count = rows()

@@ -31,7 +31,7 @@ def shared(module_rows):
 
 
 @pytest.fixture
-def laid_out(db, shared):
+def records(db, shared):
     return deepcopy(shared)
 
 
@@ -72,16 +72,16 @@ def doctor(capsys, *arguments: str) -> tuple[int, dict[str, dict]]:
         ("UPDATE members_user SET is_staff = true", []),
     ],
 )  # fmt: skip
-def test_every_later_change_breaks_its_own_seal(laid_out, change, broken):
+def test_every_later_change_breaks_its_own_seal(records, change, broken):
     made = list(Seal.objects.order_by("pk"))
     assert seals.broken() == []
     as_superuser(change)
     assert seals.broken() == [made[number].sealed_at for number in broken]
 
 
-def test_erasing_a_person_breaks_no_seal(laid_out):
+def test_erasing_a_person_breaks_no_seal(records):
     draft = factories.application(factories.person())
-    withdrawn = factories.in_status("withdrawn", factories.person(), factories.person(is_staff=True), laid_out.founders)
+    withdrawn = factories.in_status("withdrawn", factories.person(), factories.person(is_staff=True), records.founders)
     seals.make_seal()
     for person in (draft.applicant, withdrawn.applicant):
         anonymise(person)
@@ -89,7 +89,7 @@ def test_erasing_a_person_breaks_no_seal(laid_out):
     assert seals.broken() == []
 
 
-def test_the_doctor_names_the_day_and_knows_an_emailed_value(laid_out, capsys):
+def test_the_doctor_names_the_day_and_knows_an_emailed_value(records, capsys):
     _status, found = doctor(capsys)
     states = {name: found[name]["state"] for name in ("roles", "guards", "record", "erasing")}
     # The tests' own role owns the tables.

@@ -29,7 +29,7 @@ from tests import factories
 from tests.processes import broker_at, database_url, free_port
 from tests.test_permissions import addresses
 
-set_wait_callback(None)  # the web server's patience, which `wsgi` has set, is not that of the tests
+set_wait_callback(None)  # the web server's timeout, which `wsgi` has set, is not that of the tests
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping")]
 

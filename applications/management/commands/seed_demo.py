@@ -1,5 +1,5 @@
 """Demo accounts, example members with their news (`seed_demo.toml`), and an example application at each stage, made through the
-workflow. They are laid out once: later, what people have made of them stays.
+workflow. They are created once: later, what people have made of them stays.
 """
 
 import tomllib

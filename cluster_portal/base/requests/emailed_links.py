@@ -75,14 +75,15 @@ def by_emailed_link(view: View) -> View:
         is_reference = REFERENCE.fullmatch(token) is not None
         if not is_reference and request.method != "POST":
             return led_to(address(request, token), request, token)
-        held = held_token(request, token) if is_reference else token
+        if is_reference:
+            token = token_in_cookie(request, token)
         try:
-            response = view(request, held, **kwargs)
+            response = view(request, token, **kwargs)
         except ForAnother as refusal:
-            context = {"page": address(request, held), "typed": refusal.typed}
+            context = {"page": address(request, token), "typed": refusal.typed}
             response = render(request, "another_account.html", context, status=403)
-        if is_reference and held:
-            hold(response, request, held)
+        if is_reference and token:
+            keep_in_cookie(response, request, token)
         return response
 
     return cast(View, opened)
@@ -95,7 +96,7 @@ def lead_on(request: HttpRequest, view_name: str, token: str) -> HttpResponseBas
 
 def led_to(page: str, request: HttpRequest, token: str) -> HttpResponseBase:
     response = HttpResponseRedirect(page)
-    hold(response, request, token)
+    keep_in_cookie(response, request, token)
     return response
 
 
@@ -110,7 +111,7 @@ def cookie_name(link: str) -> str:
     return f"{prefix}link-{link}-{translation.get_language()}"
 
 
-def hold(response: HttpResponseBase, request: HttpRequest, token: str) -> None:
+def keep_in_cookie(response: HttpResponseBase, request: HttpRequest, token: str) -> None:
     """Let the browser keep the token for an hour from now, for the link's page and what lies below it.
 
     The page has an address in each language, and a cookie for each.
@@ -131,7 +132,7 @@ def hold(response: HttpResponseBase, request: HttpRequest, token: str) -> None:
         )
 
 
-def held_token(request: HttpRequest, link: str) -> str:
+def token_in_cookie(request: HttpRequest, link: str) -> str:
     """The token that the browser holds for the link of this reference, or ""."""
     try:
         return signing.loads(request.COOKIES.get(cookie_name(link), ""), salt=SALT + link, max_age=SECONDS)

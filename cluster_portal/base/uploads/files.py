@@ -1,6 +1,6 @@
 """Files that change exactly when their rows do.
 
-A database takes back what a failed transaction has written; a folder or a bucket does not. So a file that was written for
+A database undoes what a failed transaction has written; a folder or a bucket does not. So a file that was written for
 a row goes again when the row does not come to be, and a file that a row no longer names goes once that is committed.
 """
 

@@ -18,7 +18,7 @@ CONFIGURATION = (
     "SITE_URL",
     "PORT",
 )
-PATIENCE = 120  # seconds for what has no limit of its own, on a machine that does other things as well
+TIMEOUT = 120  # seconds for what has no limit of its own, on a machine that does other things as well
 
 
 def environment(data_dir: Path, **more: str) -> dict[str, str]:
@@ -80,6 +80,6 @@ def read_until_ready(process: subprocess.Popen[str]) -> list[str]:
 def refusal(*arguments: str, **env: str) -> str:
     """What the supervisor says when it ends at once with status 1."""
     process = supervisor("-m", "cluster_portal.local_services", *arguments, **env)
-    said = process.communicate(timeout=PATIENCE)[0]
+    said = process.communicate(timeout=TIMEOUT)[0]
     assert process.returncode == 1
     return said

@@ -15,7 +15,7 @@ from cluster_portal.local_services.environment import use_local_environment
 from cluster_portal.local_services.folder import LocalServiceError, keep_state
 from cluster_portal.local_services.portal import check
 from tests.cluster_portal.local_services.supervisor import (
-    PATIENCE,
+    TIMEOUT,
     environment,
     left_after,
     limit,
@@ -93,13 +93,13 @@ def test_a_folder_of_another_user_is_refused(data_dir: Path) -> None:
     data_dir.mkdir(0o755)
     code = "import os; from cluster_portal.local_services.folder import *; os.setuid(65534); lock(default_data_dir())"
     process = supervisor("-c", code, **environment(data_dir))
-    assert process.communicate(timeout=PATIENCE)[0].startswith(f"The folder {data_dir} cannot be written")
+    assert process.communicate(timeout=TIMEOUT)[0].startswith(f"The folder {data_dir} cannot be written")
     assert process.returncode == 1
 
 
 def test_manage_py_says_what_to_do_when_nothing_runs(data_dir: Path) -> None:
     process = supervisor("manage.py", "migrate", **environment(data_dir))
-    said = process.communicate(timeout=PATIENCE)[0]
+    said = process.communicate(timeout=TIMEOUT)[0]
     what_to_do = "start it with “make run” in another terminal, or set DATABASE_URL."
     assert said == f"The local database is not running: {what_to_do}\n"
     assert process.returncode == 1
@@ -109,7 +109,7 @@ def test_check_and_reset_need_no_package(data_dir: Path) -> None:
     # As the Makefile calls them on a fresh machine; -S: without the folder of the installed packages
     for command, said in (("check", ""), ("reset", f"The local data in {data_dir} is gone.\n")):
         process = supervisor("-S", "-m", "cluster_portal.local_services", command, **environment(data_dir))
-        assert (process.communicate(timeout=PATIENCE)[0], process.returncode) == (said, 0)
+        assert (process.communicate(timeout=TIMEOUT)[0], process.returncode) == (said, 0)
 
 
 def test_a_reset_leaves_the_backups(data_dir: Path) -> None:
@@ -172,6 +172,6 @@ main(["run"])
     read_until_ready(portal)
     _web, worker = subprocess.check_output(["pgrep", "-P", str(portal.pid)], text=True).split()
     os.kill(int(worker), signal.SIGKILL)
-    assert "worker stopped with status -9" in portal.communicate(timeout=PATIENCE)[0]
+    assert "worker stopped with status -9" in portal.communicate(timeout=TIMEOUT)[0]
     assert portal.returncode == 1
     assert left_after(data_dir) == []

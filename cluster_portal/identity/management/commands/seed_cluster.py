@@ -1,4 +1,4 @@
-"""Lays out the cluster whose file comes with the code."""
+"""Loads the cluster whose file comes with the code."""
 
 from typing import Any
 
@@ -9,7 +9,7 @@ from cluster_portal.identity.cluster_file import OWN_FILE
 
 
 class Command(BaseCommand):
-    help = "Lays out this cluster: load_cluster with its own file; safe to run again."
+    help = "Loads this cluster: load_cluster with its own file; safe to run again."
 
     def handle(self, *args: Any, **options: Any) -> None:
         call_command("load_cluster", OWN_FILE, stdout=self.stdout, stderr=self.stderr)

@@ -97,7 +97,7 @@ def test_a_code_that_is_asked_for_while_a_worker_waits_for_its_moment_has_that_m
         pauses.append(seconds)
 
     monkeypatch.setattr(delivery.time, "sleep", meanwhile)
-    monkeypatch.setattr(delivery, "TURN", 3.5)
+    monkeypatch.setattr(delivery, "RUN_SECONDS", 3.5)
     delivery.deliver_due()
     assert sink.recipients[0] == "laukia@example.org"
     assert state(announcement)[1] <= 1
