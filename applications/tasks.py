@@ -10,10 +10,11 @@ from django.db import transaction
 from django.utils import timezone
 
 from applications import emails
+from applications.exceptions import Refused
 from applications.models import Application, Status
 from applications.models.application import REMINDERS_AT
 from applications.workflow import balloting, joining
-from applications.workflow.transitions import Refused, Verb
+from applications.workflow.transitions import Verb
 from cluster_portal.operations.checks.finding import Finding, fault, fine
 from cluster_portal.operations.checks.work import by_the_clock
 from cluster_portal.operations.metrics import Figure

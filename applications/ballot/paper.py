@@ -13,10 +13,10 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext
 
+from applications.exceptions import Refused, VotingClosed
 from applications.models import Application, Ballot, Status, Vote
 from applications.permissions import may_see_ballot
 from applications.vote_links import VoteLink
-from applications.workflow.transitions import Refused, VotingClosed
 from cluster_portal.base.requests.emailed_links import (
     NOT_VALID,
     OPEN_AGAIN,

@@ -15,13 +15,13 @@ from django.views.decorators.http import require_safe
 
 from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm
 from applications.ballot.paper import Paper, by_link, by_log_in, for_voters, typed_words
+from applications.exceptions import Refused
 from applications.form.attachments import attachment_response
 from applications.minutes import LANGUAGES, checked_pdf
 from applications.models import Application, Attachment, Minutes, Scan, Status, Vote
 from applications.models.revision import clarifications
 from applications.permissions import may_see_minutes, may_see_scan
 from applications.workflow import voting
-from applications.workflow.transitions import Refused
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.unsent import keeps_typed
 from cluster_portal.desk.entrance import asks_staff

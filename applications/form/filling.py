@@ -17,6 +17,7 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from applications.exceptions import Incomplete, Refused, WrongStatus
 from applications.form.forms import SECTION_FORMS, SectionForm, worded
 from applications.form.sections import (
     SECTION_TITLES,
@@ -30,7 +31,6 @@ from applications.models import ONE_OPEN_APPLICATION, Application, DraftEdit, Se
 from applications.permissions import is_applicant, may_edit, may_see_status
 from applications.workflow import joining
 from applications.workflow.joining import CONFIRM
-from applications.workflow.transitions import Incomplete, Refused, WrongStatus
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.changes import values

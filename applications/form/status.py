@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_safe
 
 from applications import copies, emails
+from applications.exceptions import Refused, WrongStatus
 from applications.form.filling import moved_on, own_application
 from applications.form.sections import answers, missing_with_addresses, next_section, section_address, tasks
 from applications.models import Application, DecisionRule, Section, Status
@@ -26,7 +27,6 @@ from applications.models.rule import voting_time
 from applications.permissions import is_applicant, may_edit, may_withdraw
 from applications.workflow import joining
 from applications.workflow.admission import already_member, member_to_be
-from applications.workflow.transitions import Refused, WrongStatus
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed

@@ -7,9 +7,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from applications import emails
+from applications.exceptions import AlreadyKnown
 from applications.minutes import issue_admission
 from applications.models import Application, Colleague, Status
-from applications.workflow.transitions import Actor, AlreadyKnown, HistoryLine, required_text, set_status, verb
+from applications.workflow.transitions import Actor, HistoryLine, required_text, set_status, verb
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.mail.words import Words

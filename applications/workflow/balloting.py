@@ -8,21 +8,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from applications import emails
+from applications.exceptions import Refused
 from applications.minutes import issue
 from applications.models import Application, Ballot, DecisionRule, Status
 from applications.models.application import end_of_day
 from applications.workflow.admission import already_member
 from applications.workflow.joining import is_not_told_of_a_rejection
-from applications.workflow.transitions import (
-    Actor,
-    HistoryLine,
-    Refused,
-    required_text,
-    set_status,
-    tell_moment,
-    update,
-    verb,
-)
+from applications.workflow.transitions import Actor, HistoryLine, required_text, set_status, tell_moment, update, verb
 from cluster_portal.base.database import lock_table
 from members.models import Member, User
 

@@ -8,11 +8,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from applications import emails
+from applications.exceptions import AlreadyKnown, Refused
 from applications.models import Application, Ballot, ClosingReason, Status
 from applications.workflow.admission import already_member, refuse_duplicate
 from applications.workflow.balloting import decided_already
 from applications.workflow.joining import DAYS_TO_ANSWER, is_not_told_of_a_rejection, set_status_unless_duplicate
-from applications.workflow.transitions import Actor, AlreadyKnown, HistoryLine, Refused, required_text, set_status, verb
+from applications.workflow.transitions import Actor, HistoryLine, required_text, set_status, verb
 from cluster_portal.base.database import lock_table
 from members.models import User
 

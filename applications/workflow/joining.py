@@ -11,20 +11,10 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import copies, emails
+from applications.exceptions import AlreadyKnown, Incomplete, Refused
 from applications.models import ONE_OPEN_APPLICATION, Application, Ballot, DecisionRule, Revision, Status
 from applications.workflow.admission import refuse_duplicate
-from applications.workflow.transitions import (
-    Actor,
-    AlreadyKnown,
-    HistoryLine,
-    Incomplete,
-    Refused,
-    check,
-    required_text,
-    set_status,
-    update,
-    verb,
-)
+from applications.workflow.transitions import Actor, HistoryLine, check, required_text, set_status, update, verb
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.dates import day_until_now
 from members.models import User

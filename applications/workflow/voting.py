@@ -10,20 +10,11 @@ from django.utils import formats, timezone
 from django.utils.translation import gettext as _
 
 from applications import emails
+from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed
 from applications.models import Application, Ballot, Recusal, Scan, Status, Vote
 from applications.vote_links import VoteLink
 from applications.workflow.balloting import ENDS, being_counted, settle
-from applications.workflow.transitions import (
-    Actor,
-    LinkSpent,
-    NotEntitled,
-    Refused,
-    VotingClosed,
-    check,
-    required_text,
-    update,
-    verb,
-)
+from applications.workflow.transitions import Actor, check, required_text, update, verb
 from cluster_portal.base.dates import day_until_now
 from members.models import Member, User
 from members.permissions import founder_of, waits_until

@@ -7,10 +7,10 @@ from django.db import connection, transaction
 from django.test import Client
 from django.urls import reverse
 
+from applications.exceptions import AlreadyKnown, Refused, WrongStatus
 from applications.models import Application, DecisionRule, Minutes, Status
 from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, joining, voting
-from applications.workflow.transitions import AlreadyKnown, Refused, WrongStatus
 from members.models import Member
 from news.models import Post
 from tests import factories

@@ -6,9 +6,10 @@ import pytest
 from django.db import DatabaseError, connection, transaction
 from django.utils import timezone
 
+from applications.exceptions import Refused, VotingClosed
 from applications.models import Ballot, Recusal, Vote
 from applications.workflow import balloting, voting
-from applications.workflow.transitions import Refused, VotingClosed, guard_lifted
+from applications.workflow.transitions import guard_lifted
 from tests import factories
 from tests.applications.guarded import (
     CHANGES,

@@ -10,10 +10,11 @@ from django.urls import reverse
 from django.utils import timezone, translation
 
 from applications import tasks
+from applications.exceptions import Refused, VotingClosed
 from applications.models import Application, Ballot, DecisionRule, Status
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
-from applications.workflow.transitions import Refused, VotingClosed, guard_lifted
+from applications.workflow.transitions import guard_lifted
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
 from tests import factories

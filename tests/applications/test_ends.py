@@ -8,10 +8,11 @@ from django.urls import reverse
 from django.utils import timezone
 
 from applications import tasks
+from applications.exceptions import AlreadyKnown, Refused
 from applications.models import Application, ClosingReason, Status
 from applications.models.application import FOR_APPLICANT
 from applications.workflow import admission, balloting, closing, joining
-from applications.workflow.transitions import VERBS, Actor, AlreadyKnown, Refused
+from applications.workflow.transitions import VERBS, Actor
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member
 from tests import factories

@@ -17,10 +17,11 @@ from django.db import connection, transaction
 from django.utils import timezone
 
 from applications import emails, tasks
+from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed, WrongStatus
 from applications.models import Application, Ballot, ClosingReason, DecisionRule, Minutes, Status, Vote
 from applications.vote_links import VoteLink
 from applications.workflow import balloting
-from applications.workflow.transitions import VERBS, Actor, LinkSpent, NotEntitled, Refused, VotingClosed, WrongStatus
+from applications.workflow.transitions import VERBS, Actor
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.people.voters import create_voter

@@ -9,9 +9,9 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from django.utils import timezone
 
+from applications.exceptions import Refused
 from applications.models import Scan, Status, Vote
 from applications.workflow import balloting, voting
-from applications.workflow.transitions import Refused
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from tests import factories
 from tests.applications.test_form_attachments import PDF, bomb, locked

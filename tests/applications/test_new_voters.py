@@ -9,11 +9,11 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone, translation
 
+from applications.exceptions import NotEntitled
 from applications.minutes_words import words_of
 from applications.models import Vote
 from applications.vote_links import VoteLink
 from applications.workflow import voting
-from applications.workflow.transitions import NotEntitled
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User

@@ -6,19 +6,12 @@ import pytest
 from django.utils import timezone, translation
 
 from applications import tasks
+from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed, WrongStatus
 from applications.minutes_words import words_of
 from applications.models import Application, Ballot, DecisionRule, Status, Vote
 from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, closing, voting
-from applications.workflow.transitions import (
-    VERBS,
-    Actor,
-    LinkSpent,
-    NotEntitled,
-    Refused,
-    VotingClosed,
-    WrongStatus,
-)
+from applications.workflow.transitions import VERBS, Actor
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import take_step

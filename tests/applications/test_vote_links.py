@@ -7,10 +7,10 @@ from django.core import signing
 from django.urls import reverse
 from django.utils import timezone
 
+from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed
 from applications.models import Application, Status
 from applications.vote_links import VoteLink, signer
 from applications.workflow import balloting, voting
-from applications.workflow.transitions import LinkSpent, NotEntitled, Refused, VotingClosed
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative

@@ -14,19 +14,11 @@ from django.db import IntegrityError, transaction
 from django.utils import timezone
 
 from applications.desk.steps import next_steps
+from applications.exceptions import AlreadyKnown, Incomplete, NotEntitled, Refused, VotingClosed, WrongStatus
 from applications.models import Application, DecisionRule, Status
 from applications.models.application import end_of_day
 from applications.workflow import admission, balloting, closing, joining, voting
-from applications.workflow.transitions import (
-    VERBS,
-    Actor,
-    AlreadyKnown,
-    Incomplete,
-    NotEntitled,
-    Refused,
-    VotingClosed,
-    WrongStatus,
-)
+from applications.workflow.transitions import VERBS, Actor
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
 from tests import factories

@@ -19,9 +19,9 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
+from applications.exceptions import NotEntitled
 from applications.models import Application, Status, Vote
 from applications.workflow import joining, voting
-from applications.workflow.transitions import NotEntitled
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, Municipality, Representative, User

@@ -9,9 +9,9 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import translation
 
+from applications.exceptions import NotEntitled
 from applications.models import Status
 from applications.workflow import voting
-from applications.workflow.transitions import NotEntitled
 from members.desk.steps import STEPS, StepRefused, take_step
 from members.models import Member
 from members.people.voters import create_voter

@@ -16,6 +16,7 @@ from django.urls import Resolver404, URLResolver, get_resolver, resolve
 from django.utils import translation
 from ninja import NinjaAPI
 
+from applications import exceptions
 from applications.ballot.forms import BallotForm
 from applications.form.filling import ConsentForm
 from applications.form.forms import SECTION_FORMS
@@ -136,6 +137,13 @@ def verbs() -> Iterator[str]:
         yield from (path, *(f"{path} {argument}" for argument in signature(verb.act).parameters))
 
 
+def refusals() -> Iterator[str]:
+    """What those who call a verb catch."""
+    for name, value in vars(exceptions).items():
+        if isinstance(value, type) and issubclass(value, exceptions.Refused):
+            yield f"{exceptions.__name__}.{name}"
+
+
 def migrations() -> Iterator[str]:
     """With the SQL that they read, and not what is written after each `migrate`."""
     for folder in OURS:
@@ -159,5 +167,6 @@ KINDS = {
     "make": lambda: re.findall(r"^([a-z]+):.*## ", (ROOT / "Makefile").read_text(), re.M),
     "migration": migrations,
     "model": models,
+    "refusal": refusals,
     "verb": verbs,
 }
