@@ -15,15 +15,17 @@ from django.db.models import F, Max, Q, QuerySet
 from django.db.models.functions import Now
 
 from cluster_portal.mail.conversation import TO_TAKE
-from cluster_portal.mail.models import OutgoingMail, Stoppage
+from cluster_portal.mail.models import OutgoingMail, Pace, Stoppage
+from cluster_portal.mail.pace import RUN_SECONDS, farthest_moment
 
 logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status
 Result = TypeVar("Result")
 
 RECONNECT = 60.0  # seconds for which an outcome waits for a database that went away
-# One conversation with all its time-outs, and that
-LEASE = timedelta(seconds=5 * settings.EMAIL_TIMEOUT + TO_TAKE + RECONNECT)
+# One conversation with all its time-outs, another one of urgent mail meanwhile, and that
+LEASE = timedelta(seconds=2 * (5 * settings.EMAIL_TIMEOUT + TO_TAKE) + RECONNECT)
+AT_WORK = timedelta(seconds=2 * RUN_SECONDS)  # whoever has claimed nothing for so long is dead, or wants help
 FARTHEST = timedelta(hours=5)  # no email waits longer for its next try
 
 
@@ -40,21 +42,36 @@ def queue_age() -> timedelta:
     return max(filter(None, [waits, stands]), default=timedelta())
 
 
-def claim(*, urgent_first: bool = True) -> OutgoingMail | None:
-    """Mark the email whose turn it is as being sent; None when none is due."""
+def others_at_work() -> bool:
+    """Whether another worker is at the outbox: it claimed an email just now, or the next moment of the rate is taken.
+
+    An email that a dead worker left `sending` says nothing, whether its claim is old or, the clock having been put back,
+    still to come.
+    """
+    claimed = OutgoingMail.objects.filter(status=Status.SENDING, claimed_at__gt=Now() - AT_WORK, claimed_at__lte=Now())
+    paced = Pace.objects.filter(next_at__gt=Now(), next_at__lte=farthest_moment())
+    return claimed.exists() or bool(settings.MAIL_RATE and paced.exists())
+
+
+def claim(urgent: bool | None = None) -> OutgoingMail | None:
+    """Mark the email whose turn it is as being sent; None when none is due.
+
+    What a person waits for comes first; `urgent` asks for nothing else, or for none of that.
+    """
     mine = uuid4()
 
     def work(again: bool) -> OutgoingMail | None:
         claimed = OutgoingMail.objects.select_related("content").filter(status=Status.SENDING, claim=mine)
-        return (claimed.first() if again else None) or take(mine, urgent_first)
+        return (claimed.first() if again else None) or take(mine, urgent)
 
     return persist(work)
 
 
 @transaction.atomic
-def take(mine: UUID, urgent_first: bool) -> OutgoingMail | None:
+def take(mine: UUID, urgent: bool | None) -> OutgoingMail | None:
     """Claim the first of what is due that no other worker is claiming."""
-    waiting = due().select_related("content").order_by("-urgent" if urgent_first else "urgent", "due_at", "pk")
+    waiting = due() if urgent is None else due().filter(urgent=urgent)
+    waiting = waiting.select_related("content").order_by("-urgent", "due_at", "pk")
     mail = waiting.select_for_update(skip_locked=True, of=("self",)).first()
     if mail:
         mail.status, mail.claim, mail.attempts = Status.SENDING, mine, mail.attempts + 1
@@ -80,9 +97,14 @@ def persist(work: Callable[[bool], Result]) -> Result:
             time.sleep(0.2)
 
 
-def mark_abandoned() -> None:
-    """Emails whose worker died mid-send become `uncertain`, at once those that it claimed before the clock was put back."""
-    left = Q(claimed_at__lt=Now() - LEASE) | Q(claimed_at__gt=Now() + LEASE)
-    OutgoingMail.objects.filter(left, status=Status.SENDING).update(
+def mark_abandoned() -> int:
+    """Emails whose worker died mid-send become `uncertain`; returns how many.
+
+    A claim that is still to come was made before the clock was put back: its lease begins now, or it might not end for
+    hours.
+    """
+    sending = OutgoingMail.objects.filter(status=Status.SENDING)
+    sending.filter(claimed_at__gt=Now()).update(claimed_at=Now())
+    return sending.filter(claimed_at__lt=Now() - LEASE).update(
         status=Status.UNCERTAIN, error="The worker stopped while the mail was being sent."
     )

@@ -3,7 +3,10 @@
 import logging
 import re
 import smtplib
+import time
+from collections.abc import Callable
 from enum import Enum
+from select import select
 
 from django.conf import settings
 from django.core.mail.backends.smtp import EmailBackend
@@ -19,6 +22,7 @@ logger = logging.getLogger(__name__)
 # Seconds in which a server that has the content may answer. RFC 5321, 4.5.3.2.6, gives it ten minutes: who asks sooner whether it
 # has the email may send it twice.
 TO_TAKE = max(120, settings.EMAIL_TIMEOUT)
+LOOK = 0.2  # seconds: how long an urgent mail waits for a worker that waits itself
 
 
 class About(Enum):
@@ -37,6 +41,10 @@ class Refusal(Exception):
         super().__init__(said(code, answer))
 
 
+class NotTaken(Exception):
+    """The conversation broke before the mail's content began: the server cannot have it."""
+
+
 class Unknown(Exception):
     """The conversation broke after the content began: the server may have it or not."""
 
@@ -53,28 +61,47 @@ def reason(error: Exception) -> str:
     return str(error)
 
 
-def converse(server: smtplib.SMTP, mail: OutgoingMail) -> None:
-    """Hand one email to the server. Raises Refusal or Unknown, and errors of smtplib where the server cannot have the email.
+def converse(smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], None]) -> None:
+    """Hand one email to the server; `meanwhile` is done again and again while it takes its time over the content. Raises Refusal,
+    NotTaken or Unknown.
 
-    `sendmail` does the same at once, but does not tell how far a conversation came that broke.
+    The commands are given one by one, not by `sendmail`, because only so is it known how far a broken one
+    came.
     """
+    server = smtp.connection
+    if server is None:
+        raise NotTaken("not connected")
     sender = written(identity().sender_email, About.SESSION)
     recipient = written(mail.to, About.ADDRESS)
     content = re.sub(rb"(?m)^\.", b"..", message_bytes(mail))  # RFC 5321, 4.5.2: a leading full stop is doubled
-    expect_yes(About.SESSION, *server.mail(sender))
-    expect_yes(About.ADDRESS, *server.rcpt(recipient))
-    expect_yes(About.MAIL, *server.docmd("DATA"), yes=3)
-    connection = required(server.sock)
-    connection.settimeout(TO_TAKE)
+    try:
+        greet(server)
+        expect(250, About.SESSION, *server.mail(sender))
+        expect(250, About.ADDRESS, *server.rcpt(recipient))
+        expect(354, About.MAIL, *server.docmd("DATA"))
+    except Refusal:
+        quietly_reset(server)
+        raise
+    except (OSError, smtplib.SMTPException) as error:
+        raise NotTaken(error) from error
     try:
         server.send(content.removesuffix(b"\r\n") + b"\r\n.\r\n")
+        wait(server, meanwhile)
         code, answer = server.getreply()
     except (OSError, smtplib.SMTPException) as error:
         raise Unknown(error) from error
-    connection.settimeout(settings.EMAIL_TIMEOUT)
     if not 200 <= code < 600:  # no answer of SMTP, so it says neither yes nor no
         raise Unknown(said(code, answer))
-    expect_yes(About.MAIL, code, answer)
+    expect(250, About.MAIL, code, answer)
+
+
+def wait(server: smtplib.SMTP, meanwhile: Callable[[], None]) -> None:
+    """Until the server says something. Raises TimeoutError."""
+    end = time.monotonic() + TO_TAKE
+    while not select([required(server.sock)], [], [], LOOK)[0]:
+        if time.monotonic() > end:
+            raise TimeoutError(f"no answer within {TO_TAKE} s")
+        meanwhile()
 
 
 def written(address: str, about: About) -> str:
@@ -85,11 +112,21 @@ def written(address: str, about: About) -> str:
         raise Refusal(about, 553, str(error).encode()) from error
 
 
-def expect_yes(about: About, code: int, answer: bytes | str, yes: int = 2) -> None:
-    """Raises Refusal unless the server's answer begins with `yes`, SMTPServerDisconnected where it takes its leave (421)."""
+def greet(server: smtplib.SMTP) -> None:
+    """Say hello once a connection. Raises Refusal where the server wants nothing to do with us."""
+    try:
+        server.ehlo_or_helo_if_needed()
+    except smtplib.SMTPHeloError as error:
+        expect(250, About.SESSION, error.smtp_code, error.smtp_error)
+
+
+def expect(wanted: int, about: About, code: int, answer: bytes | str) -> None:
+    """Raises Refusal unless the server's answer is of the wanted hundred, NotTaken where it takes its leave
+    (421).
+    """
     if code == 421:
-        raise smtplib.SMTPServerDisconnected(said(code, answer))
-    if code // 100 != yes:
+        raise NotTaken(said(code, answer))
+    if code // 100 != wanted // 100:
         answer = answer.encode() if isinstance(answer, str) else answer
         raise Refusal(meant(about, code, answer), code, answer)
 
@@ -114,6 +151,16 @@ def meant(about: About, code: int, answer: bytes) -> About:
     if about is About.ADDRESS and (of_the_system or (code == 554 and not reason.startswith(("1.", "2.")))):
         return About.MAIL
     return about
+
+
+def quietly_reset(server: smtplib.SMTP) -> None:
+    """End a refused conversation so that the next email can begin; a server that hangs up is found out by that
+    one.
+    """
+    try:
+        server.rset()
+    except (OSError, smtplib.SMTPException) as error:
+        logger.info("mail server gone after a refusal: %s", error)
 
 
 def close(smtp: EmailBackend | None) -> None:

@@ -7,29 +7,34 @@ for a conversation that breaks after the mail's content began to flow; one that 
 again.
 
 An email is claimed when its turn comes, not in a batch, and what became of it is recorded before the next: a kill leaves at most
-one email a worker in doubt, and those that the server has just refused.
+one email a worker in doubt.
 """
 
+import logging
 import smtplib
 import time
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
 from datetime import timedelta
+from math import inf
 from typing import Any
 
 from django.conf import settings
 from django.core.mail.backends.smtp import EmailBackend
-from django.db import transaction
+from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import Case, Value, When
 from django.db.models.functions import Now
 
-from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity, read_once
+from cluster_portal.mail import stoppage
 from cluster_portal.mail.claims import claim, due, mark_abandoned, persist
-from cluster_portal.mail.conversation import About, Refusal, Unknown, close, converse, reason
+from cluster_portal.mail.conversation import LOOK, About, NotTaken, Refusal, Unknown, close, converse, reason
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.outbox import closed_addresses
-from cluster_portal.mail.pace import RUN_SECONDS, reserve_moment
-from cluster_portal.mail.stoppage import LONGEST_STOP, growing_pause, stop
+from cluster_portal.mail.pace import RUN_SECONDS, may_go_ahead, reserve_moment
+from cluster_portal.mail.stoppage import LONGEST_STOP, growing_pause
 
+logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status
 
 MAX_ATTEMPTS = 36  # with the pauses some four days, as RFC 5321, 4.5.4.1, asks for
@@ -39,8 +44,14 @@ DOUBTS = 3  # emails refused one after another: it is not they that are refused
 DOUBTED = 1.5 * LONGEST_STOP  # when all is stopped, others are tried before those that were refused
 
 
-class TakesNothing(Exception):
-    """The server takes no mail of ours, whichever it is: its answer."""
+@dataclass
+class Attempt:
+    """What became of one claimed mail, not yet recorded; `refused` is what the server refused, if for good or all."""
+
+    mail: OutgoingMail
+    status: str
+    fields: dict[str, Any] = field(default_factory=dict)
+    refused: About | None = None
 
 
 def can_send() -> bool:
@@ -65,128 +76,185 @@ def deliver_due() -> int:
 class DeliveryRun:
     """One worker's run through the outbox: `RUN_SECONDS` seconds at most, over one connection (None: a demo's pretence)."""
 
-    def __init__(self, smtp: EmailBackend | None) -> None:
-        self.smtp, self.end, self.sent = smtp, time.monotonic() + RUN_SECONDS, 0
-        self.refused: list[tuple[OutgoingMail, str]] = []  # since one was taken, and not for their addresses
-        self.doubts = 1 if Stoppage.objects.exists() else DOUBTS
+    def __init__(self, smtp: EmailBackend | None, *, is_aside: bool = False) -> None:
+        self.smtp, self.end, self.is_aside = smtp, time.monotonic() + RUN_SECONDS, is_aside
+        self.takes_urgent = True
+        self.doubted: list[Attempt] = []
         self.closed = closed_addresses()
         self.urgent_in_a_row = Pace.objects.values_list("urgent_in_a_row", flat=True).first() or 0
 
     def run(self) -> int:
         """Send until nothing is due or time is up; returns how many were sent."""
+        sent = 0
         try:
             while time.monotonic() < self.end and self.connected() and (mail := self.next_mail()):
-                self.deliver(mail)
-            self.settle_refused(Status.FAILED)
-        except TakesNothing as answer:
-            self.settle_refused(Status.QUEUED, due_at=Now() + DOUBTED)
-            stop(str(answer))
+                attempt = self.tried(mail)
+                self.record(self.weighed(attempt))
+                sent += attempt.status == Status.SENT
+                if self.is_refused(attempt):
+                    if not self.is_aside:  # what a second connection is refused says nothing of the first
+                        self.stop(attempt.fields["error"])
+                    break
         finally:
+            self.fail_doubted()
             close(self.smtp)
             Pace.objects.update(urgent_in_a_row=self.urgent_in_a_row)
-        return self.sent
+        return sent
 
     def connected(self) -> bool:
-        """Whether there is a connection, or mail for one. Raises TakesNothing where the server cannot be spoken to."""
+        """Whether the server can be spoken to; where it cannot, all that is due waits."""
         if self.smtp is None or self.smtp.connection:
             return True
         if not due().exists():
             return False
         try:
             self.smtp.open()
-            required(self.smtp.connection).ehlo_or_helo_if_needed()
         except (OSError, smtplib.SMTPException) as error:
-            raise TakesNothing(reason(error)) from error
+            if not self.is_aside:  # the server speaks to us already, and may want no second connection
+                self.stop(reason(error))
+            return False
         return True
+
+    def let_urgent_go(self) -> None:
+        """While the server takes its time over an email, what a person waits for goes over another connection; if it takes nothing
+        there, not again in this run.
+        """
+        try:
+            if self.takes_urgent and due().filter(urgent=True).exists():
+                self.takes_urgent = DeliveryRun(EmailBackend(), is_aside=True).run() > 0
+        except (OperationalError, InterfaceError) as error:  # what becomes of the email at hand must still be recorded
+            logger.warning("database not reached: %s", error)
+            connection.close()
 
     def next_mail(self) -> OutgoingMail | None:
         """The mail whose turn it is, claimed; None where none is due, or MAIL_RATE lets none go in this run."""
-        if settings.MAIL_RATE:
-            urgent = due().order_by("-urgent").values_list("urgent", flat=True).first()
-            if urgent is None or (pause := reserve_moment(self.end - time.monotonic(), is_urgent=urgent)) is None:
-                return None
-            time.sleep(pause)
-        mail = claim(urgent_first=self.urgent_in_a_row < IN_A_ROW)
+        if not settings.MAIL_RATE:
+            return self.others_turn() or self.claim(urgent=self.is_aside or None)
+        if may_go_ahead() and (mail := self.others_turn() or self.claim(urgent=True)):
+            reserve_moment(inf)  # it waits for none; the others wait the longer
+            return mail
+        return self.paced_mail() if due().exists() and not self.is_aside else None
+
+    def others_turn(self) -> OutgoingMail | None:
+        """An email that nobody waits for, after several of the urgent ones."""
+        if self.is_aside or self.urgent_in_a_row < IN_A_ROW:
+            return None
+        self.urgent_in_a_row = 0
+        return self.claim(urgent=False)
+
+    def paced_mail(self) -> OutgoingMail | None:
+        """Wait for the next moment of the operator's rate; an urgent mail that is queued meanwhile has it at once."""
+        pause = reserve_moment(self.end - time.monotonic())
+        if pause is None:
+            return None
+        moment = time.monotonic() + pause
+        while (left := moment - time.monotonic()) > 0:
+            time.sleep(min(left, LOOK))
+            if mail := self.claim(urgent=True):
+                return mail
+        return self.claim()
+
+    def claim(self, urgent: bool | None = None) -> OutgoingMail | None:
+        mail = claim(urgent)
         if mail:
             self.urgent_in_a_row = self.urgent_in_a_row + 1 if mail.urgent else 0
         return mail
 
-    def deliver(self, mail: OutgoingMail) -> None:
-        """Send a claimed email, unless its recipient's account was closed since it was queued, and record what became of it. Raises
-        TakesNothing.
-        """
+    def tried(self, mail: OutgoingMail) -> Attempt:
+        """Send the mail, unless its recipient's account was closed since it was queued."""
         if mail.to.lower() in self.closed:
-            record(mail, Status.DISCARDED)
-            return
-        try:
-            if self.smtp:
-                converse(required(self.smtp.connection), mail)
-        except Refusal as refusal:
-            close(self.smtp)
-            self.weigh(mail, refusal)
-        except Unknown as error:
-            close(self.smtp)
-            record(mail, Status.UNCERTAIN, error=str(error))
-        except (OSError, smtplib.SMTPException) as error:
-            close(self.smtp)
-            postpone(mail, reason(error))
-        else:
-            record(mail, Status.SENT, sent_at=Now(), error="")
-            self.sent, self.doubts = self.sent + 1, DOUBTS
-            self.settle_refused(Status.FAILED)
+            return Attempt(mail, Status.DISCARDED)
+        return send(mail, self.smtp, (lambda: None) if self.is_aside else self.let_urgent_go)
 
-    def weigh(self, mail: OutgoingMail, refusal: Refusal) -> None:
-        """Record a refusal; where it is not known yet whether the server would take any mail, wait for its answer to the next."""
-        answer = str(refusal)
-        if refusal.about is About.SESSION:
-            record(mail, Status.QUEUED, error=answer, attempts=mail.attempts - 1)
-            raise TakesNothing(answer)
-        if refusal.code < 500:
-            postpone(mail, answer)
-        elif refusal.about is About.ADDRESS:
-            record(mail, Status.FAILED, error=answer)
-            address, said = mail.to.lower(), {"answer": answer}
-            persist(lambda _again: BadAddress.objects.update_or_create(address=address, defaults=said))
-        else:
-            self.refused.append((mail, answer))
-            if len(self.refused) >= self.doubts:
-                raise TakesNothing(answer)
+    def weighed(self, attempt: Attempt) -> Attempt:
+        """What is to be recorded: an email that is refused, and not for its address, waits until it is known whether the
+        server takes others.
+        """
+        if attempt.status == Status.SENT:
+            self.fail_doubted()
+        if attempt.refused is not About.MAIL:
+            return attempt
+        self.doubted.append(attempt)
+        waits = postponed(attempt.mail, attempt.fields["error"])
+        return replace(waits, fields={**waits.fields, "due_at": Now() + DOUBTED})
 
-    def settle_refused(self, status: str, **fields: Any) -> None:
-        """Record those that were refused: they have failed if the server takes others, and else wait."""
-        while self.refused:
-            mail, answer = self.refused.pop(0)
-            record(mail, status, error=answer, **fields)
+    def is_refused(self, attempt: Attempt) -> bool:
+        """Whether the server takes no mail of ours, whichever it is."""
+        if attempt.refused is not About.MAIL:
+            return attempt.refused is About.SESSION
+        is_stopped = persist(lambda _again: Stoppage.objects.exists())
+        return len(self.doubted) >= (1 if is_stopped else DOUBTS)
 
+    def stop(self, answer: str) -> None:
+        """End the run: all that is due waits, what was refused before included."""
+        self.doubted.clear()
+        stoppage.stop(answer)
 
-def postpone(mail: OutgoingMail, answer: str) -> None:
-    """Try again after a growing pause, or give up after `MAX_ATTEMPTS`."""
-    if mail.attempts >= MAX_ATTEMPTS:
-        record(mail, Status.FAILED, error=answer)
-    else:
-        record(mail, Status.QUEUED, error=answer, due_at=Now() + growing_pause(mail.attempts, LONGEST_RETRY))
+    def fail_doubted(self) -> None:
+        """It was they that the server refused."""
+        for attempt in self.doubted:
+            self.record(attempt)
+        self.doubted.clear()
 
-
-def record(mail: OutgoingMail, status: str, **fields: Any) -> None:
-    """Write down what became of an email, however often the database goes away meanwhile. Whoever claimed it knows that best, even
-    after the lease ran out.
-    """
-    of_mail = OutgoingMail.objects.filter(pk=mail.pk, claim=mail.claim, status__in=[Status.SENDING, Status.UNCERTAIN])
-    if status in (Status.QUEUED, Status.FAILED):  # what was recalled meanwhile is wanted no more
-        fields["status"] = Case(When(recalled=True, then=Value(Status.DISCARDED)), default=Value(status))
-    else:
-        fields["status"] = status
-    wiped = mail.content_id if mail.confidential and status != Status.QUEUED and not settings.DEMO else None
-    if wiped:
-        fields["content"] = None
+    def record(self, attempt: Attempt) -> None:
+        """Write down what became of an email, however often the database goes away meanwhile."""
+        persist(lambda _again: self.write_down(attempt))
 
     @transaction.atomic
-    def write(_again: bool) -> None:
-        of_mail.update(**fields)
+    def write_down(self, attempt: Attempt) -> None:
+        """Whoever claimed the email knows best what became of it, even after the lease ran out. It says something of the address and
+        of the server as well.
+        """
+        mail, fields = attempt.mail, dict(attempt.fields)
+        final = attempt.status != Status.QUEUED
+        wiped = mail.content_id if mail.confidential and final and not settings.DEMO else None
+        if wiped:
+            fields["content"] = None
+        status = Case(When(recalled=True, then=Value(Status.DISCARDED)), default=Value(Status.QUEUED))
+        mine = [Status.SENDING, Status.UNCERTAIN, Status.QUEUED]  # queued: where it was doubted first
+        OutgoingMail.objects.filter(pk=mail.pk, claim=mail.claim, status__in=mine).update(
+            status=attempt.status if final else status, **fields
+        )
         if wiped:
             Content.objects.filter(pk=wiped, mails=None).delete()
-        if status == Status.SENT:
-            BadAddress.objects.filter(address=mail.to.lower()).delete()
+        address = mail.to.lower()
+        if attempt.refused is About.ADDRESS:
+            BadAddress.objects.update_or_create(address=address, defaults={"answer": attempt.fields["error"]})
+        elif attempt.status == Status.SENT:
+            BadAddress.objects.filter(address=address).delete()
             Stoppage.objects.all().delete()
 
-    persist(write)
+
+def send(mail: OutgoingMail, smtp: EmailBackend | None, meanwhile: Callable[[], None]) -> Attempt:
+    """Send one claimed mail; returns what became of it. `meanwhile`: see `converse`."""
+    try:
+        if smtp:
+            converse(smtp, mail, meanwhile)
+    except Refusal as refusal:
+        return refused(mail, refusal)
+    except NotTaken as error:
+        close(smtp)
+        return postponed(mail, str(error))
+    except Unknown as error:
+        close(smtp)
+        return Attempt(mail, Status.UNCERTAIN, {"error": str(error)})
+    return Attempt(mail, Status.SENT, {"sent_at": Now(), "error": ""})
+
+
+def refused(mail: OutgoingMail, refusal: Refusal) -> Attempt:
+    """What a refusal makes of the mail; one of the session costs it no attempt."""
+    if refusal.about is About.SESSION:
+        fields = {"error": str(refusal), "attempts": mail.attempts - 1}
+        return Attempt(mail, Status.QUEUED, fields, refusal.about)
+    if refusal.code < 500:
+        return postponed(mail, str(refusal))
+    return Attempt(mail, Status.FAILED, {"error": str(refusal)}, refusal.about)
+
+
+def postponed(mail: OutgoingMail, answer: str) -> Attempt:
+    """Try again after a growing pause, or give up after `MAX_ATTEMPTS`."""
+    if mail.attempts >= MAX_ATTEMPTS:
+        return Attempt(mail, Status.FAILED, {"error": answer})
+    return Attempt(
+        mail, Status.QUEUED, {"error": answer, "due_at": Now() + growing_pause(mail.attempts, LONGEST_RETRY)}
+    )

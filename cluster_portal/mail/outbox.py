@@ -266,4 +266,4 @@ def old_contents(keep: timedelta) -> QuerySet[Content]:
 
 def prune(keep: timedelta) -> int:
     """Delete the old contents; returns how many. The line of each email stays: to whom, when, about what."""
-    return old_contents(keep).delete()[1].get(Content._meta.label, 0)
+    return old_contents(keep).only("pk").delete()[1].get(Content._meta.label, 0)

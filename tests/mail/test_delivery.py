@@ -10,6 +10,7 @@ from uuid import uuid4
 
 import pytest
 from django.db import OperationalError
+from django.db.models import F
 from django.utils import timezone
 
 from cluster_portal.base.required import required
@@ -263,10 +264,10 @@ def test_what_is_taken_back_while_it_is_on_its_way_is_not_tried_again(sink, monk
     mail = queued()
     converse = delivery.converse
 
-    def meanwhile(server, one):
+    def meanwhile(smtp, one, waiting):
         assert OutgoingMail.objects.all().recall() == 1
         assert state(mail)[0] == "sending"
-        converse(server, one)
+        converse(smtp, one, waiting)
 
     monkeypatch.setattr(delivery, "converse", meanwhile)
     sink.at_data = answer
@@ -278,7 +279,7 @@ def test_what_is_taken_back_while_it_is_on_its_way_is_not_tried_again(sink, monk
 def test_a_late_outcome_does_not_touch_what_another_worker_has_claimed_since(sink, monkeypatch, late):
     mail = queued()
 
-    def meanwhile(server, one):
+    def meanwhile(smtp, one, waiting):
         OutgoingMail.objects.update(claim=uuid4())  # given up, sent again by hand, and claimed by another worker
         if late:
             raise late
@@ -292,7 +293,7 @@ def test_a_late_outcome_does_not_touch_what_another_worker_has_claimed_since(sin
 def test_whoever_sent_it_knows_best_even_after_the_lease(sink, monkeypatch, late, status):
     mail = queued()
 
-    def meanwhile(server, one):
+    def meanwhile(smtp, one, waiting):
         OutgoingMail.objects.update(status="uncertain")
         if late:
             raise late
@@ -337,15 +338,31 @@ def short_run(monkeypatch):
 
 
 @pytest.mark.usefixtures("short_run")
-def test_a_run_that_leaves_some_behind_asks_for_the_next_one_but_no_sweep_begins_a_second_chain(woken):
+def test_a_run_that_leaves_some_behind_asks_for_the_next_one_unless_others_are_at_work(woken):
     from cluster_portal.mail import tasks
 
-    assert (tasks.deliver(sweep=True), woken) == (1, [])
-    assert (tasks.deliver(), woken) == (1, [0])
+    assert (tasks.deliver(sweep=True), woken) == (1, [0])
+    queued("siunciama@example.org", status="sending", claimed_at=timezone.now())
+    assert (tasks.deliver(sweep=True), woken) == (1, [0])
+    assert (tasks.deliver(), woken) == (1, [0, 0])
 
 
-def test_an_email_whose_worker_died_before_the_clock_was_put_back_becomes_uncertain(sink):
+@pytest.mark.usefixtures("short_run")
+@pytest.mark.parametrize(
+    "claimed", [-claims.AT_WORK, timedelta(hours=2)], ids=["some time ago", "before the clock went back"]
+)
+def test_what_a_dead_worker_left_behind_keeps_no_others_from_work(woken, claimed):
+    from cluster_portal.mail import tasks
+
+    queued("siunciama@example.org", status="sending", claim=uuid4(), claimed_at=timezone.now() + claimed)
+    assert (tasks.deliver(sweep=True), woken) == (1, [0])
+
+
+def test_an_email_whose_worker_died_before_the_clock_was_put_back_becomes_uncertain_after_the_lease(sink):
     left = queued(status="sending", claim=uuid4(), claimed_at=timezone.now() + timedelta(days=400))
+    delivery.deliver_due()
+    assert state(left)[0] == "sending"
+    OutgoingMail.objects.update(claimed_at=F("claimed_at") - claims.LEASE)  # as time passes
     delivery.deliver_due()
     assert state(left)[0] == "uncertain"
 
@@ -371,21 +388,7 @@ def test_at_a_set_rate_one_run_follows_the_other_and_none_spins(sink, settings, 
     settings.MAIL_RATE = 6
     for number in range(5):
         queued(f"g{number}@example.org")
-    assert (tasks.deliver(), woken) == (1, [10])
+    assert (tasks.deliver(sweep=True), woken) == (1, [10])
     assert (tasks.deliver(), tasks.deliver(sweep=True), woken) == (0, 0, [10])  # too early
     Pace.objects.update(next_at=timezone.now())
     assert (tasks.deliver(), woken) == (1, [10, 10])
-
-
-def test_at_a_set_rate_a_sweep_resumes_the_runs_that_have_lost_their_moment_to_another(sink, settings, woken):
-    """Else three emails a minute would go, whatever the rate."""
-    from cluster_portal.mail import tasks
-
-    settings.MAIL_RATE = 6
-    for number in range(5):
-        queued(f"g{number}@example.org")
-    Pace.objects.create(pk=1, next_at=timezone.now() + timedelta(seconds=0.5))
-    assert (tasks.deliver(sweep=True), woken) == (1, [])  # it has the moment for which a run was to come
-    assert (tasks.deliver(), woken) == (0, [])
-    Pace.objects.update(next_at=timezone.now())
-    assert (tasks.deliver(sweep=True), woken) == (1, [10])

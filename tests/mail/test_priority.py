@@ -1,6 +1,8 @@
 """Whose turn it is: what a person waits for goes first, whatever the rate."""
 
+import asyncio
 import re
+import threading
 from datetime import timedelta
 from typing import Any
 
@@ -100,15 +102,33 @@ def test_a_code_that_is_asked_for_while_a_worker_waits_for_its_moment_has_that_m
     monkeypatch.setattr(delivery, "RUN_SECONDS", 3.5)
     delivery.deliver_due()
     assert sink.recipients[0] == "laukia@example.org"
+    assert max(pauses) <= delivery.LOOK
     assert state(announcement)[1] <= 1
 
 
-def test_a_code_leaves_while_the_server_takes_its_time_over_another_workers_email(sink):
-    slow = queued(status="sending", claimed_at=timezone.now())
-    log_in_code()
-    assert delivery.deliver_due() == 1
-    assert (sink.recipients, state(slow)[0]) == (["laukia@example.org"], "sending")
-    assert claims.LEASE.total_seconds() > conversation.TO_TAKE >= 120
+def test_a_code_leaves_while_the_server_takes_its_time_over_another_email(sink, monkeypatch):
+    code_came, take = threading.Event(), sink.handle_DATA
+    go = delivery.DeliveryRun.let_urgent_go
+
+    async def slowly(server, session, envelope):
+        if envelope.rcpt_tos == ["laukia@example.org"]:
+            code_came.set()
+        while not code_came.is_set():
+            await asyncio.sleep(0.01)
+        return await take(server, session, envelope)
+
+    def asked_for_meanwhile(run):
+        if not OutgoingMail.objects.filter(urgent=True).exists():
+            log_in_code()
+        go(run)
+
+    monkeypatch.setattr(sink, "handle_DATA", slowly)
+    monkeypatch.setattr(delivery.DeliveryRun, "let_urgent_go", asked_for_meanwhile)
+    slow = queued()
+    delivery.deliver_due()
+    assert sink.recipients == ["laukia@example.org", slow.to]
+    assert (state(slow), OutgoingMail.objects.get(urgent=True).status) == (("sent", 1), "sent")
+    assert claims.LEASE.total_seconds() > 2 * conversation.TO_TAKE >= 240
 
 
 def test_a_code_lives_as_long_as_its_mail_says_longer_than_the_slowest_queue():
