@@ -78,7 +78,8 @@ def leave_terminal(user: str) -> None:
         return
     terminals = [stream for stream in range(3) if os.isatty(stream)]
     if len(terminals) == 3 and is_in_foreground():
-        os.execvp("runuser", ["runuser", "--pty", "-u", user, "--", *sys.orig_argv])
+        # By its whole path: a plain `su` leaves /usr/sbin out of PATH.
+        os.execv("/usr/sbin/runuser", ["runuser", "--pty", "-u", user, "--", *sys.orig_argv])
     for stream in terminals:
         way = (f"/proc/self/fd/{stream}", os.O_WRONLY | os.O_NOCTTY) if stream else (os.devnull, os.O_RDONLY)
         os.dup2(os.open(*way), stream)

@@ -7,15 +7,18 @@ import pwd
 import shutil
 import signal
 import subprocess
+import time
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
+from typing import IO
 
 from cluster_portal.base.folders import COMMAND
 from cluster_portal.local_services.folder import LocalServiceError
 from cluster_portal.local_services.processes import Child, server_program
 
 DATABASE = "cluster_portal"  # and the role that owns it
+STOPPING_SECONDS = 10  # that the server of a portal which was killed may take to end
 RUNTIME_ROLE = "portal"  # as which the portal itself runs; `migrate` makes it
 
 
@@ -44,7 +47,10 @@ def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
     else:
         make_database(folder, postgres, owner, run)
     shutil.rmtree(sockets, ignore_errors=True)
-    sockets.mkdir(0o700)  # fails where somebody else has made one of that name
+    try:
+        sockets.mkdir(0o700)
+    except FileExistsError:
+        raise LocalServiceError(f"{sockets} belongs to another user: remove it, or set DATABASE_URL.") from None
     options = {
         "listen_addresses": "",
         "unix_socket_directories": sockets,
@@ -56,10 +62,22 @@ def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
     command = [postgres, "-D", str(folder), *(f"--{name}={value}" for name, value in options.items())]
     # All processes of the server hold this lock. Those of one whose portal was killed may still be writing: wait for them.
     with (data_dir / "postgres.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+        wait_for_lock(lock, folder)
         # Its number may by now belong to any process, which PostgreSQL would take for a server.
         (folder / "postmaster.pid").unlink(missing_ok=True)
         return run("postgres", command, stop_with=signal.SIGINT, orphan=signal.SIGINT, pass_fds=[lock.fileno()])
+
+
+def wait_for_lock(lock: IO[str], folder: Path) -> None:
+    """Raises LocalServiceError where another server still has it after `STOPPING_SECONDS`."""
+    deadline = time.monotonic() + STOPPING_SECONDS
+    while True:
+        try:
+            return fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            if time.monotonic() > deadline:
+                raise LocalServiceError(f"A PostgreSQL server still runs on {folder}: stop it first.") from None
+            time.sleep(0.05)
 
 
 def make_database(folder: Path, postgres: str, owner: tuple[int, int] | None, run: Callable[..., Child]) -> None:

@@ -15,7 +15,7 @@ from time import monotonic
 from typing import Any
 
 from django.conf import settings
-from django.db import InterfaceError, OperationalError, connection
+from django.db import DatabaseError, InterfaceError, OperationalError, connection
 from django.utils import timezone
 
 TRUSTED = 0.5  # seconds for which a process believes what it has read: a change is visible that much later at most
@@ -54,6 +54,9 @@ class Generation:
         except (OperationalError, InterfaceError) as error:  # strangers still see the pages of before
             logger.warning("the database is away, and what was kept stays: %s", error)
             return self.value
+        except DatabaseError as error:  # the page itself fails, or does not
+            logger.warning("nothing is kept, for the generation of the content cannot be read: %s", error)
+            value = None
         with self.lock:
             # Of two threads that read at once, the one that began later knows better.
             if now >= self.begun:

@@ -227,6 +227,19 @@ def test_without_redis_every_page_is_there_and_every_change_seen(alfa):
         assert "Antra santrauka" in text("/nariai/?kind=company")
 
 
+def test_where_the_generation_is_not_known_the_page_is_made(alfa, caplog):
+    assert text("/nariai/alfa/") == text("/nariai/alfa/")
+    with connection.cursor() as cursor:
+        cursor.execute("ALTER TABLE public_mark RENAME TO public_mark_away")
+    try:
+        generation.latest.doubt()
+        assert not is_kept("/nariai/alfa/")
+    finally:
+        with connection.cursor() as cursor:
+            cursor.execute("ALTER TABLE public_mark_away RENAME TO public_mark")
+    assert "nothing is kept" in caplog.text
+
+
 def test_who_is_logged_in_neither_gets_nor_fills_the_kept_pages(alfa, client):
     person = factories.person(first_name="Vardenė", last_name="Pavardenė")
     client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")

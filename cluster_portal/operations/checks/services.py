@@ -26,7 +26,7 @@ SELF_SIGNED = (18, 19)  # OpenSSL's numbers
 def redis() -> Finding:
     """Whether Redis takes a write, and would rather refuse one than throw away a task that waits."""
     try:
-        with Redis.from_url(settings.REDIS_URL, socket_connect_timeout=1, socket_timeout=SECONDS) as client:
+        with Redis.from_url(settings.REDIS_URL, socket_connect_timeout=1, socket_timeout=1) as client:
             client.set("portal:written", 1, ex=60)
             policy = client.info("memory").get("maxmemory_policy", "noeviction")
     except RedisError as error:

@@ -1,6 +1,7 @@
 """PostgreSQL and Valkey as real processes: what is started, what is refused, and that nothing is left behind."""
 
 import contextlib
+import fcntl
 import os
 import signal
 import socket
@@ -132,7 +133,7 @@ def test_data_of_another_major_version_is_refused(data_dir: Path) -> None:
 def test_a_socket_folder_of_somebody_else_is_refused(data_dir: Path, tmp_path: Path) -> None:
     socket_dir(data_dir).symlink_to(tmp_path)
     try:
-        with pytest.raises(FileExistsError):
+        with pytest.raises(LocalServiceError, match="belongs to another user"):
             BackingServices(data_dir, redis_url="redis://given").start()
     finally:
         socket_dir(data_dir).unlink()
@@ -169,6 +170,15 @@ def test_a_killed_holder_leaves_no_process_and_the_next_start_works(data_dir: Pa
     with BackingServices(data_dir) as services:
         assert one(services.database_url, "SELECT 1") == 1
     assert left_after(data_dir, limit()) == []
+
+
+def test_a_server_that_does_not_end_is_named(data_dir: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("cluster_portal.local_services.postgres.STOPPING_SECONDS", 0)
+    data_dir.mkdir(exist_ok=True)
+    with (data_dir / "postgres.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        with pytest.raises(LocalServiceError, match="still runs"):
+            BackingServices(data_dir, redis_url="redis://given").start()
 
 
 def test_a_start_waits_for_what_a_killed_server_still_writes(data_dir: Path) -> None:
