@@ -3,7 +3,8 @@
 from datetime import datetime
 
 from django.conf import settings
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, QueryDict
+from django.utils.translation import get_language
 from ninja import Query, Router, Schema
 
 from cluster_portal.base.text.bilingual import text_language
@@ -38,7 +39,8 @@ def list_posts(
 ) -> dict:
     """Twelve posts a page in `lang`, else as Accept-Language says; a page past the end is empty."""
     with answer_language(request, response, lang):
-        found = page_of(request, Post.objects.published().select_related("member"), PAGE_SIZE, page)
+        posts = Post.objects.published().select_related("member")
+        found = page_of(request, posts, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))
         results = [
             {
                 "slug": post.slug,

@@ -10,7 +10,7 @@ from django.conf import settings
 from django.core.paginator import Paginator
 from django.core.serializers.json import DjangoJSONEncoder
 from django.db.models import QuerySet
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import get_object_or_404, redirect
 from django.utils import translation
 from django.utils.cache import patch_vary_headers
@@ -97,9 +97,9 @@ def answer_language(request: HttpRequest, response: HttpResponse, lang: str | No
         yield
 
 
-def page_of(request: HttpRequest, rows: QuerySet, size: int, number: int) -> dict[str, Any]:
-    """`size` of the rows, and the addresses of the pages before and after; a page past the end is empty."""
-    paginator, params = Paginator(rows, size), request.GET.copy()
+def page_of(request: HttpRequest, rows: QuerySet, size: int, number: int, params: QueryDict) -> dict[str, Any]:
+    """`size` of the rows, and the addresses of the pages before and after, with `params`; a page past the end is empty."""
+    paginator, params = Paginator(rows, size), params.copy()
     last = paginator.num_pages
 
     def link(number: int) -> str:
@@ -151,7 +151,7 @@ def members(request: HttpRequest, response: HttpResponse, filters: Query[MemberF
         wanted = DirectoryQuery(**{**filters.dict(exclude={"page", "lang"}), "sort": filters.sort or ""})
         if wanted.errors:
             raise HttpError(422, " ".join(wanted.errors))
-        page = page_of(request, with_parts(wanted.members()), PAGE_SIZE, filters.page)
+        page = page_of(request, with_parts(wanted.members()), PAGE_SIZE, filters.page, request.GET)
         return {**page, "results": as_list(page["results"])}
 
 

@@ -38,8 +38,8 @@ def with_parts(members: QuerySet[Member]) -> QuerySet[Member]:
     return members.select_related("municipality").prefetch_related("areas")
 
 
-def member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
-    """The columns' names, then the cells of each member."""
+def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
+    """The columns' names, then the cells of each member; all are texts, in a workbook too."""
     yield list(CSV_COLUMNS)
     for member in with_parts(members):
         special = {
@@ -49,7 +49,8 @@ def member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
             "offers": join_tags(member.offers, "|"),
             "seeks": join_tags(member.seeks, "|"),
         }
-        yield [special[column] if column in special else getattr(member, column) for column in CSV_COLUMNS]
+        cells = (special[column] if column in special else getattr(member, column) for column in CSV_COLUMNS)
+        yield ["" if cell is None else str(cell) for cell in cells]
 
 
 def dialled(phone: Any) -> str:

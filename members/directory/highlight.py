@@ -50,7 +50,7 @@ def former_name(member: Member, wanted: list[str]) -> str:
 
 
 def highlight(text: str, wanted: list[str] | None) -> str | SafeString:
-    """`text` as HTML, escaped, with the matched words in <mark>."""
+    """`text` with the matched words in <mark>; without `wanted` as it is, for the template to escape."""
     if not wanted:
         return text
     parts, end = [], 0

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from django.core.exceptions import ValidationError
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
@@ -15,8 +16,10 @@ from cluster_portal.country.lt.days import months_come_first
 from cluster_portal.country.lt.names import short_and_legal
 from cluster_portal.country.lt.search import key_words
 from members.files.rows import Cells, Line, members_among
-from members.models import Member
+from members.models import Member, MemberAddress
 from members.organisation.forms import refuse_joining_too_late
+
+BATCH = 200  # rows that one statement writes
 
 
 @dataclass(frozen=True)
@@ -175,14 +178,24 @@ class Importer:
         return found
 
     def write(self) -> None:
-        """Write what the rows asked for."""
-        for effect in self.effects:
-            member = effect.member
-            if effect.is_new:
-                member.number, member.slug = number_after_the_last(Member), Member.free_slug(member.name)
-            member.save()
-            if "areas" in effect.changes:
-                member.areas.set(effect.changes["areas"][1])
+        """Write what the rows asked for, in few statements: the register is locked meanwhile."""
+        links = Member.areas.through.objects
+        added, updated = self.added, self.updated
+        slugs = set(MemberAddress.objects.values_list("slug", flat=True))
+        for number, member in enumerate(added, number_after_the_last(Member)):
+            member.number, member.slug = number, Member.free_slug(member.name, slugs)
+        Member.objects.bulk_create(added, batch_size=BATCH)
+        chosen = [(effect.member, effect.changes["areas"][1]) for effect in self.effects if "areas" in effect.changes]
+        links.filter(member__in=[member.pk for member, _areas in chosen]).delete()
+        links.bulk_create(
+            [links.model(member_id=member.pk, area=area) for member, areas in chosen for area in areas],
+            batch_size=BATCH,
+        )
+        columns = {column for effect in self.effects if not effect.is_new for column in effect.changes} - {"areas"}
+        now = timezone.now()
+        for member in updated:
+            member.updated_at = now
+        Member.objects.bulk_update(updated, [*columns, "updated_at"], batch_size=BATCH)
 
 
 def refused_day(member: Member, before: dict[str, Any]) -> dict[str, str]:

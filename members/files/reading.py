@@ -140,7 +140,7 @@ def together(tables: list[SheetTable], has_sheets: bool) -> tuple[list[str], lis
         raise ValidationError(NO_ROWS)
     if len(rows) > ROWS_MAX:
         raise ValidationError(TOO_LONG % {"max": ROWS_MAX})
-    if len(used) > COLUMNS_MAX:
+    if max(len(used), *(len(cells) for _line, cells in rows)) > COLUMNS_MAX:
         raise ValidationError(TOO_WIDE % {"max": COLUMNS_MAX})
     return [titles.get(key, "") for key in used], [(line, [cells.get(key, "") for key in used]) for line, cells in rows]
 
@@ -214,7 +214,7 @@ def titles_in(cells: list[str]) -> int:
 
 def workbook_sheets(content: bytes) -> dict[str, list[Row] | None]:
     """The rows of a workbook's sheets by their names; None for hidden ones."""
-    ended = read_by(sheet.__file__, content, ROWS_MAX + TITLES_WITHIN, LETTERS_MAX)
+    ended = read_by(sheet.__file__, content, ROWS_MAX + TITLES_WITHIN, COLUMNS_MAX, LETTERS_MAX)
     if ended.returncode == sheet.TOO_MUCH:
         raise ValidationError(TOO_LONG % {"max": ROWS_MAX})
     if ended.returncode == sheet.PROTECTED:

@@ -1,4 +1,4 @@
-"""The rows of an uploaded workbook as texts: `sheet.py ROWS_MAX LETTERS_MAX < upload > sheets`, in JSON.
+"""The rows of an uploaded workbook as texts: `sheet.py ROWS_MAX COLUMNS_MAX LETTERS_MAX < upload > sheets`, in JSON.
 
 Run by `confined.py` as a program of its own: such a file is packed, and a small one can unpack to any size.
 """
@@ -14,7 +14,9 @@ from typing import Any
 TOO_MUCH, PROTECTED = 3, 4
 
 
-def read_book(content: bytes, rows_max: int, letters_max: int) -> dict[str, list[tuple[int, list[str]]] | None]:
+def read_book(
+    content: bytes, rows_max: int, columns_max: int, letters_max: int
+) -> dict[str, list[tuple[int, list[str]]] | None]:
     """The sheets by name with their rows (None where hidden), one too many where a sheet is too long. Exits with TOO_MUCH text."""
     from python_calamine import SheetTypeEnum, SheetVisibleEnum, load_workbook  # only here: few need it
 
@@ -27,7 +29,7 @@ def read_book(content: bytes, rows_max: int, letters_max: int) -> dict[str, list
             continue
         sheets[about.name] = None
         if about.visible == SheetVisibleEnum.Visible:
-            rows = read_sheet(book.get_sheet_by_name(about.name), rows_max)
+            rows = read_sheet(book.get_sheet_by_name(about.name), rows_max, columns_max)
             letters += sum(len(cell) + 1 for cells in rows.values() for cell in cells)
             if letters > letters_max:
                 sys.exit(TOO_MUCH)
@@ -35,7 +37,7 @@ def read_book(content: bytes, rows_max: int, letters_max: int) -> dict[str, list
     return sheets
 
 
-def read_sheet(sheet: Any, rows_max: int) -> dict[int, list[str]]:
+def read_sheet(sheet: Any, rows_max: int, columns_max: int) -> dict[int, list[str]]:
     """The rows with something in them, by number; a merged cell counts for all its rows, though only the first has its text."""
     rows: dict[int, list[str]] = {}
     for number, values in enumerate(sheet.iter_rows(), 1):
@@ -43,7 +45,7 @@ def read_sheet(sheet: Any, rows_max: int) -> dict[int, list[str]]:
         while cells and not cells[-1]:
             cells.pop()
         if cells:
-            rows[number] = cells
+            rows[number] = cells[:columns_max] + cells[columns_max:][-1:]  # one too many where it is too wide
         if len(rows) > rows_max:
             break
     first_column = sheet.start[1] if sheet.start else 0

@@ -338,6 +338,11 @@ def test_rows_and_columns_that_a_spreadsheet_has_left_empty_take_no_memory():
     assert most < 60_000_000
 
 
+def test_a_workbook_of_thousands_of_columns_is_refused(desk):
+    far = {"A": "Alfa", "XFD": "x"}
+    assert "ne daugiau kaip 100" in text(choose(desk, workbook(["name"], far), "a.xlsx"))
+
+
 def test_a_workbook_that_unpacks_to_any_size_is_refused(desk):
     content = bomb()
     assert len(content) < 1_000_000
@@ -447,6 +452,7 @@ def test_what_is_downloaded_can_be_imported_again_and_changes_nothing(desk, word
         sheet = load_workbook(io.BytesIO(content)).active
         assert {cell.value for cell in sheet["C" if words == "people" else "A"][1:]} == set(names)
         assert "f" not in {cell.data_type for row in sheet for cell in row}
+        assert words == "people" or [cell.value for cell in sheet[2][-3:]] == ["1999", "0", "2021-03-05"]
         assert min(column.width for column in sheet.column_dimensions.values()) > len("2021-03-05")
     else:
         assert "'+370" not in content.decode()

@@ -322,14 +322,15 @@ def test_the_command_ends_with_status_1_and_every_fault_named(tmp_path):
     assert "Nothing was imported: 2 error(s)" in done.stderr
 
 
-def test_to_compare_many_rows_with_the_register_takes_few_queries(tmp_path, django_assert_max_num_queries):
+def test_many_rows_take_few_queries(tmp_path, django_assert_max_num_queries):
     rows = "".join(
-        f"Narys {number};{factories.company_code(number)};bendradarbiavimas|bendra-rinkodara\n" for number in range(60)
+        f"Narys {number};{factories.company_code(number)};bendradarbiavimas|bendra-rinkodara\n" for number in range(600)
     )
-    out, err = load(tmp_path, f"name;company_code;areas\n{rows}")
-    assert (out.splitlines()[-1], err) == ("60 added, 0 updated, 0 unchanged.", "")
+    with django_assert_max_num_queries(30):
+        out, err = load(tmp_path, f"name;company_code;areas\n{rows}")
+    assert (out.splitlines()[-1], err) == ("600 added, 0 updated, 0 unchanged.", "")
     with django_assert_max_num_queries(20):
-        assert load(tmp_path, f"name;company_code;areas\n{rows}")[0] == "0 added, 0 updated, 60 unchanged.\n"
+        assert load(tmp_path, f"name;company_code;areas\n{rows}")[0] == "0 added, 0 updated, 600 unchanged.\n"
 
 
 def test_a_missing_file_is_told(tmp_path):

@@ -121,6 +121,7 @@ def test_the_api_gives_pages(client, db):
     for number in range(13):
         make_post(f"n{number}")
     first = client.get("/api/v1/news").json()
+    assert first["next"].endswith("/api/v1/news?lang=lt&page=2")
     second = client.get(first["next"].removeprefix("http://127.0.0.1:8000")).json()
     assert (first["count"], len(first["results"]), len(second["results"]), second["next"]) == (13, 12, 1, None)
 
