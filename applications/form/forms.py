@@ -88,6 +88,13 @@ class CodeForm(SectionForm):
             del self.fields[f"{self.code}_confirmed"]
             setattr(self.instance, f"{self.code}_confirmed", False)
 
+    def leave_conflicts(self) -> list[tuple[str, str]]:
+        """Where the stored code stays, so does its confirmation."""
+        conflicts, confirm = super().leave_conflicts(), f"{self.code}_confirmed"
+        if confirm not in self.fields and getattr(self.instance, self.code) == self.stored.get(self.code):
+            setattr(self.instance, confirm, self.stored[confirm])
+        return conflicts
+
     def way_on(self, code: str) -> tuple[str, Any]:
         """Where who gives a member's code goes on: address and words of a link."""
         return reverse("how-to-join"), _("How applications are handled")

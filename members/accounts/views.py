@@ -1,7 +1,6 @@
 """A person's own details and log-ins, the link that confirms an email address, and logging in again."""
 
 from collections import Counter
-from operator import attrgetter
 from typing import Any
 
 from allauth.account.utils import get_next_redirect_url, has_verified_email
@@ -11,12 +10,14 @@ from allauth.usersessions.models import UserSession
 from django.contrib import messages
 from django.contrib.auth import REDIRECT_FIELD_NAME, logout
 from django.contrib.auth.views import redirect_to_login
+from django.contrib.sessions.models import Session
 from django.core.paginator import Paginator
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, by_emailed_link, only_for
@@ -47,9 +48,15 @@ def my_details(request: HttpRequest) -> HttpResponse:
         "asked": open_request(user),
         "passkeys": factors[Authenticator.Type.WEBAUTHN],
         "has_app": Authenticator.Type.TOTP in factors,
-        "sessions": len(UserSession.objects.purge_and_list(user)),
+        "sessions": len(sessions_of(user)),
     }
     return render(request, "members/my_details.html", context)
+
+
+def sessions_of(user: User) -> list[UserSession]:
+    """Where the person is logged in now, the newest first. allauth's `purge_and_list` would end those of a former SECRET_KEY."""
+    alive = Session.objects.filter(expire_date__gt=timezone.now()).values("session_key")
+    return list(UserSession.objects.filter(user=user, session_key__in=alive).order_by("-created_at"))
 
 
 class ConfirmAddressView(ConfirmEmailView):
@@ -85,7 +92,7 @@ def log_ins(request: HttpRequest) -> HttpResponse:
         end_sessions(user, keep=request.session.session_key or "")
         messages.success(request, _("You are logged out everywhere else."))
         return redirect("log-ins")
-    sessions = sorted(UserSession.objects.purge_and_list(user), key=attrgetter("created_at"), reverse=True)
+    sessions = sessions_of(user)
     for session in sessions:
         session.browser = browser(session.user_agent)
     page = Paginator(user.log_ins.all(), LOG_INS_A_PAGE).get_page(request.GET.get("page"))

@@ -490,6 +490,13 @@ def test_another_new_form_never_overwrites_the_draft(signed_in, draft, path, hea
     assert codes_of_applications(draft.applicant) == [draft.company_code]
 
 
+def test_a_code_that_stays_keeps_its_confirmation(signed_in, draft):
+    Application.objects.update(company_code="121215435", company_code_confirmed=True)
+    assert signed_in.post(NEW["lt"], code(company_code="121215434", seen="")).status_code == 409
+    draft.refresh_from_db()
+    assert (draft.company_code, draft.company_code_confirmed) == ("121215435", True)
+
+
 def test_what_was_typed_can_then_replace_the_draft_knowingly(signed_in, draft):
     response = signed_in.post(NEW["lt"], code(company_code="121215434", seen=""))
     form = response.context["form"]

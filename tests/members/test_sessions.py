@@ -121,6 +121,12 @@ def test_who_is_logged_in_sees_where_and_ends_the_others(applicant, address, wor
     assert [is_in(browser) for browser in (this, elsewhere, somebody)] == [True, False, True]
 
 
+def test_a_look_at_ones_sessions_ends_none_that_began_under_the_former_key(applicant, settings):
+    laptop, phone = logged_in(applicant), logged_in(applicant)
+    settings.SECRET_KEY_FALLBACKS, settings.SECRET_KEY = [settings.SECRET_KEY], "another" * 8
+    assert [is_in(laptop), is_in(laptop, reverse("log-ins")), is_in(phone)] == [True] * 3
+
+
 def test_a_long_record_is_shown_page_by_page_newest_first(applicant):
     browser = logged_in(applicant)
     now = timezone.now()
