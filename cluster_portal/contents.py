@@ -38,6 +38,7 @@ import members.desk.log
 import members.desk.mailings
 import members.desk.merging
 import members.desk.people
+import members.desk.renaming
 import members.desk.reports
 import members.desk.start_page
 import members.desk.tags
@@ -159,7 +160,6 @@ rows.SEARCHED += [
     *members.desk.start_page.SEARCHED,
     *cluster_portal.mail.start_page.SEARCHED,
 ]
-# The number of a place in this list stands in the addresses of the log's pages: add at the end.
 log.TRAILS += [
     *applications.desk.dossier.TRAILS,
     log.history_of(Post),
@@ -167,6 +167,7 @@ log.TRAILS += [
     log.history_of(Wording),
     log.history_of(Identity),
 ]
+members.desk.renaming.NAMED += news.start_page.SEARCHED
 members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
 
 # Reports, and the month's email

@@ -22,6 +22,7 @@ from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
 from applications.workflow import admission, balloting, closing, joining, voting
 from applications.workflow.transitions import Verb
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.required import required
 from cluster_portal.desk.admin import key_of
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.kinds import KINDS
@@ -62,7 +63,9 @@ class ApplicationStep(Step):
 
     @cached_property
     def happened(self) -> list[Event]:
-        return history(self.record, with_votes=self.watches_votes)
+        """Without reminders, which go out by the clock and change nothing."""
+        reminded = str(required(balloting.remind_voters.history_line).words)
+        return [event for event in history(self.record, with_votes=self.watches_votes) if event.what != reminded]
 
     def state(self) -> str:
         """How many things have happened to the application, so that a page knows what is new."""
@@ -199,6 +202,7 @@ class Close(ApplicationStep):
     title = _("Close without a decision")
     button = _("Close the application")
     done = _("The application is closed.")
+    from_address = ("reason",)
 
     prompts = {"reason": _("Choose why the application is closed.")}
 

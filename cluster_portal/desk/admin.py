@@ -289,7 +289,8 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             self.lock(str(pk))
         record = self.found(request, pk)
         back = Subject(self.model, pk).address
-        form = step(*sent, record=record, initial=request.GET.dict())
+        given = {name: value for name, value in request.GET.items() if name in step.from_address}
+        form = step(*sent, record=record, initial=given)
         obstacle, preview = form.obstacle(record), None
         try:
             if is_sent and not obstacle and "_preview" not in request.POST and form.is_valid():

@@ -50,6 +50,8 @@ class Step(SeenForm):
     done: "ClassVar[StrOrPromise]"
     template: ClassVar[str] = "admin/step.html"
     is_final: ClassVar[bool] = False  # cannot be undone, and looks so
+    # What a link may fill in. Nothing else: else a link could put words into an email, where nobody looks before pressing.
+    from_address: ClassVar[tuple[str, ...]] = ()
 
     do_not_call_in_templates = True  # a record's page lists the classes
 

@@ -27,7 +27,6 @@ from cluster_portal.country.lt.search import array, query_words, searched
 from cluster_portal.desk.admin import DeskAdmin, key_of
 from members.desk import merging
 from members.desk.certificates import CertificateSteps
-from members.desk.duplicates import resembling
 from members.desk.entering import EntryForm
 from members.desk.filters import (
     AreaFilter,
@@ -248,13 +247,10 @@ class MemberAdmin(CertificateSteps):
         key = key_of(Member, request.GET.get("other", ""))
         other = Member.objects.unmerged().exclude(pk=pk).filter(pk=key).first() if key else None
         if other is None:
-            typed, others = (
-                request.GET.get("q", ""),
-                Member.objects.unmerged().exclude(pk=pk).select_related("municipality"),
-            )
-            members = [one for one, _reasons in resembling(others, member)]
-            if typed:
-                members = self.get_search_results(request, others, typed)[0][:20]
+            typed = request.GET.get("q", "")
+            others = Member.objects.unmerged().exclude(pk=pk).select_related("municipality")
+            found = self.get_search_results(request, others, typed)[0] if typed else merging.similar(others, member)
+            members = found[:20]
             template = "admin/members/member/merge_search.html"
             return self.show(request, template, merging.Merge.title, record=member, typed=typed, members=members)
         is_other_way = merging.obstacles(member, other) and not merging.obstacles(other, member)

@@ -9,7 +9,8 @@ from django.core.exceptions import SuspiciousOperation
 from django.db import models
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import redirect
-from django.urls import URLPattern, path
+from django.urls import URLPattern, path, reverse
+from django.utils.html import format_html
 from django.utils.translation import gettext, gettext_noop, ngettext
 from django.utils.translation import gettext_lazy as _
 
@@ -78,7 +79,7 @@ class MailingAdmin(DeskAdmin):
     section, area = "mail", DeskArea.MEMBERS
     form = MailingForm
     list_title, add_title, change_title = _("Emails to members"), _("New email to members"), _("Email to members")
-    list_display = ["__str__", "author", "created_at", "sent_at"]
+    list_display = ["__str__", "author", "created_at", "sent_at", "removal"]
     list_select_related = ["author"]
     search_fields = ["subject_lt", "subject_en"]
     search_help_text = _("Search by subject")
@@ -90,6 +91,11 @@ class MailingAdmin(DeskAdmin):
             {"fields": ["subject_en", "text_en", "untranslated", "roles", "duty"], "classes": ["collapse"]},
         ),
     ]
+
+    @admin.display(description=_("draft"))
+    def removal(self, mailing: Mailing) -> str:
+        address = reverse("admin:members_mailing_delete", args=[mailing.pk])
+        return "" if mailing.sent_at else format_html('<a href="{}">{}</a>', address, gettext("Delete the draft …"))
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """That of the report on readiness as well."""

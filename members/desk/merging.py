@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 from django import forms
+from django.contrib.postgres.search import TrigramSimilarity
 from django.db import models, transaction
 from django.db.models import Exists, OuterRef
 from django.utils import timezone
@@ -67,6 +68,12 @@ def obstacles(kept: Member, other: Member) -> list[str]:
     return [*found, *filter(None, (obstacle(kept, other) for obstacle in OBSTACLES))]
 
 
+def similar(others: models.QuerySet[Member], member: Member) -> models.QuerySet[Member]:
+    """Those of the others whose names are much like the member's, the most alike first."""
+    likeness = TrigramSimilarity("search_name", member.search_name)
+    return others.annotate(likeness=likeness).filter(likeness__gt=0.3).order_by("-likeness", "pk")
+
+
 def referring() -> list[Any]:
     """The relations by which records of all apps refer to a member, but for histories, which stay as they are."""
     return [
@@ -103,6 +110,7 @@ class Merge(Step):
     )
     template = "admin/members/member/merge.html"
     is_final = True
+    from_address = ("other",)
 
     def __init__(self, *args: Any, record: Member, initial: dict[str, Any]) -> None:
         self.other = Member.objects.get(pk=initial["other"])

@@ -11,7 +11,7 @@ from cluster_portal.base.forms.changes import Change, changes, own_field, values
 from cluster_portal.base.required import required
 from cluster_portal.desk.steps import Preview, Step
 from members import emails
-from members.desk.renaming import follow_name, refuse_taken_name
+from members.desk.renaming import follow_name, refuse_taken_name, with_old_name
 from members.models import Member, RecordChange, User
 
 
@@ -54,8 +54,8 @@ class ChangeAnswer(Step):
     def clean(self) -> dict[str, Any]:
         """A name or code may have become another member's since."""
         cleaned = super().clean()
-        if self.accepts and not self.errors:
-            self.accepted = with_change(required(self.change))
+        if self.change and self.accepts and not self.errors:
+            self.accepted = with_change(self.change)
         return cleaned
 
     def preview(self) -> Preview:
@@ -78,7 +78,9 @@ class ChangeAnswer(Step):
         change.decide(RecordChange.Outcome.ACCEPTED if self.accepts else RecordChange.Outcome.REFUSED, by)
         change.save()
         emails.record_change_decided(change)
-        return _("The member’s record has been changed.") if self.accepts else _("The change has been refused.")
+        if not self.accepts:
+            return _("The change has been refused.")
+        return with_old_name(gettext("The member’s record has been changed."), self.record.name, self.accepted)
 
 
 def with_change(change: RecordChange) -> Member:

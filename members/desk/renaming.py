@@ -1,17 +1,21 @@
-"""Giving a member another name. Its old address leads to the new one; news posts with the old name wait on the start page."""
+"""Giving a member another name. Its old address leads to the new one, and what else has the old name is shown."""
 
 import json
 from typing import Any
 
 from django import forms
+from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.editing import digests
+from cluster_portal.desk.rows import Group, Source, search
 from cluster_portal.desk.steps import Preview, Step
 from members.models import Member, MemberAddress, User
+
+NAMED: list[Source] = []  # records that may have a member's name in their title; `contents.py` lists them
 
 
 class Rename(Step):
@@ -19,6 +23,7 @@ class Rename(Step):
 
     title, button = _("Rename the member"), _("Rename")
     stale = _("The member has another name since you opened this page. Look at it again.")
+    template = "admin/members/member/rename.html"
 
     prompts = {"name": _("Enter the name of the organisation.")}
 
@@ -33,8 +38,12 @@ class Rename(Step):
     def state(self) -> str:
         return json.dumps(digests(self.present))
 
+    @property
+    def named(self) -> list[Group]:
+        return search(self.present["name"], NAMED)
+
     def clean_name(self) -> str:
-        name: str = self.cleaned_data["name"]
+        name: str = Member._meta.get_field("name").clean(self.cleaned_data["name"], self.record)
         refuse_taken_name(name, self.record)
         return name
 
@@ -54,7 +63,16 @@ class Rename(Step):
         if self.cleaned_data["follows"] and member.name != self.present["name"]:
             follow_name(member)
         member.save()
-        return gettext("The member is called “%(name)s” now.") % {"name": member}
+        done = gettext("The member is called “%(name)s” now.") % {"name": member}
+        return with_old_name(done, self.present["name"], member)
+
+
+def with_old_name(done: str, old: str, member: Member) -> str:
+    """The message, and a link to the records that still have the member's old name in their title, if there are any."""
+    if old == member.name or not search(old, NAMED):
+        return done
+    link = format_html('<a href="{}">{}</a>', reverse("admin:search", query={"q": old}), old)
+    return format_html("{} {}", done, format_html(gettext("Some records still have the old name: {}"), link))
 
 
 def refuse_taken_name(name: str, member: Member) -> None:

@@ -12,6 +12,8 @@ from cluster_portal.desk.permissions import DeskArea, staff
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
 from members.people.invitations import invite
 
+AT_ONCE = 100  # invitations by one press, which nobody then waits for long
+
 
 def open_invitations() -> QuerySet[MemberInvitation]:
     """Those that the desk has sent and that can still be accepted."""
@@ -42,7 +44,8 @@ def unrepresented() -> QuerySet[Member]:
 def to_invite() -> dict[str, QuerySet[Member]]:
     """What `templates/admin/members/member/invite.html` names."""
     members = unrepresented()
-    return {"with_address": members.exclude(contact_email=""), "without_address": members.filter(contact_email="")}
+    with_address, without_address = members.exclude(contact_email=""), members.filter(contact_email="")
+    return {"with_address": with_address[:AT_ONCE], "without_address": without_address[:AT_ONCE]}
 
 
 @transaction.atomic
@@ -50,7 +53,7 @@ def invite_contacts(members: QuerySet[Member], by: User) -> int:
     """Invite each member's contact person who has an address as its main representative; returns how many. Raises PermissionDenied."""
     lock_table(Representative)
     count = 0
-    for member in members.exclude(contact_email=""):
+    for member in members.exclude(contact_email="")[:AT_ONCE]:
         with suppress(ValidationError):  # the mailbox has been invited under another spelling
             invite(MemberInvitation(organisation=member, email=member.contact_email, role=MemberRole.OWNER), by)
             count += 1

@@ -62,6 +62,10 @@ def test_the_words_of_an_announcement_hold_for_this_admission_only(desk, applica
     assert {mail.subject for mail in announcements.filter(language="lt")} == {"Prie klasterio prisijungė „Beta“"}
 
 
+def test_a_link_puts_no_words_into_the_announcement(desk, application):
+    assert "Sveikiname!" not in desk.get(url(application, "admit"), ANNOUNCEMENT).context["step"]["text_lt"].value()
+
+
 def test_an_application_without_a_vote_is_not_admitted_by_a_stale_page(desk, applicant):
     application = factories.submitted(applicant)
     assert "pateiktas" in desk.get(url(application, "admit")).content.decode()

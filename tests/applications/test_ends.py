@@ -164,6 +164,22 @@ def test_what_is_decided_on_a_stale_page_is_refused_once_with_the_answer_and_wha
     assert desk.post(step(asked, "close"), again).status_code == 302
 
 
+def test_a_reminder_makes_no_page_stale(desk, applicant, coordinator, founders):
+    application = factories.voting(applicant, coordinator)
+    seen = desk.get(step(application, "extend_voting")).context["step"].initial["seen"]
+    balloting.remind_voters(application, coordinator)
+    typed = {"days": 3, "reason": "Laukiame.", "seen": seen}
+    assert desk.post(step(application, "extend_voting"), typed).status_code == 302
+
+
+def test_who_comes_second_to_a_step_is_not_asked_to_confirm_it_again(desk, applicant, coordinator, founders):
+    application = factories.submitted(applicant)
+    seen = desk.get(step(application, "open_voting")).context["step"].initial["seen"]
+    balloting.open_voting(application, coordinator)
+    shown = desk.post(step(application, "open_voting"), {"seen": seen}).content.decode()
+    assert ("Dabar to padaryti negalima" in shown, "errorlist" in shown) == (True, False)
+
+
 def test_of_two_coordinators_who_ask_at_once_the_first_question_stands(desk, applicant, coordinator):
     application = factories.submitted(applicant)
     seen = desk.get(step(application, "request_information")).context["step"].initial["seen"]

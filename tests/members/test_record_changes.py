@@ -180,6 +180,7 @@ def test_what_waits_is_taken_back_by_a_button_or_by_the_old_values(client, membe
     assert list(RecordChange.objects.values_list("outcome", flat=True)) == ["taken-back", "taken-back"]
     page = signed(client, coordinator).get(desk(member), follow=True).content.decode()
     assert "į prašymą jau atsakyta" in page
+    assert "į prašymą jau atsakyta" in client.post(desk(member)).content.decode()
 
 
 def test_a_logo_from_svg_waits_is_seen_and_replaces_the_old_one_with_its_file(

@@ -41,12 +41,15 @@ def names(answer) -> list[str]:
 # Renaming
 
 
-def test_a_renamed_member_is_found_at_its_old_address_and_what_has_the_old_name_waits(desk):
+def test_a_renamed_member_is_found_at_its_old_address_and_what_has_the_old_name_is_shown(desk):
     member = factories.member("Alfa")
     Post.objects.create(slug="alfa-tapo-nare", title_lt="„Alfa“ tapo klasterio nare", body_lt="x", member=member)
-    opened = desk.get(page("rename", member)).context["step"]["seen"].value()
+    question = desk.get(page("rename", member))
+    assert "„Alfa“ tapo klasterio nare" in question.content.decode()
+    opened = question.context["step"]["seen"].value()
     answer = desk.post(page("rename", member), {"name": "Beta", "follows": "on"}, follow=True)
     assert "Naujas nario pavadinimas – „Beta“." in answer.content.decode()
+    assert 'kai kur liko: <a href="/admin/search/?q=Alfa">Alfa</a>' in answer.content.decode()
     late = desk.post(page("rename", member), {"name": "Gama", "seen": opened})
     assert (list(late.context["step"].errors), Member.objects.get().name) == (["__all__"], "Beta")
     assert "„Alfa“ tapo klasterio nare" in desk.get("/admin/").content.decode()
@@ -75,6 +78,11 @@ def test_a_renamed_member_is_found_by_its_former_name_with_a_word_on_it(desk):
     [found] = desk.get("/api/v1/members?q=senoji+alfa").json()["results"]
     assert (found["name"], found["former_names"]) == ("Beta", ["Dvynė", "Senoji Alfa", "UAB „Senoji“"])
     assert "anksčiau" not in desk.get("/nariai/?q=beta").content.decode()
+
+
+def test_a_name_that_nobody_can_see_is_refused(desk):
+    answer = desk.post(page("rename", factories.member("Alfa")), {"name": "\u200b"})
+    assert (list(answer.context["step"].errors), Member.objects.get().name) == (["name"], "Alfa")
 
 
 def test_a_name_that_a_member_has_is_refused_with_a_link_to_it(desk):
