@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 import applications.desk.admin
 import applications.desk.dossier
 import applications.desk.reports
+import applications.desk.rule
 import applications.desk.start_page
 import applications.erasure
 import applications.mail_kinds

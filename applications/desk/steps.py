@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.dossier import Event, history
-from applications.form.uploads import CheckedFileField, size_limit
+from applications.form.uploads import CheckedFileField, checked_files, size_limit
 from applications.models import Application, Ballot, ClosingReason, Colleague, DecisionRule, Section, Status, Vote
 from applications.models.application import TIME_TO_REOPEN
 from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
@@ -446,6 +446,10 @@ class RecordVotes(ApplicationStep):
                     widget=forms.RadioSelect,
                 )
 
+    @classmethod
+    def read(cls, files: Any) -> Any:
+        return checked_files(files)
+
     @property
     def lines(self) -> Iterator[tuple[FoundersVote, forms.BoundField | None, str]]:
         """How each entitled founder stands, with its field, unless nothing can be recorded for it, and what is to be known of
@@ -532,8 +536,8 @@ class Admit(ApplicationStep):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        ballot = getattr(self.record, "ballot", None)  # a stale page's application may have none yet
-        if ballot and ballot.tally().all_recused:
+        # A stale page keeps the field that it had, with what was typed.
+        if self.record.status == Status.LAPSED or self.data.get("outside_decision"):
             self.fields["outside_decision"] = forms.CharField(
                 label=gettext("Decision that admits the organisation"),
                 help_text=gettext(

@@ -284,7 +284,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
         """GET says what the step will do, POST does it. Where it is refused, the page says why and what was typed stays."""
         is_sent = request.method == "POST"
-        sent = [request.POST, self.files(request)] if is_sent else []  # which may take a while to read: before the lock
+        sent = [request.POST, step.read(request.FILES)] if is_sent else []
         if is_sent:
             self.lock(str(pk))
         record = self.found(request, pk)
@@ -303,10 +303,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             request, form.template, form.title, record=record, step=form, obstacles=[obstacle] if obstacle else [],
             preview=preview, button=form.button, is_final=form.is_final, back=back,
         )  # fmt: skip
-
-    def files(self, request: HttpRequest) -> Any:
-        """The files that were sent with a step."""
-        return request.FILES
 
     def confirm(self, request: HttpRequest, record: models.Model, title: Any, sentences: Iterable[str], **context: Any):
         """The page before a step that is no `Step`: its button posts to the same address."""

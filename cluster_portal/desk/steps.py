@@ -64,6 +64,11 @@ class Step(SeenForm):
         """Why the step cannot be taken as the record stands; empty where it can."""
         return ""
 
+    @classmethod
+    def read(cls, files: Any) -> Any:
+        """The files that were sent, as the form takes them. Called before the record is locked, since it may take a while."""
+        return files
+
     def state(self) -> str:
         return ""
 

@@ -1,0 +1,153 @@
+"""The decision rule at the desk: a new version is made of the one in force."""
+
+import json
+from collections.abc import Sequence
+from fractions import Fraction
+from typing import Any
+
+from django import forms
+from django.contrib import admin, messages
+from django.contrib.auth.base_user import AbstractBaseUser
+from django.contrib.postgres.forms import SimpleArrayField
+from django.core.exceptions import ValidationError
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import URLPattern, path
+from django.utils.translation import gettext_lazy as _
+from django.views.decorators.http import require_POST
+
+from applications import emails
+from applications.models import Application, DecisionRule, Status
+from applications.models.rule import MAJORITIES, QUORUMS
+from cluster_portal.base.database import lock_table
+from cluster_portal.base.forms.editing import EditForm, digests
+from cluster_portal.base.history import editions
+from cluster_portal.desk.admin import DeskAdmin
+from members.models import Member
+from members.permissions import signed_in
+
+
+class DaysField(SimpleArrayField):
+    """Numbers of days in one line; whatever is wrong with one of them, the sentence is of the line."""
+
+    default_error_messages = {
+        "invalid": _("Enter the days as numbers separated by commas: at most five, each from 1 to 90.")
+    }
+
+    def __init__(self, base_field: forms.Field, **kwargs: Any) -> None:
+        """With the model's limits: of its validators Django tells the form of a list nothing."""
+        super().__init__(forms.IntegerField(min_value=1, max_value=90), **kwargs)
+
+    def clean(self, value: Any) -> Sequence[Any]:
+        try:
+            return super().clean(value)
+        except ValidationError as error:
+            raise ValidationError(self.error_messages["invalid"], "invalid") from error
+
+
+class DecisionRuleForm(EditForm):
+    """A new version of the rule, made of the one in force, whose quorum and majority may be others than today's choices."""
+
+    holds_unsaved = True
+    field_order = ("approves_by", "quorum")
+
+    approves_by = forms.ChoiceField(label=_("An application is approved by"), widget=forms.RadioSelect)
+    quorum = forms.ChoiceField(label=_("At least so many must vote"), widget=forms.RadioSelect)
+
+    class Meta:
+        model = DecisionRule
+        fields = ["voting_days", "objection_hours", "reminder_days", "comments_shown"]
+        field_classes = {"reminder_days": DaysField}
+
+    prompts = {
+        "approves_by": _("Choose the majority."),
+        "quorum": _("Choose the quorum."),
+        "objection_hours": _("Enter the number of hours, from 0 to 240."),
+        "voting_days": _("Enter the number of days, from 1 to 90."),
+    }
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        rule = self.instance
+        present = {"approves_by": rule.approves_by, "quorum": str(rule.quorum)}
+        self.choices = {
+            "approves_by": {**MAJORITIES, rule.approves_by: rule.majority},
+            "quorum": {**QUORUMS, str(rule.quorum): rule.quorum_in_words},
+        }
+        for name, choices in self.choices.items():
+            field: Any = self.fields[name]
+            field.choices = choices.items()
+        self.stored |= present
+        self.initial.update(present, seen=json.dumps(digests(self.stored)))
+
+    def stored_in_words(self, name: str) -> str:
+        return str(self.choices[name][self.stored[name]]) if name in self.choices else super().stored_in_words(name)
+
+    def clean(self) -> dict[str, Any]:
+        cleaned = super().clean()
+        if "approves_by" in cleaned:
+            self.instance.approves_by = cleaned["approves_by"]
+        if "quorum" in cleaned:
+            self.instance.quorum = Fraction(cleaned["quorum"])
+        return cleaned
+
+    def last_editor(self) -> AbstractBaseUser | None:
+        return next((edition.who for edition in editions(DecisionRule.current())), None)
+
+
+@admin.register(DecisionRule)
+class DecisionRuleAdmin(DeskAdmin):
+    """A new version may be added; none is edited, for ballots keep the one they were opened under."""
+
+    section = "settings"
+    purpose = _("How many founders must agree, and in how many days")
+    list_title, add_title, change_title = _("Decision rules"), _("New decision rule"), _("Decision rule")
+    list_display = ["__str__", "voting_days", "created_at"]
+    readonly_fields = ["words"]
+
+    def has_change_permission(self, request: HttpRequest, obj: DecisionRule | None = None) -> bool:
+        return False
+
+    def get_urls(self) -> list[URLPattern]:
+        keep = self.admin_site.admin_view(require_POST(self.keep_view))
+        return [path("keep/", keep, name="applications_decisionrule_keep"), *super().get_urls()]
+
+    def keep_view(self, request: HttpRequest) -> HttpResponse:
+        """Adopt the default as it is. Founders are not told: nothing changes for them."""
+        lock_table(DecisionRule)  # the button may have been pressed twice
+        DecisionRule.in_force()
+        messages.success(request, _("The default rule is adopted."))
+        return redirect("admin:applications_decisionrule_changelist")
+
+    @admin.display(description=_("in words"))
+    def words(self, rule: DecisionRule) -> str:
+        return " ".join(rule.in_words(Member.objects.founders().count()))
+
+    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """The versions below the rule in force, which is none of them until one has been adopted or a vote was opened."""
+        rule = DecisionRule.current()
+        context = {"rule": rule, "words": rule.in_words(Member.objects.founders().count()), **(extra_context or {})}
+        return super().changelist_view(request, context)
+
+    def add_view(
+        self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        """The rule in force, to be changed. The first POST shows the new one in plain words; only the POST that sends those
+        very words back puts it in force.
+        """
+        if request.method == "POST":
+            lock_table(DecisionRule)
+        present = DecisionRule(**DecisionRule.current().as_data())
+        form = DecisionRuleForm(request.POST if request.method == "POST" else None, instance=present)
+        words: list[str] = []
+        if form.is_valid():
+            words = form.instance.in_words(Member.objects.founders().count())
+            if request.POST.get("agreed") == " ".join(words):
+                emails.rule_changed(form.save(), signed_in(request))
+                messages.success(request, _("The new rule applies to every vote opened from now on."))
+                return redirect("admin:applications_decisionrule_changelist")
+        voting = Application.objects.filter(status=Status.VOTING)
+        return self.show(
+            request, "admin/applications/decisionrule/add.html", self.add_title, form=form, words=words,
+            under_way=voting.select_related("ballot").order_by("ballot__closes_at"),
+        )  # fmt: skip
