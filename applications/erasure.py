@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Revision, Status
 from members.models import User
-from members.privacy.erasure import Covered
+from members.privacy.erasure import ErasureHook
 from members.privacy.tables import BY_NUMBER, Excerpt, Kept, addressed, invited
 
 EFFECT = _(
@@ -137,6 +137,8 @@ TABLES = [
         in_their_minutes, stays=DECIDED,
     ),
 ]  # fmt: skip
-NAMELESS = {"applications.Scan": "Minutes of a meeting on paper: no one person’s, and part of the decision."}
+WITHOUT_PERSONAL_DATA = {
+    "applications.Scan": "Minutes of a meeting on paper: no one person’s, and part of the decision."
+}
 OF_MEMBER = Excerpt("applications", "applications.Application", _("Applications"), ORGANISATION, "member", AS_TOLD)
-COVERED = Covered(lock, obstacle, EFFECT)
+HOOKS = [ErasureHook(lock, obstacle, EFFECT)]

@@ -1,7 +1,7 @@
 """What the portal is made of, as `urls.py` says where it is: for each shared page and service what the apps bring to it, in the
 order in which it is shown.
 
-A list is declared, typed and read where its name leads; it is filled here once, when all models are there.
+Each list is defined, explained and read in the module before its dot; it is filled here once, when all models are there.
 """
 
 from django.utils.translation import gettext_lazy as _
@@ -70,24 +70,25 @@ from cluster_portal.reports import tables
 from members.models import Area, Mailing, Member, Tag, User
 from news.models import Post
 
-# The desk's start page
+# The desk's start page, `templates/admin/desk.html`: below its buttons and a warning where no email leaves, what waits
 
-start_page.CHECKLIST += [
-    *cluster_portal.identity.start_page.CHECKLIST,
-    *members.desk.start_page.FOUNDERS_CHECKLIST,
-    applications.desk.start_page.CHECKLIST,
-    cluster_portal.mail.start_page.CHECKLIST,
-    cluster_portal.operations.start_page.CHECKLIST,
-    *members.desk.start_page.LOG_IN_CHECKLIST,
-]
 start_page.WAITING += [
     *applications.desk.start_page.WAITING,
     *news.start_page.WAITING,
     *members.desk.start_page.WAITING,
     *cluster_portal.mail.start_page.WAITING,
-    cluster_portal.operations.start_page.WAITING,
+    *cluster_portal.operations.start_page.WAITING,
     *cluster_portal.desk.notes.WAITING,
 ]
+start_page.CHECKLIST += [
+    *cluster_portal.identity.start_page.CHECKLIST,
+    *members.desk.start_page.FOUNDERS_CHECKLIST,
+    *applications.desk.start_page.CHECKLIST,
+    *cluster_portal.mail.start_page.CHECKLIST,
+    *cluster_portal.operations.start_page.CHECKLIST,
+    *members.desk.start_page.LOG_IN_CHECKLIST,
+]
+# Beside them: the nearest dates of all these, then the parts
 start_page.DATES += [
     *applications.desk.start_page.DATES,
     *news.start_page.DATES,
@@ -130,7 +131,7 @@ navigation.MENU |= {
         ),
     ],
 }
-navigation.BESIDE |= {"admin:members_transfer_import": "members", "admin:report-readiness": "reports"}
+navigation.SECTION_OF_PAGE |= {"admin:members_transfer_import": "members", "admin:report-readiness": "reports"}
 navigation.HELP |= {
     "applications": "applications/desk/help.html",
     "members": "members/desk/help.html",
@@ -144,7 +145,7 @@ site.PAGES += [
     cluster_portal.operations.retention_page.urls,
     cluster_portal.reports.pages.urls,
 ]
-site.MERGED |= {
+site.REDIRECTS |= {
     "tour/": "admin:index",
     r"applications/application/(?P<pk>\d+)/admit/mail/": "admin:applications_application_admit",
     "logout/": "account_logout",
@@ -155,6 +156,7 @@ site.MERGED |= {
     "mail/badaddress/": "admin:mail_outgoingmail_changelist",
 }
 entrance.CHECKS += [members.accounts.second_factor.before_the_desk]
+# What the desk's search looks in
 rows.SEARCHED += [
     *applications.desk.start_page.SEARCHED,
     *news.start_page.SEARCHED,
@@ -168,7 +170,7 @@ log.TRAILS += [
     log.history_of(Wording),
     log.history_of(Identity),
 ]
-members.desk.renaming.NAMED += news.start_page.SEARCHED
+members.desk.renaming.TITLED += news.start_page.SEARCHED
 members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
 
 # Reports, and the month's email
@@ -204,19 +206,24 @@ members.directory.member_page.FACTS |= {
     "decision": applications.member_facts.decision,
     "posts": Post.objects.newest_about,
 }
-generation.MOMENTS += ["(SELECT max(published_at) FROM news_post WHERE status = 'published' AND published_at <= %s)"]
+generation.SCHEDULED_CHANGES += [
+    "(SELECT max(published_at) FROM news_post WHERE status = 'published' AND published_at <= %s)"
+]
 
 # People: where a log-in leads, and what is kept of them, for the download and the erasing
 
-members.accounts.adapter.WORK |= {
+members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
     "is_coordinator": "admin:index",
     "is_voter": "ballots:list",
     "is_representative": "my-organisation",
 }
-members.privacy.erasure.COVERED += [applications.erasure.COVERED]
+members.privacy.erasure.HOOKS += applications.erasure.HOOKS
 members.privacy.tables.TABLES += applications.erasure.TABLES
 members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER]
-members.privacy.tables.NAMELESS |= {**applications.erasure.NAMELESS, **news.erasure.NAMELESS}
+members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
+    **applications.erasure.WITHOUT_PERSONAL_DATA,
+    **news.erasure.WITHOUT_PERSONAL_DATA,
+}
 retention.RULES |= {rule.name: rule for rule in [*applications.retention.RULES, *members.retention.RULES]}
 
 # Operations: what a cluster's file holds, what the doctor checks, what is watched

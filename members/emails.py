@@ -21,7 +21,6 @@ from members.models import (
     ErasureRequest,
     Invitation,
     Member,
-    MemberInvitation,
     MembershipStep,
     Organisation,
     RecordChange,
@@ -36,7 +35,9 @@ ERASED = "erased:"  # how the keys begin of the emails that say so
 def tell(
     kind: str, people: Iterable[User], about: Organisation | None = None, *, confidential: bool = False, **context: Any
 ) -> None:
-    """Email people in words of ours, about an organisation or else their account. Each call is an occasion of its own."""
+    """Email people in words of ours, about an organisation or else their account. Each call is an occasion of its own: what a
+    scheduled task must send only once needs `queue_mails` with a fixed key.
+    """
     topic = topic_of(about) if about else "account"
     queue_mails(
         key=f"{topic}:{kind}:{uuid4()}",
@@ -65,7 +66,7 @@ def record_change_decided(change: RecordChange) -> None:
     coordinator's word.
     """
     people, _voters = people_acting_for(change.member)
-    people = people.filter(Q(pk=change.asked_by_id) | Q(pk__in=MemberInvitation(organisation=change.member).hosts()))
+    people = people.filter(Q(pk=change.asked_by_id) | Q(pk__in=change.member.owners()))
     tell(f"record_change_{change.outcome}", people, change.member, edits=change.changes, answer=change.answer)
 
 

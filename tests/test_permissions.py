@@ -564,7 +564,7 @@ def test_a_coordinator_sees_only_what_they_work_on(client, world):
     assert lists == {"/admin/news/post/"}
     areas = ("members", "applications", "mail", "identity", "reports")
     # To another page, for everybody: Django's addresses of apps, its former ones of records, and pages that were merged.
-    leads_on = re.compile(rf"/admin/(\w+/(\w+/\d+/)?|{'|'.join(site.MERGED)})")
+    leads_on = re.compile(rf"/admin/(\w+/(\w+/\d+/)?|{'|'.join(site.REDIRECTS)})")
     foreign = [path for path in paths if path.split("/")[2] in areas and not leads_on.fullmatch(path)]
     assert len(foreign) > 80
     assert {path: client.post(path).status_code for path in foreign if client.post(path).status_code != 403} == {}

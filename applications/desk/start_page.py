@@ -83,10 +83,12 @@ DATES = [
     ),
 ]  # fmt: skip
 
-CHECKLIST = Item(
-    _("The decision rule"), _("How many founders must vote, and how many must agree: keep the default or change it."),
-    lambda: Exists(DecisionRule.objects.all()), "admin:applications_decisionrule_changelist", DeskArea.SETTINGS,
-)  # fmt: skip
+CHECKLIST = [
+    Item(
+        _("The decision rule"), _("How many founders must vote, and how many must agree: keep the default or change it."),
+        lambda: Exists(DecisionRule.objects.all()), "admin:applications_decisionrule_changelist", DeskArea.SETTINGS,
+    ),
+]  # fmt: skip
 
 
 def found(words: str) -> QuerySet:

@@ -78,7 +78,7 @@ class MenuSection:
 # The pages of each section; a model stands for the list of its records.
 MENU: dict[str, list[Page | type[Model]]] = {}
 # The section of other pages, by the name of their address; a page for records says it by `DeskAdmin.section`.
-BESIDE = {"admin:settings": "settings"}
+SECTION_OF_PAGE = {"admin:settings": "settings"}
 # What the help page says about each section: a template
 HELP: dict[str, str] = {}
 
@@ -102,7 +102,7 @@ def navigation(request: HttpRequest, lists: Mapping[type[Model], Any]) -> list[M
         ]
         for section in SECTIONS
     }
-    sections = {reverse(name): section for name, section in BESIDE.items()}
+    sections = {reverse(name): section for name, section in SECTION_OF_PAGE.items()}
     sections |= {reverse(page.name): lists[model].section for model, page in of_records.items()}
     sections |= {reverse(page.name): section for section, pages in menu.items() for page in pages}
     current = max((place for place in sections if request.path.startswith(place)), key=len, default="")

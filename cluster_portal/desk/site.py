@@ -38,7 +38,7 @@ from cluster_portal.desk.rows import SEARCHED, Source, search
 
 QUERY_LENGTH = 100
 # Pages that have become part of others: how their addresses begin below the desk's, and the name of the page to which they lead
-MERGED: dict[str, str] = {}
+REDIRECTS: dict[str, str] = {}
 # Pages beside those for records: given the site, the addresses with their views (see `contents.py`).
 PAGES: list[Callable[[Any], list[URLPattern]]] = []
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
@@ -88,7 +88,8 @@ class CoordinatorSite(admin.AdminSite):
         ]
         ours += [pattern for pages in PAGES for pattern in pages(self)]
         ours += [
-            re_path(f"^{old}", self.admin_view(RedirectView.as_view(pattern_name=page))) for old, page in MERGED.items()
+            re_path(f"^{old}", self.admin_view(RedirectView.as_view(pattern_name=page)))
+            for old, page in REDIRECTS.items()
         ]
         return [*ours, *(one for one in super().get_urls() if getattr(one, "name", "") != "view_on_site")]
 

@@ -38,8 +38,10 @@ WAITING = [
         whole_list=f"{LIST}?status__exact=failed",
     ),
 ]  # fmt: skip
-CHECKLIST = Item(
-    _("Sending email"), _("Log-in codes, requests to vote and answers to applicants are sent by email: send yourself a test."),
-    lambda: Exists(OutgoingMail.objects.filter(status="sent")), "admin:mail_outgoingmail_test", DeskArea.SETTINGS,
-)  # fmt: skip
+CHECKLIST = [
+    Item(
+        _("Sending email"), _("Log-in codes, requests to vote and answers to applicants are sent by email: send yourself a test."),
+        lambda: Exists(OutgoingMail.objects.filter(status="sent")), "admin:mail_outgoingmail_test", DeskArea.SETTINGS,
+    ),
+]  # fmt: skip
 SEARCHED = [Source("emails", _("Emails"), found, PAGE, label=LABEL)]

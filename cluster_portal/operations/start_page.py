@@ -11,10 +11,12 @@ from cluster_portal.desk.rows import Source
 from cluster_portal.desk.start_page import Item
 from cluster_portal.operations.models import Backup
 
-CHECKLIST = Item(
-    _("Backups on another disk"), _("If the server’s disk fails, the backups on it are lost too."),
-    lambda: Exists(Backup.objects.filter(is_apart=True)), "admin:operations_backup_changelist", DeskArea.SETTINGS,
-)  # fmt: skip
+CHECKLIST = [
+    Item(
+        _("Backups on another disk"), _("If the server’s disk fails, the backups on it are lost too."),
+        lambda: Exists(Backup.objects.filter(is_apart=True)), "admin:operations_backup_changelist", DeskArea.SETTINGS,
+    ),
+]  # fmt: skip
 
 
 def too_old(person: Any) -> QuerySet[Backup]:
@@ -23,7 +25,9 @@ def too_old(person: Any) -> QuerySet[Backup]:
     return Backup.objects.filter(~Exists(newer), made_at__lt=timezone.now() - Backup.LATE)
 
 
-WAITING = Source(
-    "backups-too-old", _("No newer backup than this one"), too_old, "admin:operations_backup_change", label="path",
-    moment="made_at", hint=_("Ask the server administrator why"),
-)  # fmt: skip
+WAITING = [
+    Source(
+        "backups-too-old", _("No newer backup than this one"), too_old, "admin:operations_backup_change", label="path",
+        moment="made_at", hint=_("Ask the server administrator why"),
+    ),
+]  # fmt: skip

@@ -22,7 +22,7 @@ TRUSTED = 0.5  # seconds for which a process believes what it has read: a change
 BYTES_MAX = 32 * 1024 * 1024  # of what one process keeps
 ALL_MARKS = "string_agg(mark::text, ' ' ORDER BY mark)"
 # For what the clock changes by itself: each gives the newest moment up to %s, the present one, at which it did (see `contents.py`).
-MOMENTS: list[str] = []
+SCHEDULED_CHANGES: list[str] = []
 Value = tuple[Any, ...] | None
 logger = logging.getLogger(__name__)
 
@@ -91,7 +91,10 @@ def read() -> Value:
     """Ask the database."""
     # The application's clock, as for the pages themselves: a page made later on it shows at least the posts due now.
     with connection.cursor() as cursor:
-        cursor.execute(f"SELECT {', '.join([ALL_MARKS, *MOMENTS])} FROM public_mark", [timezone.now()] * len(MOMENTS))
+        cursor.execute(
+            f"SELECT {', '.join([ALL_MARKS, *SCHEDULED_CHANGES])} FROM public_mark",
+            [timezone.now()] * len(SCHEDULED_CHANGES),
+        )
         return cursor.fetchone()
 
 

@@ -33,7 +33,7 @@ from members.models import AccountChange, LogIn, User
 from members.permissions import Roles
 
 # The page of whoever has a role, of several the first (see `contents.py`)
-WORK: dict[str, str] = {}
+PAGE_AFTER_LOG_IN: dict[str, str] = {}
 # What anybody can have us write to anybody, by entering the address: in the form of a sign-up, of a log-in, of one's own account
 TO_STRANGERS = {f"account/email/{name}" for name in ("email_confirmation", "unknown_account")}
 # What the owner of an account asks for; but the address of an account may be a stranger's until it is confirmed.
@@ -144,7 +144,11 @@ class AccountAdapter(DefaultAccountAdapter):
     def get_login_redirect_url(self, request: HttpRequest) -> str:
         """To the desk, the ballots, one's organisation or one's applications: the person's work."""
         roles = Roles(request.user)
-        return reverse(next((page for role, page in WORK.items() if getattr(roles, role)), settings.LOGIN_REDIRECT_URL))
+        return reverse(
+            next(
+                (page for role, page in PAGE_AFTER_LOG_IN.items() if getattr(roles, role)), settings.LOGIN_REDIRECT_URL
+            )
+        )
 
 
 @receiver(email_changed)

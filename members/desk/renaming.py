@@ -15,7 +15,7 @@ from cluster_portal.desk.rows import Group, Source, search
 from cluster_portal.desk.steps import Preview, Step
 from members.models import Member, MemberAddress, User
 
-NAMED: list[Source] = []  # records that may have a member's name in their title; `contents.py` lists them
+TITLED: list[Source] = []  # records that may have a member's name in their title; `contents.py` lists them
 
 
 class Rename(Step):
@@ -40,7 +40,7 @@ class Rename(Step):
 
     @property
     def named(self) -> list[Group]:
-        return search(self.present["name"], NAMED)
+        return search(self.present["name"], TITLED)
 
     def clean_name(self) -> str:
         name: str = Member._meta.get_field("name").clean(self.cleaned_data["name"], self.record)
@@ -69,7 +69,7 @@ class Rename(Step):
 
 def with_old_name(done: str, old: str, member: Member) -> str:
     """The message, and a link to the records that still have the member's old name in their title, if there are any."""
-    if old == member.name or not search(old, NAMED):
+    if old == member.name or not search(old, TITLED):
         return done
     link = format_html('<a href="{}">{}</a>', reverse("admin:search", query={"q": old}), old)
     return format_html("{} {}", done, format_html(gettext("Some records still have the old name: {}"), link))

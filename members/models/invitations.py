@@ -157,10 +157,7 @@ class ForMember(Access):
         lock_table(Representative)
 
     def hosts(self) -> models.QuerySet[User]:
-        return User.objects.filter(
-            pk__in=self.organisation.representatives.filter(role=Representative.Role.OWNER).values("user"),
-            is_active=True,
-        )
+        return self.organisation.owners()
 
     @property
     def gives(self) -> str:

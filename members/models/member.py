@@ -26,6 +26,7 @@ from cluster_portal.country.lt.names import LEGAL_FORMS
 from cluster_portal.country.lt.search import SearchQuerySet, bare, search_name_field
 from cluster_portal.country.lt.sorting import sort_key_field
 from members.models.organisation import Organisation
+from members.models.people import User
 
 # What a member may lack, as the desk's filter calls it (see `MemberQuerySet.lacking`).
 LACKS = {
@@ -270,6 +271,11 @@ class Member(Organisation):
     @property
     def logo_url(self) -> str:
         return logo_url(self.logo.name)
+
+    def owners(self) -> models.QuerySet[User]:
+        """Its main representatives whose accounts are open."""
+        roles = self.representatives.filter(role=Representative.Role.OWNER)
+        return User.objects.filter(pk__in=roles.values("user"), is_active=True)
 
     @staticmethod
     def free_slug(name: str, used: set[str] | None = None) -> str:

@@ -36,13 +36,9 @@ def people_of(member: Member) -> list[dict[str, Any]]:
     return [{"person": user, "roles": roles, "bounces": user.email in bad} for user, roles in found.items()]
 
 
-def hosts_of(member: Member) -> QuerySet[User]:
-    return MemberInvitation(organisation=member).hosts()
-
-
 def is_last_owner(member: Member, person: User) -> bool:
     """Whether nobody could say who acts for the member without this person."""
-    return list(hosts_of(member)) == [person]
+    return list(member.owners()) == [person]
 
 
 @contextmanager

@@ -22,14 +22,14 @@ from cluster_portal.mail import outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members import emails
 from members.models import ErasureRequest, Member, Representative, User
-from members.people.roles import end_roles, hosts_of, is_last_owner
+from members.people.roles import end_roles, is_last_owner
 from members.people.voters import left_without_voter
 from members.permissions import acting_for, editing, signed_in
 from members.privacy.tables import TABLES
 
 
 @dataclass(frozen=True)
-class Covered:
+class ErasureHook:
     """What another app keeps of people: how it is locked, why it is still needed (or an empty string), what goes and stays in
     words.
     """
@@ -39,7 +39,7 @@ class Covered:
     effect: str | Promise
 
 
-COVERED: list[Covered] = []
+HOOKS: list[ErasureHook] = []
 
 
 class StillNeeded(Exception):
@@ -54,7 +54,7 @@ def obstacles(user: User) -> list[str]:
         found.append(_("The account works at the coordinator’s desk: that right must be taken away first."))
     alone = _("“%(member)s” has no other main representative: somebody else must become one first.")
     found += [alone % {"member": member} for member in acting_for(user) if is_last_owner(member, user)]
-    return [*found, *filter(None, (covered.obstacle(user) for covered in COVERED))]
+    return [*found, *filter(None, (hook.obstacle(user) for hook in HOOKS))]
 
 
 def effects(user: User) -> list[str]:
@@ -70,10 +70,10 @@ def effects(user: User) -> list[str]:
         _("The record of log-ins is erased, and so is what the coordinator’s staff has noted about the account."),
         _("Emails that were sent to these addresses keep their subject and time, not the address and text."),
         _("The account is closed: nobody can log in to it again."),
-        *((edits if hosts_of(member).exclude(pk=user.pk) else alone) % {"member": member} for member in edited),
+        *((edits if member.owners().exclude(pk=user.pk) else alone) % {"member": member} for member in edited),
         *(votes % {"founder": role.member} for role in roles.filter(role=Representative.Role.VOTER)),
         *(nobody % {"founder": founder} for founder in left_without_voter(roles.values_list("pk", flat=True))),
-        *(str(covered.effect) for covered in COVERED),
+        *(str(hook.effect) for hook in HOOKS),
         _("This cannot be undone."),
     ]
 
@@ -83,8 +83,8 @@ def anonymise(user: User, by: User | None = None) -> User:
     StillNeeded.
     """
     with transaction.atomic():
-        for covered in COVERED:
-            covered.lock(user)  # before the account: who is at work on it sees last that the account has its rights
+        for hook in HOOKS:
+            hook.lock(user)  # before the account: who is at work on it sees last that the account has its rights
         lock_table(Member)  # before the account as well: who is at work on a member may be waiting for the account
         lock_table(Representative)
         user = User.objects.select_for_update().get(pk=user.pk)

@@ -189,7 +189,7 @@ TABLES = [
 ]  # fmt: skip
 
 # What looks as if it named people and does not, or names them in public only: each with the reason.
-NAMELESS = {
+WITHOUT_PERSONAL_DATA = {
     "members.User_groups": "The portal gives no rights by groups.",
     "members.User_user_permissions": "The portal gives no such rights.",
     "members.MemberEvent": "It has the organisation’s public contacts only; the contact person is left out of the history.",

@@ -1,15 +1,19 @@
-"""Where a field of a member stands. Who adds one is told of every place that lacks it: put it there, or here among what is left
-out.
-"""
+"""Who adds a field to a member is told of every place that lacks it: put it there, or here among what that place leaves out."""
 
+import re
+from pathlib import Path
+
+from django.conf import settings
 from django.contrib import admin
 from django.contrib.admin.utils import flatten_fieldsets
 
 from members.desk import merging
 from members.directory.api import MemberDetailOut
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
+from members.files.rows import Cells
 from members.models import Member
 from members.organisation.forms import ProfileForm, RecordForm
+from members.organisation.views import TEXTS
 from members.privacy.tables import OF_MEMBER
 
 # Made by the portal or the database, or the outcome of a step
@@ -18,25 +22,76 @@ WORKED_OUT = {
     "edited_at", "confirmed_on", "key_name", "sort_key", "search_name", "former_names", "search_vector",
 }  # fmt: skip
 CONTACT = {"contact_name", "contact_email", "contact_phone"}  # a person's, which no public page shows
-LEFT_OUT = {
-    "the record at the desk": {"name"},  # which is changed by renaming
-    "what its people change": {"joined_on", *CONTACT},
-    "columns of files": {"logo", "takes_messages"},
-    "merging two records": {"takes_messages"},
-    "the download of the organisation’s data": {"takes_messages"},
-    "the API": {"takes_messages", *CONTACT},
-}
+DESCRIPTIONS = {"description_lt", "description_en"}
+SUMMARIES = {"summary_lt", "summary_en"}
+NO_COLUMN = {"logo", "takes_messages"}
 
 
-def test_a_field_of_a_member_stands_everywhere():
+def in_both_languages(names) -> list[str]:
+    return [name + ending for name in names for ending in ("", "_lt", "_en")]
+
+
+def named_in(path: str, pattern: str) -> list[str]:
+    return in_both_languages(re.findall(pattern, Path(settings.BASE_DIR, path).read_text()))
+
+
+def places() -> dict[str, tuple]:
+    """By place: the fields that it has, and those that it leaves out on purpose."""
+    download = {excerpt.key: excerpt.fields.replace("__name_lt", "").split() for excerpt in OF_MEMBER}
+    return {
+        "members/desk/admin.py: fieldsets": (
+            flatten_fieldsets(admin.site._registry[Member].fieldsets),
+            {"name"},  # which is changed by renaming
+        ),
+        "members/desk/merging.py: FIELDS": (merging.FIELDS, {"takes_messages"}),
+        "members/organisation/forms.py: ProfileForm, or RecordForm for what the coordinator must accept": (
+            [*ProfileForm._meta.fields, *RecordForm._meta.fields],
+            {"joined_on", *CONTACT},
+        ),
+        "members/organisation/views.py: TEXTS, given back where a form cannot be saved": (
+            TEXTS,
+            {
+                "kind", "company_code", "vat_code", "municipality", "email", "phone", "areas", "founded", "employees",
+                "joined_on", *NO_COLUMN, *CONTACT,
+            },
+        ),
+        "templates/members/detail.html": (
+            named_in("templates/members/detail.html", r"member\.(?:get_)?(\w+?)(?:_display)?\b"),
+            {"kind", "municipality", "areas", *CONTACT},  # the first three are shown, by other names
+        ),
+        "templates/members/confirm_organisation.html": (
+            named_in("templates/members/confirm_organisation.html", r"member\.(\w+)"),
+            {"kind", "vat_code", "joined_on", *DESCRIPTIONS, *NO_COLUMN, *CONTACT},
+        ),
+        "members/directory/api.py: MemberOut or MemberDetailOut": (
+            in_both_languages(MemberDetailOut.model_fields),
+            {"takes_messages", *CONTACT},
+        ),
+        "members/directory/export.py: CSV_COLUMNS or PRIVATE_COLUMNS": ([*CSV_COLUMNS, *PRIVATE_COLUMNS], NO_COLUMN),
+        "members/files/rows.py: Cells.readers, unless a cell is taken as it is": (
+            Cells(False).readers,
+            {"legal_name", "address", "contact_name", *SUMMARIES, *DESCRIPTIONS, *NO_COLUMN},
+        ),
+        "members/privacy/tables.py: OF_MEMBER, record": ([*download["record"], "areas"], {"takes_messages"}),
+        "members/privacy/tables.py: OF_MEMBER, history": (
+            download["history"],
+            {
+                "kind", "company_code", "vat_code", "municipality", "areas", "founded", "employees", "joined_on", *NO_COLUMN,
+                *CONTACT,
+            },
+        ),
+        "docs/identity.md: the fields of founders and members": (
+            named_in("docs/identity.md", r"`(\w+?)(?:_\*)?`"),
+            NO_COLUMN,
+        ),
+    }  # fmt: skip
+
+
+def test_a_field_of_a_member_stands_everywhere(db):
     fields = {field.name for field in [*Member._meta.concrete_fields, *Member._meta.many_to_many]} - WORKED_OUT
-    [record] = [excerpt for excerpt in OF_MEMBER if excerpt.key == "record"]
-    places = {
-        "the record at the desk": flatten_fieldsets(admin.site._registry[Member].fieldsets),
-        "what its people change": [*ProfileForm._meta.fields, *RecordForm._meta.fields],
-        "columns of files": [*CSV_COLUMNS, *PRIVATE_COLUMNS],
-        "merging two records": merging.FIELDS,
-        "the download of the organisation’s data": [*record.fields.replace("__name_lt", "").split(), "areas"],
-        "the API": [one + ending for one in MemberDetailOut.model_fields for ending in ("", "_lt", "_en")],
-    }
-    assert {place: fields.difference(names) for place, names in places.items()} == LEFT_OUT
+    lacking = [
+        f"{name} is missing in {place}"
+        for place, (present, left_out) in places().items()
+        for name in sorted(fields.difference(present, left_out))
+    ]
+    assert not lacking, "\n".join(["", *lacking])

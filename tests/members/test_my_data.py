@@ -21,7 +21,7 @@ from members import emails
 from members.models import Representative, User
 from members.privacy import download
 from members.privacy.erasure import anonymise
-from members.privacy.tables import NAMELESS, OF_MEMBER, TABLES
+from members.privacy.tables import OF_MEMBER, TABLES, WITHOUT_PERSONAL_DATA
 from tests import factories
 
 FREE_NAMES = {"name", "first_name", "last_name", "full_name"}
@@ -49,7 +49,7 @@ def names_people(model) -> bool:
 
 def forgotten(found) -> list[str]:
     """The models that may name people and are in neither list."""
-    known = {kept.model for kept in TABLES} | set(NAMELESS)
+    known = {kept.model for kept in TABLES} | set(WITHOUT_PERSONAL_DATA)
     real = [model for model in found if model._meta.managed and not model._meta.proxy]
     return sorted(model._meta.label for model in real if names_people(model) and model._meta.label not in known)
 
@@ -62,7 +62,7 @@ Register each in the list TABLES, as one line that serves both:
   another app: a list of its own, which cluster_portal/contents.py adds.
 The rows are deleted when the person is erased. Otherwise add erase=function(user), or stays="why they are left".
 Rows that know an address but no account: addressed("email") in the place of the field's name.
-A table that names no person after all goes into NAMELESS there, with the reason.
+A table that names no person after all goes into WITHOUT_PERSONAL_DATA there, with the reason.
 """
 
 
@@ -92,7 +92,9 @@ def test_a_table_that_is_left_out_is_named():
 
 def test_no_line_is_left_of_a_table_that_is_gone():
     models_there = {model._meta.label for model in apps.get_models(include_auto_created=True)}
-    assert {kept.model for kept in TABLES} | {part.model for part in OF_MEMBER} | set(NAMELESS) <= models_there
+    assert {kept.model for kept in TABLES} | {part.model for part in OF_MEMBER} | set(
+        WITHOUT_PERSONAL_DATA
+    ) <= models_there
     for parts in (TABLES, OF_MEMBER):
         keys = [part.key for part in parts]
         assert len(keys) == len(set(keys))
