@@ -26,7 +26,7 @@ from members.accounts.one_time_link import one_time_link
 from members.accounts.second_factor import put_off
 from members.accounts.views import confirm_address, log_in_again, log_ins, my_details
 from members.certificates import certificate, certificate_pdf
-from members.directory.views import picture
+from members.directory.picture import picture
 from members.organisation import people
 from members.organisation.confirming import confirm_organisation
 from members.organisation.views import (

@@ -12,6 +12,7 @@ from django.shortcuts import get_object_or_404, render
 from django.urls import reverse
 from django.utils import formats, timezone, translation
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 from django.views.decorators.http import require_safe
 from qrcode.image.svg import SvgPathImage
 
@@ -89,5 +90,6 @@ def certificate_pdf(request: HttpRequest, code: str) -> HttpResponseBase:
     if not (works_on(request.user, DeskArea.MEMBERS) or (found.is_valid and edits)):
         raise Http404
     response = HttpResponse(pdf(found), content_type="application/pdf")
-    response["Content-Disposition"] = f'inline; filename="{_("certificate")}-{found.number}.pdf"'
+    name = pgettext("file name", "certificate")
+    response["Content-Disposition"] = f'inline; filename="{name}-{found.number}.pdf"'
     return csp_exempt()(lambda _request: response)(request)

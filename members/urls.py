@@ -3,7 +3,7 @@
 from django.urls import path
 from django.utils.translation import pgettext_lazy
 
-from members.directory import member_page, views, writing
+from members.directory import member_page, picture, views, writing
 
 app_name = "members"
 urlpatterns = [
@@ -12,5 +12,5 @@ urlpatterns = [
     path("export.json", views.export, {"kind": "json"}, name="json"),
     path("<slug:slug>/", member_page.detail, name="detail"),
     path(pgettext_lazy("url", "<slug:slug>/write/"), writing.write, name="write"),
-    path("<slug:slug>/share.png", views.picture, name="picture"),
+    path("<slug:slug>/share.png", picture.picture, name="picture"),
 ]

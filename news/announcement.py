@@ -9,7 +9,7 @@ from django.utils import formats, timezone, translation
 from cluster_portal.base.database import lock_table
 from cluster_portal.country.lt.names import membership_noun, one_line, quoted_name
 from cluster_portal.identity.current import identity
-from members.directory.query import shown_tags
+from members.directory.tags import shown_tags
 from members.models import Kind, Member
 from news.models import Post
 

@@ -1,5 +1,8 @@
 """`make messages` touches only what the source has changed."""
 
+import ast
+import re
+
 import polib
 
 from tests import messages
@@ -29,3 +32,16 @@ def test_what_a_package_says_stays_translated():
     kept = catalogue(("Please select only one.", "Pasirinkite vieną."), ("Gone", "Dingo"))
     messages.update(kept, catalogue(), messages.of_packages())
     assert [entry.msgid for entry in kept] == ["Please select only one."]
+
+
+def test_no_message_stands_in_an_f_string():
+    """xgettext does not look there: it would stay English."""
+    folders = ("applications", "cluster_portal", "members", "news")
+    hidden = [
+        f"{path}:{text.lineno}"
+        for folder in folders
+        for path in sorted((messages.ROOT / folder).rglob("*.py"))
+        for text in ast.walk(ast.parse(path.read_text()))
+        if isinstance(text, ast.FormattedValue) and re.search(r"\b(_|n?p?gettext\w*)\(['\"]", ast.unparse(text))
+    ]
+    assert hidden == []

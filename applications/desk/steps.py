@@ -47,11 +47,6 @@ class ApplicationStep(Step):
     watches_votes: ClassVar[bool] = False  # whether a vote that comes while its page is open makes that page stale
     usual_in: ClassVar[tuple[Status, ...]] = ()  # where it is what the coordinator does next
 
-    def __init__(self, *args: Any, record: Application, **kwargs: Any) -> None:
-        super().__init__(*args, record=record, **kwargs)
-        self.title = self.title_for(record)
-        self.stale = self.changed_meanwhile()
-
     @classmethod
     def title_for(cls, application: Application) -> "StrOrPromise":
         return cls.title_in.get(application.status, cls.title)
@@ -71,7 +66,7 @@ class ApplicationStep(Step):
         """How many things have happened to the application, so that a page knows what is new."""
         return str(len(self.happened))
 
-    def changed_meanwhile(self) -> str:
+    def why_stale(self) -> str:
         seen = key_of(Application, self.data.get("seen", ""))
         news = self.happened[seen:] if seen else []
         words = _(

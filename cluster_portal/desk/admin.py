@@ -28,7 +28,7 @@ from cluster_portal.desk.filters import filter_of
 from cluster_portal.desk.models import Note, SavedFilter
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.desk.steps import Preview, Step, StepRefused
+from cluster_portal.desk.steps import Preview
 
 
 def key_of(model: type[models.Model], text: str) -> Any:
@@ -280,29 +280,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         key = key_of(self.model, unquote(object_id)) if object_id else None
         if key is not None:  # Django answers for what is no key
             list(self.model._default_manager.select_for_update().filter(pk=key).values_list("pk"))
-
-    def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
-        """GET says what the step will do, POST does it. Where it is refused, the page says why and what was typed stays."""
-        is_sent = request.method == "POST"
-        sent = [request.POST, step.read(request.FILES)] if is_sent else []
-        if is_sent:
-            self.lock(str(pk))
-        record = self.found(request, pk)
-        back = Subject(self.model, pk).address
-        given = {name: value for name, value in request.GET.items() if name in step.from_address}
-        form = step(*sent, record=record, initial=given)
-        obstacle, preview = form.obstacle(record), None
-        try:
-            if is_sent and not obstacle and "_preview" not in request.POST and form.is_valid():
-                messages.success(request, str(form.take(request.user)))
-                return redirect(back)
-            preview = None if obstacle else form.preview()
-        except StepRefused as refusal:
-            obstacle = str(refusal)
-        return self.show(
-            request, form.template, form.title, record=record, step=form, obstacles=[obstacle] if obstacle else [],
-            preview=preview, button=form.button, is_final=form.is_final, back=back,
-        )  # fmt: skip
 
     def confirm(self, request: HttpRequest, record: models.Model, title: Any, sentences: Iterable[str], **context: Any):
         """The page before a step that is no `Step`: its button posts to the same address."""

@@ -1,17 +1,21 @@
-"""Steps that the coordinator takes with a record. Each has a page that says what will happen, and a button that does it
-(`DeskAdmin.step_view`).
-"""
+"""Steps that the coordinator takes with a record: a page says what will happen, and its button does it."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, ClassVar
 
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+
 from cluster_portal.base.forms.editing import SeenForm
 from cluster_portal.base.text.cleaning import single_marks
+from cluster_portal.desk.navigation import Subject
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
+    from cluster_portal.desk.admin import DeskAdmin
     from cluster_portal.mail.outbox import Letter, Recipient
 
 
@@ -42,7 +46,7 @@ class Step(SeenForm):
     """The base of the steps: a form on one record; without fields the step is only confirmed.
 
     Reading the page writes and locks nothing. `state` is what the page shows and somebody else may change meanwhile: then the
-    step is refused once, with the words in `stale`.
+    step is refused once, with the words of `why_stale`.
     """
 
     title: "StrOrPromise"
@@ -58,6 +62,10 @@ class Step(SeenForm):
     def __init__(self, *args: Any, record: Any, **kwargs: Any) -> None:
         self.record = record
         super().__init__(*args, state=self.state(), **kwargs)
+
+    @classmethod
+    def title_for(cls, record: Any) -> "StrOrPromise":
+        return cls.title
 
     @classmethod
     def obstacle(cls, record: Any) -> str:
@@ -79,3 +87,27 @@ class Step(SeenForm):
     def take(self, by: Any) -> "StrOrPromise":
         """Take the step with what the valid form holds; returns what is said then. Raises StepRefused."""
         raise NotImplementedError
+
+
+def step_view(request: HttpRequest, pk: int, admin: "DeskAdmin", step: type[Step]) -> HttpResponse:
+    """GET says what the step will do, POST does it. Where it is refused, the page says why and what was typed stays."""
+    is_sent = request.method == "POST"
+    sent = [request.POST, step.read(request.FILES)] if is_sent else []
+    if is_sent:
+        admin.lock(str(pk))
+    record = admin.found(request, pk)
+    back = Subject(admin.model, pk).address
+    given = {name: value for name, value in request.GET.items() if name in step.from_address}
+    form = step(*sent, record=record, initial=given)
+    obstacle, preview = step.obstacle(record), None
+    try:
+        if is_sent and not obstacle and "_preview" not in request.POST and form.is_valid():
+            messages.success(request, str(form.take(request.user)))
+            return redirect(back)
+        preview = None if obstacle else form.preview()
+    except StepRefused as refusal:
+        obstacle = str(refusal)
+    return admin.show(
+        request, step.template, step.title_for(record), record=record, step=form, obstacles=[obstacle] if obstacle else [],
+        preview=preview, button=step.button, is_final=step.is_final, back=back,
+    )  # fmt: skip

@@ -17,8 +17,8 @@ from cluster_portal.base.text.cleaning import ascii_address
 from cluster_portal.identity.current import identity
 from cluster_portal.operations.retention import RULES, periods
 from cluster_portal.page_cache.pages import public_page
-from members.directory.exchange import SIDES, commonest
-from members.directory.query import OFFERS_SHOWN, shown_tags
+from members.directory.exchange import OFFERS_SHOWN, SIDES, commonest
+from members.directory.tags import shown_tags
 from members.models import Area, Member
 from news.models import Post
 

@@ -12,8 +12,8 @@ from django.utils.html import escape
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.filters import TextFilter
-from members.directory.query import TITLES, canonical
-from members.models import Member, Representative
+from members.directory.query import TITLES
+from members.models import Member, Representative, Tag
 from members.models.member import LACKS
 from members.people.contact_persons import unrepresented
 
@@ -54,7 +54,7 @@ class TagFilter(TextFilter):
         super().__init__(*args)
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
-        names = [tag.name_lt for tag in canonical([text]).values()]
+        names = [tag.name_lt for tag in Tag.meant_by([text]).values()]
         return records.filter(**{f"{self.parameter_name}__overlap": names}) if names else records.none()
 
 

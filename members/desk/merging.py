@@ -166,7 +166,7 @@ class Merge(Step):
             words = _("Both have a valid certificate: no. %(number)s will be revoked.")
             sentences.append(words % {"number": certificate.number})
         if counts := moved(other):
-            sentences.append(f"{_('These will move to the remaining member:')} {'; '.join(counts)}")
+            sentences.append(" ".join([_("These will move to the remaining member:"), "; ".join(counts)]))
         return Preview(sentences)
 
     def take(self, by: User) -> Any:

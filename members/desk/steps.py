@@ -38,7 +38,6 @@ class MemberStep(Step):
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
         self.announced = Departure.waiting_of(record) if self.kind == Kind.END else None
         super().__init__(*args, record=record, **kwargs)
-        self.stale = self.changed_meanwhile()
         self.initial["day"] = timezone.localdate()
         if self.announced:
             self.initial["day"] = self.announced.confirmed_day or self.announced.day
@@ -63,7 +62,7 @@ class MemberStep(Step):
     def state(self) -> str:
         return (self.announced.confirmed_at or self.announced.asked_at).isoformat() if self.announced else ""
 
-    def changed_meanwhile(self) -> str:
+    def why_stale(self) -> str:
         if not self.announced:
             return _(
                 "While this page was open, the member’s representatives withdrew their notice: the member stays. Its membership has not been ended."

@@ -12,7 +12,6 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm, RecordRows
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.permissions import DeskArea
-from members.directory.query import canonical
 from members.models import Member, Tag
 
 
@@ -28,7 +27,7 @@ class TagForm(EditForm):
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean() or {}
         names = [name for name in (cleaned.get("name_lt"), cleaned.get("name_en")) if name]
-        if any(tag.pk != self.instance.pk for tag in canonical(names).values()):
+        if any(tag.pk != self.instance.pk for tag in Tag.meant_by(names).values()):
             raise forms.ValidationError(_("Another tag already has this name: merge the two in the list."))
         return cleaned
 

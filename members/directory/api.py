@@ -19,7 +19,8 @@ from ninja.errors import HttpError
 
 from cluster_portal.base.text.cleaning import clean_line
 from members.directory.export import dialled, with_parts
-from members.directory.query import PAGE_SIZE, DirectoryQuery, shown_tags
+from members.directory.query import PAGE_SIZE, DirectoryQuery
+from members.directory.tags import shown_tags
 from members.models import Member
 
 router = Router(tags=["members"])
@@ -151,7 +152,7 @@ def members(request: HttpRequest, response: HttpResponse, filters: Query[MemberF
         wanted = DirectoryQuery(**{**filters.dict(exclude={"page", "lang"}), "sort": filters.sort or ""})
         if wanted.errors:
             raise HttpError(422, " ".join(wanted.errors))
-        page = page_of(request, with_parts(wanted.members()), PAGE_SIZE, filters.page, request.GET)
+        page = page_of(request, with_parts(wanted.members), PAGE_SIZE, filters.page, request.GET)
         return {**page, "results": as_list(page["results"])}
 
 

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from members.directory.highlight import former_name, matches_any
-from members.directory.query import ShownTag, canonical, shown_tags
-from members.models import Member
+from members.directory.tags import ShownTag, shown_tags
+from members.models import Member, Tag
 
 OFFERS_SHOWN = 5
 
@@ -22,7 +22,7 @@ class Card(NamedTuple):
 def cards(members: Iterable[Member], words: list[str]) -> list[Card]:
     """The cards of `members`, which `words` have found. What these match comes first of the offers, and alone of the needs."""
     members = list(members)
-    known = canonical({tag for member in members for tag in (*member.offers, *member.seeks)})
+    known = Tag.meant_by({tag for member in members for tag in (*member.offers, *member.seeks)})
     found = {name for name, tag in known.items() if matches_any(f"{name} {tag.name_en}", words)}
     return [
         Card(

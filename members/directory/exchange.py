@@ -6,10 +6,12 @@ from itertools import chain
 from typing import NamedTuple
 
 from cluster_portal.country.lt.sorting import sort_key
-from members.directory.query import DirectoryQuery, ShownTag, shown_tags
+from members.directory.query import DirectoryQuery
+from members.directory.tags import ShownTag, shown_tags
 from members.models import Member
 
 SIDES = ("offers", "seeks")
+OFFERS_SHOWN = 8  # of the commonest, as links to be searched for at a press
 
 
 def commonest(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) -> list[str]:
@@ -36,9 +38,9 @@ def matches(wanted: DirectoryQuery) -> list[Match]:
 
     The tags that are filtered by choose the rows, the other filters the members: who looks for a thing stands beside who offers it.
     """
-    others = [met for facet, met in wanted.conditions().items() if facet not in SIDES]
+    others = [met for facet, met in wanted.conditions.items() if facet not in SIDES]
     having: dict[str, dict[str, list[Member]]] = {side: defaultdict(list) for side in SIDES}
-    for member in wanted.found().filter(*others).order_by("sort_key", "pk"):
+    for member in wanted.found.filter(*others).order_by("sort_key", "pk"):
         for side, members in having.items():
             for tag in getattr(member, side):
                 members[tag].append(member)

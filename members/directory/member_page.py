@@ -16,7 +16,7 @@ from cluster_portal.base.addresses import address
 from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
 from members.directory.picture import SIZE
-from members.directory.query import ShownTag, shown_tags
+from members.directory.tags import ShownTag, shown_tags
 from members.models import Member
 from members.permissions import organisations_of
 

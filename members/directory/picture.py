@@ -5,8 +5,16 @@ from math import sqrt
 from pathlib import Path
 
 import font_source_sans_pro
+from django.contrib.auth.decorators import login_not_required
+from django.core.cache import cache
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404
+from django.utils.translation import get_language
+from django.views.decorators.cache import cache_control
+from django.views.decorators.http import require_safe
 from PIL import Image, ImageDraw, ImageFont
 
+from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
 from cluster_portal.identity.current import identity
 from members.models import Member
 
@@ -15,6 +23,25 @@ MARGIN = 80
 LINES = 462  # where the first of the lines is
 PAPER, INK, MUTED = "#fafbf9", "#1c211f", "#545e59"
 FONTS = Path(font_source_sans_pro.__file__).with_name("files")
+PICTURES = ConcurrencyLimit(at_once=1, waiting=1)
+
+
+@login_not_required
+@require_safe
+@refused_while_busy
+@cache_control(public=True, max_age=86400)
+def picture(request: HttpRequest, slug: str = "") -> HttpResponse:
+    """The picture for those who share a member's page, or another one: drawn once for each state of member and cluster."""
+    members = Member.objects.public().select_related("municipality")
+    member = get_object_or_404(members, slug=slug) if slug else None
+    state = f"{member.pk}:{member.updated_at.timestamp()}" if member else ""
+    key = f"share:{get_language()}:{state}:{identity().updated_at.timestamp()}"
+    content = cache.get(key)
+    if content is None:
+        with PICTURES.slot():
+            content = share_picture(member)
+        cache.set(key, content, 30 * 86400)
+    return HttpResponse(content, content_type="image/png")
 
 
 def font(weight: str, size: int) -> ImageFont.FreeTypeFont:

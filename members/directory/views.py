@@ -1,34 +1,39 @@
-"""The public directory: list, map and table; its exports and pictures."""
+"""The public directory: its page as a list, a map or a table, and the same list as a file."""
 
+from collections import Counter
 from io import BytesIO
 from itertools import chain
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.contrib.auth.decorators import login_not_required
-from django.core.cache import cache
+from django.contrib.postgres.expressions import ArraySubquery
 from django.core.paginator import Paginator
+from django.db.models import F, OuterRef
 from django.http import FileResponse, HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, render
-from django.utils.translation import get_language, ngettext, pgettext
-from django.views.decorators.cache import cache_control
+from django.shortcuts import render
+from django.utils.html import escape
+from django.utils.safestring import SafeString, mark_safe
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext, pgettext
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.addresses import address
 from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
 from cluster_portal.country.lt import outlines
-from cluster_portal.identity.current import identity
+from cluster_portal.country.lt.sorting import sort_key
 from cluster_portal.page_cache.pages import public_page
 from members.directory.api import json_file
 from members.directory.cards import cards
-from members.directory.exchange import commonest, matches
+from members.directory.exchange import OFFERS_SHOWN, commonest, matches
 from members.directory.export import csv_file, member_rows
-from members.directory.picture import share_picture
-from members.directory.query import FILTERS, OFFERS_SHOWN, PAGE_SIZE, DirectoryQuery, shown_tags
-from members.models import Member
+from members.directory.query import CHOICES, PAGE_SIZE, TITLES, DirectoryQuery
+from members.directory.tags import ShownTag, shown_tags
+from members.models import Area, Member
 
 EXPORTS = ConcurrencyLimit(at_once=1, waiting=1)
-PICTURES = ConcurrencyLimit(at_once=1, waiting=1)
 FEW = 20  # members that are seen without filters, an order to choose and a map
+FILTERS = ("offers", "seeks", "municipality", "kind", "area", "role")  # that the page shows, the most useful first
+CHOICES_MAX = 30  # of a filter
 NEAREST_SHOWN = 6  # members, where nobody has all the words
 MATCHES_NEEDED = 3  # things that somebody offers and somebody looks for, from which on the table says something
 
@@ -43,7 +48,7 @@ def directory(request: HttpRequest) -> HttpResponse:
     offered, sought = ([member[side] for member in tags] for side in (0, 1))
     is_large, has_matches = len(tags) > FEW, len({*chain(*offered)} & {*chain(*sought)}) >= MATCHES_NEEDED
     wanted = DirectoryQuery.read(request.GET)
-    rows: Any = matches(wanted) if wanted.view == "matches" else wanted.members().select_related("municipality")
+    rows: Any = matches(wanted) if wanted.view == "matches" else wanted.members.select_related("municipality")
     page = Paginator(rows, PAGE_SIZE).get_page(request.GET.get("page"))
     count = page.paginator.count
     if wanted.view == "matches":
@@ -59,7 +64,7 @@ def directory(request: HttpRequest) -> HttpResponse:
     context = {
         "wanted": wanted,
         "is_large": is_large,
-        "filters": wanted.filters() if is_large else [],
+        "filters": filters(wanted) if is_large else [],
         # What is chosen without a box to tick: it stays while words are typed.
         "kept": [
             (name, value)
@@ -68,9 +73,9 @@ def directory(request: HttpRequest) -> HttpResponse:
             for value in getattr(wanted, name)
         ],
         "words": words,
-        "chips": wanted.chips(),
-        "views": wanted.links("view", views, wanted.view),
-        "sorts": wanted.links("sort", sorts, wanted.sort or sorts[0]) if is_large else [],
+        "chips": chips(wanted),
+        "views": links(wanted, "view", views, wanted.view),
+        "sorts": links(wanted, "sort", sorts, wanted.sort or sorts[0]) if is_large else [],
         "offers": [] if is_large else shown_tags(commonest(offered, sought)[:OFFERS_SHOWN]),
         "coordinator": None if count else public.filter(is_coordinator=True, takes_messages=True).first(),
         "page_obj": page,
@@ -83,9 +88,73 @@ def directory(request: HttpRequest) -> HttpResponse:
     return render(request, "members/list.html", context)
 
 
+class Filter(NamedTuple):
+    """One filter of the directory: its choices, and those of them that are ticked."""
+
+    name: str
+    title: Any
+    choices: list[ShownTag]
+    chosen: list[str]
+
+
+def filters(wanted: DirectoryQuery) -> list[Filter]:
+    """The filters with something to choose, the commonest choices first. What is chosen stays, whatever else is."""
+    found, shown = members_by_choice(wanted), []
+    for name in FILTERS:
+        members, chosen = found[name], getattr(wanted, name)
+        choices = named(wanted, name, [value for value in members if value])
+        choices.sort(key=lambda choice: (-members[choice.value], sort_key(choice.name)))
+        there = {choice.value for choice in choices[:CHOICES_MAX]}
+        choices = choices[:CHOICES_MAX] + named(wanted, name, [value for value in chosen if value not in there])
+        if len(choices) > 1 or chosen:
+            shown.append(Filter(name, TITLES[name], choices, chosen))
+    return shown
+
+
+def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
+    """By filter and value: how many of the members found the value leads to under the other filters. "" is no place."""
+    met: dict[str, Any] = {f"is_{facet}": condition for facet, condition in wanted.conditions.items()}
+    areas = ArraySubquery(Area.objects.filter(members=OuterRef("pk")).values("slug"))
+    members = wanted.found.order_by().annotate(area=areas, county=F("municipality__county"), **met)
+    found: dict[str, Counter[str]] = {name: Counter() for name in wanted.LISTS}
+    for row in members.values("area", "kind", "is_founder", "county", "municipality", "offers", "seeks", *met):
+        row["role"] = "founder" if row["is_founder"] else "member"
+        missed = {facet for facet in wanted.conditions if not row[f"is_{facet}"]}
+        for name, counts in found.items():
+            if missed <= {"place" if name in ("county", "municipality") else name}:
+                counts.update(row[name] if isinstance(row[name], list) else [row[name] or ""])
+    return found
+
+
+def named(wanted: DirectoryQuery, name: str, values: list[str]) -> list[ShownTag]:
+    """Values of a filter as the page calls them."""
+    if name in ("offers", "seeks"):
+        return shown_tags(values)
+    return [ShownTag(value, str(wanted.labels(name)[value])) for value in values]
+
+
+def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
+    """What narrows the list, in words, each with the address of the list without it."""
+    leads = {"offers": _("offers: %(tag)s"), "seeks": _("looks for: %(tag)s")}
+    return [
+        (
+            mark_safe(escape(leads.get(name, "%(tag)s")) % {"tag": choice.html}),
+            address("members:list") + wanted.query_string(without=(name, choice.value)),
+        )
+        for name in wanted.LISTS
+        for choice in named(wanted, name, getattr(wanted, name))
+    ]
+
+
+def links(wanted: DirectoryQuery, name: str, values: list[str], present: str) -> list[tuple[str, str, bool]]:
+    """The ways to sort the members, or to look at them: label, address, whether it is the present one."""
+    labels, page = CHOICES[name], address("members:list")
+    return [(labels[value], page + wanted.query_string(None, **{name: value}), value == present) for value in values]
+
+
 def on_map(wanted: DirectoryQuery) -> dict[str, Any]:
     """The map, and in words how many members it cannot show."""
-    counts = wanted.members_by_choice()["municipality"]
+    counts = members_by_choice(wanted)["municipality"]
     placeless = counts.pop("", 0)
     words = ngettext(
         "%(n)s member has not named its municipality and is not on the map.",
@@ -105,32 +174,14 @@ def on_map(wanted: DirectoryQuery) -> dict[str, Any]:
 @login_not_required
 @require_safe
 @refused_while_busy
-@cache_control(public=True, max_age=86400)
-def picture(request: HttpRequest, slug: str = "") -> HttpResponse:
-    """The picture for those who share a member's page, or another one: drawn once for each state of member and cluster."""
-    members = Member.objects.public().select_related("municipality")
-    member = get_object_or_404(members, slug=slug) if slug else None
-    state = f"{member.pk}:{member.updated_at.timestamp()}" if member else ""
-    key = f"share:{get_language()}:{state}:{identity().updated_at.timestamp()}"
-    content = cache.get(key)
-    if content is None:
-        with PICTURES.slot():
-            content = share_picture(member)
-        cache.set(key, content, 30 * 86400)
-    return HttpResponse(content, content_type="image/png")
-
-
-@login_not_required
-@require_safe
-@refused_while_busy
 def export(request: HttpRequest, kind: str) -> FileResponse:
     """Exactly the list that the page shows under these parameters, all of its pages, as CSV or JSON."""
-    members = DirectoryQuery.read(request.GET).members()
+    members = DirectoryQuery.read(request.GET).members
     with EXPORTS.slot():
         content = csv_file(member_rows(members)) if kind == "csv" else json_file(members)
     return FileResponse(
         BytesIO(content),
         as_attachment=True,
-        filename=f"{pgettext('file name', 'members')}.{kind}",
+        filename=pgettext("file name", "members") + f".{kind}",
         content_type="application/json" if kind == "json" else "text/csv; charset=utf-8",
     )

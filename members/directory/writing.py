@@ -29,7 +29,7 @@ from cluster_portal.country.lt.search import searched
 from cluster_portal.mail.models import BadAddress
 from cluster_portal.mail.outbox import Recipient, willing
 from members import emails
-from members.directory.query import shown_tags
+from members.directory.tags import shown_tags
 from members.models import Member, ReceivedMessage, Representative, User
 from members.permissions import acting_for
 

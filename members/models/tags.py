@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable
+from typing import Any
 
 import pghistory
 from django.contrib.postgres.indexes import GinIndex
@@ -65,6 +66,18 @@ class Tag(models.Model):
 
     def __str__(self) -> str:
         return self.name
+
+    @classmethod
+    def meant_by(cls, words: Iterable[str]) -> "dict[str, Tag]":
+        """The tags that `words` mean (any of a tag's names, in any case, with or without diacritics), by the word."""
+        if not (words := list(words)):
+            return {}
+        query = """
+            SELECT typed, tag.id, tag.name_lt, tag.name_en FROM unnest(%s::text[]) AS typed
+            JOIN members_tagname AS name ON name.key = tag_key(typed) JOIN members_tag AS tag ON tag.id = name.tag_id
+        """
+        found: Any = cls.objects.raw(query, [words])
+        return {tag.typed: tag for tag in found}
 
     @classmethod
     def introduce(cls, names: dict[str, str]) -> None:

@@ -27,7 +27,7 @@ from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.directory import member_page
 from members.directory.exchange import commonest
-from members.directory.query import shown_tags
+from members.directory.tags import shown_tags
 from members.models import Departure, Member, RecordChange, Tag
 from members.models.tags import tag_key
 from members.organisation import missing

@@ -4,7 +4,7 @@ from django import template
 from django.utils.html import format_html_join
 from django.utils.safestring import SafeString
 
-from members.directory.query import shown_tags
+from members.directory.tags import shown_tags
 
 register = template.Library()
 

@@ -108,7 +108,7 @@ def test_the_state_is_an_address():
     wanted = DirectoryQuery(q=" led  x ", kind=["company", "other"], sort="name")
     assert wanted.query_string() == "?q=led+x&kind=company&kind=other&sort=name"
     assert wanted.query_string(without=("kind", "other"), sort="") == "?q=led+x&kind=company"
-    assert Paginator(wanted.members(), PAGE_SIZE).count == 0
+    assert Paginator(wanted.members, PAGE_SIZE).count == 0
 
 
 @pytest.fixture

@@ -15,7 +15,6 @@ from django.urls import reverse
 from django.utils.translation import override
 
 from cluster_portal.base.concurrency import Busy, ConcurrencyLimit
-from members.directory import views
 from members.models import Area, Member
 from tests import factories
 
@@ -60,14 +59,14 @@ def test_a_file_of_many_members_takes_as_many_statements_as_one_of_few(client, k
 @pytest.mark.parametrize(
     ("path", "limit"),
     [
-        ("/nariai/export.csv", "EXPORTS"),
-        ("/en/members/export.json?kind=other", "EXPORTS"),
-        ("/nariai/alfa/share.png", "PICTURES"),
+        ("/nariai/export.csv", "views.EXPORTS"),
+        ("/en/members/export.json?kind=other", "views.EXPORTS"),
+        ("/nariai/alfa/share.png", "picture.PICTURES"),
     ],
 )
 def test_who_comes_when_too_many_are_served_is_told_when_to_come_again(client, path, limit, monkeypatch):
     factories.member("Alfa")
-    monkeypatch.setattr(views, limit, full := ConcurrencyLimit(1))
+    monkeypatch.setattr(f"members.directory.{limit}", full := ConcurrencyLimit(1))
     with full.slot():
         answer = client.get(path)
     page = answer.content.decode()

@@ -58,7 +58,7 @@ def test_each_choice_leads_to_members_and_no_other_does(client, mixed):
                         del instead[name]
                 instead.appendlist(each.name, value)
                 wanted = DirectoryQuery.read(instead)
-                leads = value in each.chosen or (not wanted.errors and wanted.members().exists())
+                leads = value in each.chosen or (not wanted.errors and wanted.members.exists())
                 assert (query, each.name, value, value in offered) == (query, each.name, value, leads)
 
 

@@ -37,15 +37,19 @@ class SeenForm(Prompts, forms.Form):
         super().__init__(*args, **kwargs)
         self.initial["seen"] = state
 
+    def why_stale(self) -> str:
+        return str(self.stale)
+
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean() or {}
         cleaned.pop("seen", None)
         now = self.initial["seen"]
         if self.data.get("seen", now) != now:
+            why = self.why_stale()
             data: Any = copy(self.data)  # QueryDict's copy may be written to
             data["seen"] = now
             self.data = data
-            raise forms.ValidationError(str(self.stale), "stale")
+            raise forms.ValidationError(why, "stale")
         return cleaned
 
 
