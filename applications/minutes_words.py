@@ -118,7 +118,7 @@ def what(event: dict[str, Any]) -> str:
     if event["event"] == "voter_removed":
         return _("%(person)s no longer votes for the founder “%(founder)s”.") % event
     sentence = str(required(VERBS[event["event"]].history_line).new_deadline) % {"moment": at(event["until"])}
-    return f"{sentence}\n{labelled(_('Reason'), event['reason'])}"
+    return "\n".join([sentence, labelled(_("Reason"), event["reason"])])
 
 
 def labelled(label: str, text: object) -> str:

@@ -37,7 +37,7 @@ TAG = re.compile(r"</?\w+")
 WORD = re.compile(r"[^\W\d_]+")
 LITHUANIAN_LETTER = re.compile("[ąčęėįšųūž„]", re.IGNORECASE)
 # Messages that are no prose: parts of addresses, formats of dates.
-TECHNICAL_CONTEXTS = {"url", "date format"}
+TECHNICAL_CONTEXTS = {"url", "date format", "file name"}
 
 
 def main() -> int:

@@ -19,7 +19,6 @@ from applications.models import Application, Status
 from applications.models.revision import clarifications
 from applications.workflow import balloting
 from cluster_portal.desk.admin import DeskAdmin, key_of
-from cluster_portal.desk.steps import step_view
 from cluster_portal.mail.models import OutgoingMail
 
 
@@ -81,7 +80,7 @@ class ApplicationAdmin(DeskAdmin):
         wrap, name = self.admin_site.admin_view, "applications_application"
         return [
             *(
-                path(f"<int:pk>/{verb}/", wrap(partial(step_view, admin=self, step=step)), name=f"{name}_{verb}")
+                path(f"<int:pk>/{verb}/", wrap(partial(self.step_view, step=step)), name=f"{name}_{verb}")
                 for verb, step in STEPS.items()
             ),
             path("<int:pk>/tally/", wrap(self.tally_view), name=f"{name}_tally"),

@@ -58,7 +58,7 @@ class ApplicationStep(Step):
 
     @cached_property
     def happened(self) -> list[Event]:
-        """Without reminders, which go out by the clock and change nothing."""
+        """Without reminders: they change nothing, and the clock may send one at any moment."""
         reminded = str(required(balloting.remind_voters.history_line).words)
         return [event for event in history(self.record, with_votes=self.watches_votes) if event.what != reminded]
 
@@ -517,7 +517,7 @@ def warning(voters: list[str], bad: set[str]) -> str:
 
 class Admit(ApplicationStep):
     """Asks for the words of the announcement, for this admission only, and where all founders recused themselves for the
-    decision that admits.
+    decision that admits. `ApplicationStep.take` gives what `clean` returns to the verb.
     """
 
     verb = admission.admit

@@ -28,7 +28,7 @@ from cluster_portal.desk.filters import filter_of
 from cluster_portal.desk.models import Note, SavedFilter
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.desk.steps import Preview
+from cluster_portal.desk.steps import Preview, TakesSteps
 
 
 def key_of(model: type[models.Model], text: str) -> Any:
@@ -79,7 +79,7 @@ class StaffOnly:
         return False
 
 
-class DeskAdmin(StaffOnly, admin.ModelAdmin):
+class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
     """Titles are given whole: Django would put the models' names into sentences in the wrong case."""
 
     form: type[EditForm] = EditForm

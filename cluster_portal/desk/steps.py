@@ -15,7 +15,6 @@ from cluster_portal.desk.navigation import Subject
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
-    from cluster_portal.desk.admin import DeskAdmin
     from cluster_portal.mail.outbox import Letter, Recipient
 
 
@@ -89,25 +88,28 @@ class Step(SeenForm):
         raise NotImplementedError
 
 
-def step_view(request: HttpRequest, pk: int, admin: "DeskAdmin", step: type[Step]) -> HttpResponse:
-    """GET says what the step will do, POST does it. Where it is refused, the page says why and what was typed stays."""
-    is_sent = request.method == "POST"
-    sent = [request.POST, step.read(request.FILES)] if is_sent else []
-    if is_sent:
-        admin.lock(str(pk))
-    record = admin.found(request, pk)
-    back = Subject(admin.model, pk).address
-    given = {name: value for name, value in request.GET.items() if name in step.from_address}
-    form = step(*sent, record=record, initial=given)
-    obstacle, preview = step.obstacle(record), None
-    try:
-        if is_sent and not obstacle and "_preview" not in request.POST and form.is_valid():
-            messages.success(request, str(form.take(request.user)))
-            return redirect(back)
-        preview = None if obstacle else form.preview()
-    except StepRefused as refusal:
-        obstacle = str(refusal)
-    return admin.show(
-        request, step.template, step.title_for(record), record=record, step=form, obstacles=[obstacle] if obstacle else [],
-        preview=preview, button=step.button, is_final=step.is_final, back=back,
-    )  # fmt: skip
+class TakesSteps:
+    """The part of `DeskAdmin` that shows and takes steps. The view is its method: that is how the site knows whose right it needs."""
+
+    def step_view(self: Any, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
+        """GET says what the step will do, POST does it. Where it is refused, the page says why and what was typed stays."""
+        is_sent = request.method == "POST"
+        sent = [request.POST, step.read(request.FILES)] if is_sent else []
+        if is_sent:
+            self.lock(str(pk))
+        record = self.found(request, pk)
+        back = Subject(self.model, pk).address
+        given = {name: value for name, value in request.GET.items() if name in step.from_address}
+        form = step(*sent, record=record, initial=given)
+        obstacle, preview = step.obstacle(record), None
+        try:
+            if is_sent and not obstacle and "_preview" not in request.POST and form.is_valid():
+                messages.success(request, str(form.take(request.user)))
+                return redirect(back)
+            preview = None if obstacle else form.preview()
+        except StepRefused as refusal:
+            obstacle = str(refusal)
+        return self.show(
+            request, step.template, step.title_for(record), record=record, step=form, obstacles=[obstacle] if obstacle else [],
+            preview=preview, button=step.button, is_final=step.is_final, back=back,
+        )  # fmt: skip

@@ -7,7 +7,7 @@ for a conversation that breaks after the mail's content began to flow; one that 
 again.
 
 An email is claimed when its turn comes, not in a batch, and what became of it is recorded before the next: a kill leaves at most
-one email a worker in doubt.
+one email a connection in doubt.
 """
 
 import logging

@@ -25,7 +25,6 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.history import Edition
 from cluster_portal.country.lt.search import array, query_words, searched
 from cluster_portal.desk.admin import DeskAdmin, key_of
-from cluster_portal.desk.steps import step_view
 from members.desk import merging
 from members.desk.certificates import CertificateSteps
 from members.desk.entering import EntryForm
@@ -177,10 +176,10 @@ class MemberAdmin(CertificateSteps):
             path("<int:pk>/step/<slug:kind>/", wrap(self.membership_view), name="members_member_step"),
             path(
                 "<int:pk>/record-change/",
-                wrap(partial(step_view, admin=self, step=ChangeAnswer)),
+                wrap(partial(self.step_view, step=ChangeAnswer)),
                 name="members_member_record_change",
             ),
-            path("<int:pk>/rename/", wrap(partial(step_view, admin=self, step=Rename)), name="members_member_rename"),
+            path("<int:pk>/rename/", wrap(partial(self.step_view, step=Rename)), name="members_member_rename"),
             path("<int:pk>/merge/", wrap(self.merge_view), name="members_member_merge"),
             *super().get_urls(),
         ]
@@ -189,7 +188,7 @@ class MemberAdmin(CertificateSteps):
         return super().changelist_view(request, {**to_invite(), **(extra_context or {})})
 
     def invite_view(self, request: HttpRequest) -> HttpResponse:
-        """POST invites the contact person of one member, or of all that have no main representative; a GET (after a log-in)
+        """POST invites the contact person of one member, or of those that have no main representative; a GET (after a log-in)
         does nothing.
         """
         key = key_of(Member, request.POST.get("member", ""))
@@ -238,7 +237,7 @@ class MemberAdmin(CertificateSteps):
     def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
         if kind not in STEPS:
             raise Http404
-        return step_view(request, pk, self, STEPS[kind])
+        return self.step_view(request, pk, STEPS[kind])
 
     def merge_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Asks which record is the same organisation's; the step then makes one of the two."""
@@ -257,7 +256,7 @@ class MemberAdmin(CertificateSteps):
         is_other_way = merging.obstacles(member, other) and not merging.obstacles(other, member)
         if is_other_way and request.method != "POST":
             return redirect(f"{reverse('admin:members_member_merge', args=[other.pk])}?other={pk}")
-        return step_view(request, pk, self, merging.Merge)
+        return self.step_view(request, pk, merging.Merge)
 
     @method_decorator(refused_while_busy)
     def export(self, request: HttpRequest) -> HttpResponseBase:

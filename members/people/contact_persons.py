@@ -1,4 +1,4 @@
-"""Inviting the contact persons of members that have no main representative, all at once."""
+"""Inviting the contact persons of members that have no main representative, many at once."""
 
 from contextlib import suppress
 
@@ -45,12 +45,12 @@ def to_invite() -> dict[str, QuerySet[Member]]:
     """What `templates/admin/members/member/invite.html` names."""
     members = unrepresented()
     with_address, without_address = members.exclude(contact_email=""), members.filter(contact_email="")
-    return {"with_address": with_address[:AT_ONCE], "without_address": without_address[:AT_ONCE]}
+    return {"with_address": with_address[:AT_ONCE], "without_address": without_address}
 
 
 @transaction.atomic
 def invite_contacts(members: QuerySet[Member], by: User) -> int:
-    """Invite each member's contact person who has an address as its main representative; returns how many. Raises PermissionDenied."""
+    """Invite the contact persons of up to `AT_ONCE` members as their main representatives; returns how many. Raises PermissionDenied."""
     lock_table(Representative)
     count = 0
     for member in members.exclude(contact_email="")[:AT_ONCE]:

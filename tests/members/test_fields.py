@@ -95,3 +95,7 @@ def test_a_field_of_a_member_stands_everywhere(db):
         for name in sorted(fields.difference(present, left_out))
     ]
     assert not lacking, "\n".join(["", *lacking])
+
+
+def test_the_api_has_nothing_of_the_contact_person():
+    assert CONTACT.isdisjoint(MemberDetailOut.model_fields)
