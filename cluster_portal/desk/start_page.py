@@ -92,7 +92,10 @@ def checklist(person: Account) -> list[Item]:
 
 def waiting_for(person: Account, sources: list[Source]) -> list[Group]:
     """What waits of these sources, the oldest first."""
-    return groups(sources, [rows_of(source, awake(source, person), WAITING_SHOWN) for source in sources])
+    # Most sources have nothing snoozed, and to ask each for it would take a third of the page's time.
+    snoozed = {*Snooze.objects.filter(person=person.pk).values_list("source", flat=True)}
+    records = [awake(source, person) if source.name in snoozed else source.records(person) for source in sources]
+    return groups(sources, [rows_of(*pair, WAITING_SHOWN) for pair in zip(sources, records, strict=True)])
 
 
 def awake(source: Source, person: Account) -> QuerySet:

@@ -17,12 +17,12 @@ def portal(request: HttpRequest) -> dict:
     """`cluster`, `demo`, `mail_leaves`, `site_url`, `canonical_url`, `roles`, `language_links` as (code, name, path,
     is_current), and `shared_picture` as (path, width, height), which a page may have of its own.
     """
-    current = translation.get_language()
+    current, path = translation.get_language(), request.get_full_path()
     links = [
         (
             code,
             translation.get_language_info(code)["name_local"],
-            translate_url(request.get_full_path(), code),
+            path if code == current else translate_url(path, code),
             code == current,
         )
         for code, _name in settings.LANGUAGES

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from typing import Any, NamedTuple
+from urllib.parse import quote, urlencode
 
 from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
@@ -31,7 +32,7 @@ class ExchangeSection(NamedTuple):
     tags: list[ShownTag]
     others_heading: str
     why: str
-    partners: list[tuple[Member, SafeString]]
+    partners: list[tuple[Member, SafeString, str]]
 
 
 # What the apps above tell of a member, by the name that the template has for it (see `contents.py`)
@@ -43,8 +44,8 @@ FACTS: dict[str, Callable[[Member], Any]] = {}
 @public_page()
 def detail(request: HttpRequest, slug: str) -> HttpResponse:
     """One member's page; who left or is suspended has a short note in its place, an old address leads to the new one."""
-    if member := Member.objects.public().select_related("municipality").filter(slug=slug).first():
-        return page(request, member)
+    if found := Member.objects.public().select_related("municipality").filter(slug=slug).order_by():
+        return page(request, found[0])
     member = Member.objects.filter(addresses=slug).first()  # who has or had an address is found by it for ever
     if member is None:
         raise Http404
@@ -64,7 +65,7 @@ def page(request: HttpRequest, member: Member, template: str = "members/detail.h
     """The member's page; its own people get a link to change it."""
     context = {
         "member": member,
-        "is_own": organisations_of(request.user).filter(pk=member.pk).exists(),
+        "is_own": request.user.is_authenticated and organisations_of(request.user).filter(pk=member.pk).exists(),
         "kind": member.get_kind_display(),
         "place": member.municipality,
         "areas": member.areas.all(),
@@ -86,10 +87,17 @@ def sides(member: Member) -> list[ExchangeSection]:
     others = sorted(others, key=lambda other: -len(other.offers) - len(other.seeks))[:PARTNERS_SHOWN]
     tags = {tag.value: tag for tag in shown_tags([*member.offers, *member.seeks])}
 
-    def partners(side: str) -> list[tuple[Member, SafeString]]:
-        """Those of the others whose `side` has something shared, each with that, as HTML."""
-        shared = [(other, getattr(other, side)) for other in others]
-        return [(other, mark_safe(", ".join(tags[name].html for name in names))) for other, names in shared if names]
+    def partners(side: str) -> list[tuple[Member, SafeString, str]]:
+        """Those of the others whose `side` has something shared, each with that, as HTML, and where to write to it about that."""
+        return [
+            (
+                other,
+                mark_safe(", ".join(tags[name].html for name in names)),
+                f"{address('members:write', other.slug)}?{urlencode({side: names}, doseq=True, quote_via=quote)}",
+            )
+            for other in others
+            if (names := getattr(other, side))
+        ]
 
     offers, seeks = ([tags[name] for name in names] for names in (member.offers, member.seeks))
     return [

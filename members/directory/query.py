@@ -9,6 +9,7 @@ from django.http import QueryDict
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.places import Places
 from cluster_portal.country.lt.search import query_words, root, searched
@@ -40,6 +41,11 @@ CHOICES: dict[str, dict[str, Any]] = {
         "joined": gettext_lazy("Newest first"),
     },
     "view": {"": gettext_lazy("List"), "map": gettext_lazy("Map"), "matches": gettext_lazy("Offers and needs")},
+}
+IN_DATABASE: dict[str, tuple[Any, str]] = {
+    "area": (Area, "slug"),
+    "county": (County, "code"),
+    "municipality": (Municipality, "code"),
 }
 
 
@@ -111,11 +117,10 @@ class DirectoryQuery:
 
     def labels(self, name: str) -> dict[str, Any]:
         """What the page calls the values of a parameter, but for tags."""
-        if name == "area" and name not in self.choices:
-            self.choices[name] = {area.slug: area.name for area in Area.objects.all()}
-        elif name not in self.choices:
-            places: Any = County if name == "county" else Municipality
-            self.choices[name] = {place.code: place.name for place in places.objects.all()}
+        if name not in self.choices:
+            model, key = IN_DATABASE[name]
+            rows = model.objects.order_by().values_list(key, *field_order("name"))
+            self.choices[name] = {value: label or other for value, label, other in rows}
         return self.choices[name]
 
     def filter_conditions(self) -> dict[str, Q]:

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from django.conf import settings
-from django.utils.html import escape, format_html
+from django.utils.html import conditional_escape, format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import get_language
 
@@ -24,9 +24,9 @@ class ShownTag(NamedTuple):
     @property
     def html(self) -> SafeString:
         """The name, marked where it is in another language than the page."""
-        return (
-            format_html('<span lang="{}">{}</span>', self.language, self.name) if self.language else escape(self.name)
-        )
+        if self.language:
+            return format_html('<span lang="{}">{}</span>', self.language, self.name)
+        return conditional_escape(self.name)
 
 
 def shown_tags(names: Iterable[str], known: dict[str, Tag] | None = None) -> list[ShownTag]:

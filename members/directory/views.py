@@ -1,14 +1,16 @@
 """The public directory: its page as a list, a map or a table, and the same list as a file."""
 
+import html
 from collections import Counter
 from io import BytesIO
 from itertools import chain
 from typing import Any, NamedTuple
+from urllib.parse import quote
 
 from django.contrib.auth.decorators import login_not_required
 from django.contrib.postgres.expressions import ArraySubquery
 from django.core.paginator import Paginator
-from django.db.models import F, OuterRef
+from django.db.models import OuterRef
 from django.http import FileResponse, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.html import escape
@@ -36,6 +38,12 @@ FILTERS = ("offers", "seeks", "municipality", "kind", "area", "role")  # that th
 CHOICES_MAX = 30  # of a filter
 NEAREST_SHOWN = 6  # members, where nobody has all the words
 MATCHES_NEEDED = 3  # things that somebody offers and somebody looks for, from which on the table says something
+NOT_ON_CARDS = ("search_vector", "description_lt", "description_en", "phone", "contact_phone")  # and slow to read
+CHOICES_OPEN = 8  # the others are folded away
+BOX = (
+    '<div class="form-check"><input class="form-check-input" type="checkbox" name="{name}" id="{id}" value="{value}"{checked}>'
+    '<label class="form-check-label" for="{id}"{lang}>{label}</label></div>\n'
+)
 
 
 @login_not_required
@@ -44,11 +52,15 @@ MATCHES_NEEDED = 3  # things that somebody offers and somebody looks for, from w
 def directory(request: HttpRequest) -> HttpResponse:
     """The members as a list, a map or a table of offers and needs: search, filters and pages, all of it in the address."""
     public = Member.objects.public()
-    tags = list(public.values_list("offers", "seeks"))
+    tags = list(public.order_by().values_list("offers", "seeks"))
     offered, sought = ([member[side] for member in tags] for side in (0, 1))
     is_large, has_matches = len(tags) > FEW, len({*chain(*offered)} & {*chain(*sought)}) >= MATCHES_NEEDED
     wanted = DirectoryQuery.read(request.GET)
-    rows: Any = matches(wanted) if wanted.view == "matches" else wanted.members.select_related("municipality")
+    rows: Any = (
+        matches(wanted)
+        if wanted.view == "matches"
+        else wanted.members.select_related("municipality").defer(*NOT_ON_CARDS)
+    )
     page = Paginator(rows, PAGE_SIZE).get_page(request.GET.get("page"))
     count = page.paginator.count
     if wanted.view == "matches":
@@ -96,6 +108,30 @@ class Filter(NamedTuple):
     choices: list[ShownTag]
     chosen: list[str]
 
+    def first(self) -> SafeString:
+        return self.boxes(self.choices[:CHOICES_OPEN])
+
+    def more(self) -> SafeString:
+        return self.boxes(self.choices[CHOICES_OPEN:])
+
+    def is_more_chosen(self) -> bool:
+        return any(choice.value in self.chosen for choice in self.choices[CHOICES_OPEN:])
+
+    def boxes(self, choices: list[ShownTag]) -> SafeString:
+        """Written here: for a hundred of them a template takes a quarter of the page's time, and so does `format_html`."""
+        boxes = (
+            BOX.format(
+                name=self.name,
+                id=f"{self.name}-{quote(value, safe='')}",
+                value=html.escape(value),
+                checked=" checked" if value in self.chosen else "",
+                lang=f' lang="{language}"' if language else "",
+                label=html.escape(label),
+            )
+            for value, label, language in choices
+        )
+        return mark_safe("".join(boxes))
+
 
 def filters(wanted: DirectoryQuery) -> list[Filter]:
     """The filters with something to choose, the commonest choices first. What is chosen stays, whatever else is."""
@@ -115,14 +151,19 @@ def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
     """By filter and value: how many of the members found the value leads to under the other filters. "" is no place."""
     met: dict[str, Any] = {f"is_{facet}": condition for facet, condition in wanted.conditions.items()}
     areas = ArraySubquery(Area.objects.filter(members=OuterRef("pk")).values("slug"))
-    members = wanted.found.order_by().annotate(area=areas, county=F("municipality__county"), **met)
-    found: dict[str, Counter[str]] = {name: Counter() for name in wanted.LISTS}
-    for row in members.values("area", "kind", "is_founder", "county", "municipality", "offers", "seeks", *met):
-        row["role"] = "founder" if row["is_founder"] else "member"
-        missed = {facet for facet in wanted.conditions if not row[f"is_{facet}"]}
-        for name, counts in found.items():
-            if missed <= {"place" if name in ("county", "municipality") else name}:
-                counts.update(row[name] if isinstance(row[name], list) else [row[name] or ""])
+    members = wanted.found.order_by().annotate(area=areas, **met)
+    rows = list(members.values("area", "kind", "is_founder", "municipality", "offers", "seeks", *met))
+    found: dict[str, Counter[str]] = {}
+    for name in FILTERS:
+        left = rows
+        for facet in wanted.conditions.keys() - {"place" if name == "municipality" else name}:
+            left = [row for row in left if row[f"is_{facet}"]]
+        if name == "role":
+            found[name] = Counter("founder" if row["is_founder"] else "member" for row in left)
+        elif name in ("kind", "municipality"):
+            found[name] = Counter(row[name] or "" for row in left)
+        else:
+            found[name] = Counter(chain.from_iterable(row[name] for row in left))
     return found
 
 

@@ -224,3 +224,12 @@ def test_a_card_tells_by_which_tag_it_was_found_in_the_language_of_the_page(clie
     page = client.get(path).content.decode()
     assert shown in page
     assert ("luminaires" in page) == ("/en/" in path)
+
+
+def test_what_members_typed_stays_text_in_the_filters_and_on_the_cards(client):
+    for number in range(FEW + 1):
+        factories.member(f"Narys {number}", offers=['"><i>led' if number % 2 else "plienas"], summary_lt="<i>led")
+    for address in ("/nariai/", "/nariai/?q=led", "/en/members/?q=led"):
+        page = client.get(address).content.decode()
+        assert "<i>" not in page
+        assert 'value="&quot;&gt;&lt;i&gt;led"' in page

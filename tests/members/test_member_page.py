@@ -30,7 +30,7 @@ def test_partners_are_named_with_the_reason(client):
     factories.member("Gama", offers=["plienas"])
     factories.member("Buvusi", offers=["plienas"], status="former")
     sides = client.get("/nariai/alfa/").context["sides"]
-    assert [(side.name, [(partner.name, reasons) for partner, reasons in side.partners]) for side in sides] == [
+    assert [(side.name, [(partner.name, reasons) for partner, reasons, _url in side.partners]) for side in sides] == [
         ("offers", [("Beta", "LED, optika")]),
         ("seeks", [("Gama", "plienas")]),
     ]
