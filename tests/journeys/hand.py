@@ -15,8 +15,9 @@ class Hand:
         self.presses = 0
 
     def press(self, role, name: str, within: Locator | None = None) -> None:
-        """The first thing of this name; what the browser then loads is awaited by what follows."""
+        """The first thing of this name; a page that it leads to is loaded, with its scripts, before anything is typed there."""
         (within or self.page).get_by_role(role, name=name, exact=True).first.click()
+        self.page.wait_for_load_state()
         self.presses += 1
 
     def said(self, words: str) -> None:
