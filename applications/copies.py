@@ -10,7 +10,7 @@ from applications.models import Application, Revision, Section
 from applications.models.application import SECTION_FIELDS
 from applications.models.revision import read_choices
 from cluster_portal.base.forms.changes import in_words, own_field
-from cluster_portal.mail.outbox import AttachedPdf
+from cluster_portal.mail.outbox import AttachedFile
 from cluster_portal.reports import documents
 
 
@@ -48,7 +48,7 @@ def language_of(name: str) -> str:
     return name[-2:] if name.endswith(("_lt", "_en")) else ""
 
 
-def pdf(revision: Revision, language: str) -> AttachedPdf:
+def pdf(revision: Revision, language: str) -> AttachedFile:
     """The PDF in one language."""
     application = revision.application
     with translation.override(language):
@@ -67,4 +67,4 @@ def pdf(revision: Revision, language: str) -> AttachedPdf:
             _("Submitted on %(moment)s.") % {"moment": moment},
             [{"title": "", "parts": parts}],
         )
-    return AttachedPdf(revision.file_name, content)
+    return AttachedFile(revision.file_name, content)

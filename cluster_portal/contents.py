@@ -52,6 +52,8 @@ import members.retention
 import news.admin
 import news.cluster_file
 import news.erasure
+import news.events.mail_kinds
+import news.events.reports
 import news.mail_kinds
 import news.start_page
 from applications.models import Application, DecisionRule
@@ -177,7 +179,7 @@ members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
 
 month.COUNTED += [*applications.desk.reports.COUNTED, *members.desk.reports.COUNTED]
 tables.YEAR += [*members.desk.reports.YEAR, tables.IN_FIGURES, *applications.desk.reports.YEAR]
-tables.FIGURES += [members.desk.reports.figures]
+tables.FIGURES += [members.desk.reports.figures, news.events.reports.figures]
 tables.READINESS += [*members.desk.reports.READINESS, *applications.desk.reports.READINESS]
 
 # Emails: their kinds in the order in which the coordinator sees them, and what they can be about
@@ -188,6 +190,7 @@ kinds.KINDS |= {
         *members.mail_kinds.KINDS,
         *applications.mail_kinds.KINDS,
         *news.mail_kinds.KINDS,
+        *news.events.mail_kinds.KINDS,
         *cluster_portal.mail.mail_kinds.KINDS,
         *cluster_portal.operations.mail_kinds.KINDS,
     ]
@@ -207,7 +210,10 @@ members.directory.member_page.FACTS |= {
     "posts": Post.objects.newest_about,
 }
 generation.SCHEDULED_CHANGES += [
-    "(SELECT max(published_at) FROM news_post WHERE status = 'published' AND published_at <= %s)"
+    "(SELECT max(published_at) FROM news_post WHERE status = 'published' AND published_at <= %s)",
+    # An event's registration closes, it begins, it ends
+    "(SELECT max(moment) FROM news_post, unnest(ARRAY[starts_at, ends_at,"
+    " (last_day + 1)::timestamp AT TIME ZONE 'Europe/Vilnius']) moment WHERE is_event AND moment <= %s)",
 ]
 
 # People: where a log-in leads, and what is kept of them, for the download and the erasing
@@ -218,13 +224,16 @@ members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
     "is_representative": "my-organisation",
 }
 members.privacy.erasure.HOOKS += applications.erasure.HOOKS
-members.privacy.tables.TABLES += applications.erasure.TABLES
+members.privacy.tables.TABLES += [*applications.erasure.TABLES, *news.erasure.TABLES]
 members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER]
 members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
     **applications.erasure.WITHOUT_PERSONAL_DATA,
     **news.erasure.WITHOUT_PERSONAL_DATA,
 }
-retention.RULES |= {rule.name: rule for rule in [*applications.retention.RULES, *members.retention.RULES]}
+retention.RULES |= {
+    rule.name: rule for rule in [*applications.retention.RULES, *members.retention.RULES, *news.erasure.RULES]
+}
+retention.FORGET_ADDRESS += [news.erasure.forget]
 
 # Operations: what a cluster's file holds, what the doctor checks, what is watched
 

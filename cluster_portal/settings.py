@@ -199,6 +199,7 @@ CELERY_BEAT_SCHEDULE = {
             "cluster_portal.base.tasks.forget_expired",
             "members.tasks.forget_told_of_erasure",
             "members.tasks.forget_uploads",
+            "news.tasks.remind_of_events",
         ],
         3600: [
             "applications.tasks.remind_of_drafts",

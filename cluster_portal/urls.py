@@ -92,6 +92,7 @@ urlpatterns = [
         path(pgettext_lazy("url", "certificate/<slug:code>/"), certificate, name="certificate"),
         path(pgettext_lazy("url", "certificate/<slug:code>/pdf/"), certificate_pdf, name="certificate-pdf"),
         path(pgettext_lazy("url", "news/"), include("news.urls")),
+        path(pgettext_lazy("url", "events/"), include("news.events.urls")),
         path(pgettext_lazy("url", "applications/"), include("applications.urls")),
         path(pgettext_lazy("url", "ballots/"), include((ballot_urls, "ballots"))),
         path(pgettext_lazy("url", "account/announcements/"), needs_no_cluster(announcements), name="announcements"),

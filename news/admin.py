@@ -15,15 +15,25 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext, ngettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.desk.admin import DeskAdmin, key_of
+from cluster_portal.desk.admin import key_of
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.models import OutgoingMail
 from members.permissions import signed_in
 from news import emails
-from news.forms import PostForm, PublishForm
+from news.events import registering
+from news.events.desk import EventPages
+from news.forms import EVENT_FIELDS, PostForm, PublishForm
 from news.models import Post, PostQuerySet
 from news.pictures import remove_unshown
 from news.views import post_context
+
+
+def who_may_come(post: Post) -> str:
+    if not post.is_open:
+        return gettext("Registration has closed.")
+    if post.admits_guests:
+        return gettext("Anybody can register.")
+    return gettext("Only members’ representatives can register, with their colleagues.")
 
 
 class StateFilter(admin.SimpleListFilter):
@@ -43,7 +53,7 @@ class StateFilter(admin.SimpleListFilter):
 
 
 @admin.register(Post)
-class PostAdmin(DeskAdmin):
+class PostAdmin(EventPages):
     """A draft is written, published and unpublished by steps, each with a page that says what it does."""
 
     section = "news"
@@ -55,9 +65,9 @@ class PostAdmin(DeskAdmin):
     search_fields = ["title_lt", "title_en"]
     search_help_text = _("Search by title")
     autocomplete_fields = ["member"]
-    prepopulated_fields = {"slug": ["title_lt"]}
     texts: Any = [
         (None, {"fields": ["title_lt", "summary_lt", "body_lt", "picture", "picture_alt_lt"]}),
+        (None, {"fields": EVENT_FIELDS, "classes": ["desk-event"]}),
         (_("English"), {"fields": ["title_en", "summary_en", "body_en", "picture_alt_en"], "classes": ["collapse"]}),
     ]
     corrections = (_("Corrections"), {"fields": ["corrections_lt", "corrections_en"], "classes": ["collapse"]})
@@ -67,8 +77,8 @@ class PostAdmin(DeskAdmin):
         js = [Script("js/post.js", defer=True)]
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """Those of the report on readiness as well."""
-        return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt"}
+        """Those of the reports as well."""
+        return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
 
     def get_fieldsets(self, request: HttpRequest, obj: Post | None = None) -> Any:
         """Readers are told of corrections to what they may have read."""
@@ -106,8 +116,15 @@ class PostAdmin(DeskAdmin):
     # The page of a post
 
     def save_model(self, request: HttpRequest, obj: Post, form: Any, change: bool) -> None:
+        before = Post.objects.filter(pk=obj.pk).first()
         super().save_model(request, obj, form, change)
+        if before and obj.is_event and form.has_changed() and (count := registering.changed(obj, before)):
+            messages.success(request, gettext("Emails about the change being sent: %(count)d.") % {"count": count})
         remove_unshown([form.initial.get(name) or "" for name in ("body_lt", "body_en")])
+
+    def get_deleted_objects(self, objs: Any, request: HttpRequest) -> Any:
+        """A draft's registrations go with it, though nobody may delete them by themselves."""
+        return [], {}, set(), []
 
     def delete_model(self, request: HttpRequest, obj: Post) -> None:
         super().delete_model(request, obj)
@@ -126,7 +143,7 @@ class PostAdmin(DeskAdmin):
 
     def page(self, request: HttpRequest, post: Post, language: str, **context: Any) -> HttpResponse:
         with translation.override("en" if language == "en" else "lt"):
-            return render(request, "news/preview.html", {**post_context(post), **context})
+            return render(request, "news/preview.html", {**post_context(post), "is_preview": True, **context})
 
     def response_add(self, request: HttpRequest, obj: Post, post_url_continue: str | None = None) -> HttpResponse:
         return self.next_step(request, obj) or super().response_add(request, obj, post_url_continue)
@@ -167,7 +184,7 @@ class PostAdmin(DeskAdmin):
         members = sum(emails.to_be_mailed(post, is_mailed=False, to_members=True) for post in hidden)
         data = request.POST if request.method == "POST" else None
         planned = next((post for post in hidden if post.status == Post.Status.PUBLISHED), None)
-        chosen: dict[str, Any] = {}
+        chosen: dict[str, Any] = {"to_members": any(post.is_open for post in hidden)}
         if planned:
             chosen = {
                 "at": planned.published_at,
@@ -185,6 +202,7 @@ class PostAdmin(DeskAdmin):
         elif form.is_valid():
             return self.publish_now(request, posts, **form.cleaned_data)
         sentences = [
+            *(f"{post.when}. {post.where}. {who_may_come(post)}" for post in hidden if post.is_event),
             gettext("Everyone sees it in the news, on the home page and in the feed."),
             gettext("You can unpublish it at any time, but emails already sent cannot be recalled."),
         ]
@@ -234,8 +252,14 @@ class PostAdmin(DeskAdmin):
     def unpublish_view(self, request: HttpRequest) -> HttpResponse:
         """GET says what taking the posts back does, POST does it."""
         posts = self.chosen(request)
+        drafts = posts.filter(status=Post.Status.PUBLISHED)
         if request.method == "POST":
-            drafts = list(posts.filter(status=Post.Status.PUBLISHED).select_for_update(of=("self",)))
+            drafts = drafts.select_for_update(of=("self",))
+        words = gettext("People have registered for “%(title)s”. Cancel the event first, so that they are told.")
+        expected = [
+            words % {"title": post} for post in drafts if post.is_ahead and post.registrations.active().exists()
+        ]
+        if request.method == "POST" and not expected:
             for post in drafts:
                 post.status, post.mailed_at, post.to_members_by = Post.Status.DRAFT, None, None
                 post.save()
@@ -259,7 +283,7 @@ class PostAdmin(DeskAdmin):
             )
             sentences.append(text % {"count": mailed})
         already = [] if posts.filter(status=Post.Status.PUBLISHED) else [gettext("It is a draft already.")]
-        return self.step(request, posts, gettext("Unpublish"), sentences, obstacles=already)
+        return self.step(request, posts, gettext("Unpublish"), sentences, obstacles=already + expected)
 
     def step(self, request: HttpRequest, posts: PostQuerySet, title: str, sentences: list[str], **context: Any) -> Any:
         """The page before a step; of several posts it names each."""

@@ -31,11 +31,14 @@ from cluster_portal.mail.outbox import Recipient, queue_mails, willing
 from cluster_portal.mail.words import Words, filled, sendable
 from members.mailings import MailingRefused, new_mailing, reach, send
 from members.models import Mailing, Member, User
+from news.events.people import Registrant
 from news.models import Post
 
 SALT = "news.subscription"
 TOPIC = "subscription"
+UNCONFIRMED_REGISTRATION = "registration"  # the other topic of emails to an address that a stranger has typed
 NEWS_POST = "news/emails/news_post"
+INVITATION = "news/emails/invitation"
 SUBJECT_LENGTH = 200  # of an email to members
 DAY = 24 * 3600  # seconds
 LINK_VALID = 7 * DAY
@@ -46,10 +49,14 @@ HOURLY, MANY = 500, 100
 BY_CLIENT, BY_CLIENT_OF_MANY = 10, 2
 
 
+def to_strangers() -> OutgoingMailQuerySet:
+    return OutgoingMail.objects.filter(topic__in=[TOPIC, UNCONFIRMED_REGISTRATION])
+
+
 def may_ask(client: str) -> bool:
     """Whether this client may have us write to a stranger now; it counts as asking."""
     hour_ago = timezone.now() - timedelta(hours=1)
-    asked = OutgoingMail.objects.filter(topic=TOPIC, created_at__gte=hour_ago).count()
+    asked = to_strangers().filter(created_at__gte=hour_ago).count()
     return asked < HOURLY and within(TOPIC, client, BY_CLIENT if asked < MANY else BY_CLIENT_OF_MANY, 3600)
 
 
@@ -71,6 +78,8 @@ def news_post(post: Post, put: Callable[..., None] = queue_mails) -> None:
     """To the subscribers of the news, those with an account in its language. The key is the post's own: who was told of
     it as a representative is not told again. `put` takes the emails: the outbox, or a `MailPreview`.
     """
+    if post.is_open:  # those who may not come get the email below
+        invite(post, [to for to in subscribers() if Registrant(to.email.lower()).may_come(post)])
     put(
         key=post.topic,
         recipients=subscribers(),
@@ -82,6 +91,9 @@ def news_post(post: Post, put: Callable[..., None] = queue_mails) -> None:
 
 def to_members(post: Post, by: User) -> None:
     """To one person of each member, in the words of the email to the subscribers and the post's languages."""
+    if post.is_open:
+        people = reach(Mailing(text_lt=post.title_lt, text_en=post.title_en), Member.objects.public()).recipients
+        return invite(post, people, Announcement.MAILINGS, got_because=KINDS["members/emails/mailing"].reason)
     kind = KINDS[NEWS_POST]
     typed: dict[str, str] = {}
     for language, words in sendable(kind, dict(settings.LANGUAGES)).items():
@@ -96,6 +108,19 @@ def to_members(post: Post, by: User) -> None:
             }
     with suppress(MailingRefused), transaction.atomic():  # where there is nobody to send it to, no draft is left
         send(new_mailing(Member.objects.public(), by, **typed), by, key=post.topic)
+
+
+def invite(post: Post, people: list[Recipient], announcement: str = "", **context: Any) -> None:
+    """To an event, each by a link of their own that registers without a log-in."""
+    queue_mails(
+        key=post.topic,
+        recipients=[to._replace(alone={"link": Registrant(to.email.lower()).link(post)}) for to in people],
+        template=INVITATION,
+        context={"post": post, **context},
+        topic=post.topic,
+        confidential=True,
+        announcement=announcement,
+    )
 
 
 def subscribers() -> list[Recipient]:
@@ -130,16 +155,17 @@ def recall(post: Post) -> int:
 
 
 def send_test(post: Post, person: User) -> None:
-    """The email about the post to one person, in both languages; its link leads to the preview at the desk."""
-    kind = KINDS[NEWS_POST]
+    """The email about the post to one person, in both languages; its links lead to the preview at the desk."""
+    kind = KINDS[INVITATION if post.is_open else NEWS_POST]
     for language, words in sendable(kind, dict(settings.LANGUAGES)).items():
         with translation.override(language):
             subject = _("Test: %(subject)s") % {"subject": words.subject}
+        preview = absolute("admin:news_post_look", post.pk, language)
         queue_mails(
             key=f"test:{post.topic}:{language}:{uuid4()}",
             recipients=[Recipient(person.email, language)],
-            template=NEWS_POST,
-            context={"post": post, "link": absolute("admin:news_post_look", post.pk, language)},
+            template=kind.template,
+            context={"post": post, "link": preview, "page": preview()},
             topic=post.topic,
             words={language: Words(subject, words.text)},
             is_asked_for=True,
@@ -148,7 +174,7 @@ def send_test(post: Post, person: User) -> None:
 
 def forget_unconfirmed() -> int:
     """Delete every trace of who was asked and did not confirm in time, as the page promises; returns how many."""
-    asked = OutgoingMail.objects.filter(topic=TOPIC, created_at__lt=timezone.now() - timedelta(seconds=LINK_VALID))
+    asked = to_strangers().filter(created_at__lt=timezone.now() - timedelta(seconds=LINK_VALID))
     strangers = {address.lower() for address in asked.values_list("to", flat=True)}
     strangers -= set(User.objects.filter(email__in=strangers).values_list("email", flat=True))
     strangers -= set(Subscription.objects.filter(address__in=strangers).values_list("address", flat=True))

@@ -6,6 +6,7 @@ from urllib.parse import urlsplit
 from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
 from django.http import HttpRequest, HttpResponse
+from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.feedgenerator import Atom1Feed
 from django.utils.http import http_date
@@ -33,11 +34,12 @@ def feed(request: HttpRequest) -> HttpResponse:
         feed_copyright=f"{licence.label}, {licence.url}",
     )
     for post in Post.objects.published()[:20]:
+        facts = render_to_string("news/events/facts.html", {"post": post}) if post.is_event else ""
         news.add_item(
             title=post.title,
             link=site + post.get_absolute_url(),
             # The whole text, its links to the portal's own pages and pictures made absolute
-            description=re.sub(r'(href|src)="/(?!/)', rf'\1="{site}/', post.html),
+            description=facts + re.sub(r'(href|src)="/(?!/)', rf'\1="{site}/', post.html),
             # A tag URI (RFC 4151) that outlives a changed slug, title or scheme
             unique_id=f"tag:{urlsplit(site).hostname},2026:news/{language}/{post.pk}",
             pubdate=post.published_at,

@@ -17,10 +17,13 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.editing import EditForm, SeenForm, digests
 from cluster_portal.base.uploads.pictures import KeepsPicture
+from news.events.checks import event_faults
 from news.models import TEXTS, Post
 from news.pictures import fitting, keep_picture, put_into, refuse_missing
 from news.text import refuse_foreign_pictures
 
+EVENT_FIELDS = ("is_event", "starts_at", "ends_at", "venue", "online_url", "places", "last_day", "admits_guests")
+DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
 DATED = re.compile(r"\d{4}-\d\d-\d\d: ")
 
 
@@ -49,14 +52,24 @@ class PostForm(EditForm):
         model = Post
         fields = (
             "title_lt", "title_en", "summary_lt", "summary_en", "body_lt", "body_en", "corrections_lt", "corrections_en",
-            "member", "slug",  # last, for it locks the table
+            *EVENT_FIELDS, "member", "slug",  # last, for it locks the table
         )  # fmt: skip
-        labels = {"title_lt": _("Title"), "summary_lt": _("Summary"), "body_lt": _("Text")}
+        labels = {
+            "title_lt": _("Title"),
+            "summary_lt": _("Summary"),
+            "body_lt": _("Text"),
+            "is_event": _("People can come: a training, a visit or a fair"),
+        }
         widgets = {
             name: forms.Textarea(attrs={"rows": 3})
             for name in ("summary_lt", "summary_en", "corrections_lt", "corrections_en")
         }
         help_texts = {
+            "venue": _("The address and the room. Leave it empty if the event is online only."),
+            "online_url": _("Shown only to those who have a place."),
+            "places": _("If left empty, there is no limit."),
+            "last_day": _("If left empty, people can register until the event starts."),
+            "admits_guests": _("Otherwise only members’ representatives can register, with their colleagues."),
             "summary_lt": _("Shown in lists and emails."),
             "slug": _("If left empty, it is made from the Lithuanian title."),
             "body_lt": _(
@@ -68,7 +81,12 @@ class PostForm(EditForm):
             ),
         }
 
-    prompts = {"title_lt": _("Enter the title in Lithuanian."), "body_lt": _("Enter the text in Lithuanian.")}
+    prompts = {
+        "title_lt": _("Enter the title in Lithuanian."),
+        "body_lt": _("Enter the text in Lithuanian."),
+        "starts_at": DAY_AND_TIME,
+        "ends_at": DAY_AND_TIME,
+    }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -92,6 +110,9 @@ class PostForm(EditForm):
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean()
         self.check_picture(cleaned)
+        if self.errors.keys().isdisjoint(EVENT_FIELDS):
+            for name, fault in event_faults(cleaned, self.instance).items():
+                self.add_error(name, fault)
         cleaned |= {name: dated(cleaned[name]) for name in ("corrections_lt", "corrections_en") if name in cleaned}
         if not cleaned.get("slug") and "slug" not in self.errors:
             lock_table(Post)
@@ -135,14 +156,14 @@ class PublishForm(SeenForm):
     stale = _("The text has been changed since you opened this page. Look at it before you publish it.")
 
     at = forms.DateTimeField(
-        label=_("Day and time"),
+        label=_("When to publish"),
         required=False,
         widget=forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
         help_text=_("Leave empty to publish now."),
     )
     is_mailed = forms.BooleanField(required=False, initial=True)
     to_members = forms.BooleanField(required=False)
-    prompts = {"at": _("Enter the day and time, for example, 2027-05-14 10:30.")}
+    prompts = {"at": DAY_AND_TIME}
 
     def __init__(self, posts: Iterable[Post], readers: int, members: int, *args: Any, **kwargs: Any) -> None:
         state = json.dumps(digests({str(post.pk): values(post, TEXTS) for post in posts}))

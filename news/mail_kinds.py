@@ -10,6 +10,12 @@ from news.models import Post
 
 EXAMPLE = "https://example.org/"
 LINK = Variable("link").resolve
+SUMMARY = Placeholder(
+    "summary",
+    _("the news post’s summary, or how its text begins"),
+    _("Makes precision metal parts."),
+    lambda context: context["post"].summary or context["post"].beginning,
+)
 
 KINDS = [
     EmailKind(
@@ -26,16 +32,15 @@ KINDS = [
             Placeholder(
                 "title", _("the news post’s title"), _("Example joins the cluster"), Variable("post.title").resolve
             ),
-            Placeholder(
-                "summary",
-                _("the news post’s summary, or how its text begins"),
-                _("Makes precision metal parts."),
-                lambda context: context["post"].summary or context["post"].beginning,
-            ),
+            SUMMARY,
             Placeholder("post", _("link: the news post"), EXAMPLE, LINK, is_link=True),
         ),
         reason=SUBSCRIBED,
         announcement=Announcement.NEWS,
     ),
 ]
-TOPICS: Topics = {"post": (_("News post"), Post), "subscription": (_("Subscription to the news"), None)}
+TOPICS: Topics = {
+    "post": (_("News post"), Post),
+    "subscription": (_("Subscription to the news"), None),
+    "registration": (_("Registration for an event"), None),
+}

@@ -7,7 +7,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.country.lt.search import bare
 from cluster_portal.desk.rows import Source
 from members.models import Member
-from news.models import Post
+from news.models import Post, Registration
 
 PAGE = "admin:news_post_change"
 
@@ -20,7 +20,18 @@ def scheduled() -> QuerySet:
     return Post.objects.filter(status=Post.Status.PUBLISHED, published_at__gt=timezone.now())
 
 
+def unticked() -> QuerySet:
+    """Events that are over, with people on their list and nobody marked as present."""
+    expected, present = Registration.objects.coming().exclude(name=""), Registration.objects.filter(attended=True)
+    over = Post.objects.held().filter(ends_at__lte=timezone.now())
+    return over.filter(pk__in=expected.values("post")).exclude(pk__in=present.values("post"))
+
+
 WAITING = [
+    Source(
+        "events-unticked", _("Events without attendance"), lambda person: unticked(), PAGE, label="title_lt",
+        moment="ends_at", hint=_("Mark who was there: the yearly report counts them"),
+    ),
     Source(
         "posts-without-english", _("News posts without English"),
         lambda person: Post.objects.published().filter(Q(title_en="") | Q(body_en="")), PAGE, label="title_lt",
@@ -38,6 +49,7 @@ WAITING = [
     ),
 ]  # fmt: skip
 DATES = [
+    Source("events", _("Event"), lambda person: Post.objects.published().upcoming(), PAGE, label="title_lt", moment="starts_at"),
     Source(
         "posts-scheduled", _("Appears in the news"),
         lambda person: scheduled(), PAGE,

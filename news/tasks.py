@@ -6,6 +6,7 @@ from django.db.models import Q
 from django.utils import timezone
 
 from news import emails
+from news.events import registering
 from news.models import Post
 
 FRESH = timedelta(days=7)  # an older post, dated back or imported, is no news
@@ -15,7 +16,9 @@ FRESH = timedelta(days=7)  # an older post, dated back or imported, is no news
 def mail_new_posts() -> int:
     """Email every post that has become public, once, to those who were chosen; returns how many posts."""
     is_wanted = Q(is_mailed=True) | Q(to_members_by__isnull=False)
-    fresh = Post.objects.published().filter(is_wanted, mailed_at=None, published_at__gt=timezone.now() - FRESH)
+    fresh = Post.objects.published().filter(
+        is_wanted, mailed_at=None, cancelled_at=None, published_at__gt=timezone.now() - FRESH
+    )
     mailed = 0
     for pk in fresh.values_list("pk", flat=True):
         with transaction.atomic():
@@ -31,6 +34,12 @@ def mail_new_posts() -> int:
 
 
 @shared_task
+def remind_of_events() -> None:
+    """Remind those who have a place at tomorrow's events."""
+    registering.remind()
+
+
+@shared_task
 def forget_unconfirmed() -> int:
-    """Forget the addresses that asked for the news and never confirmed it."""
+    """Forget the addresses that asked for the news or a registration and never confirmed it."""
     return emails.forget_unconfirmed()

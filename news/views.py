@@ -16,6 +16,9 @@ from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
 from members.models import Member
+from news.events import answering
+from news.events import views as events
+from news.events.people import Registrant
 from news.models import Post
 from news.text import PICTURE
 
@@ -28,7 +31,9 @@ PAGE_SIZE = 12
 def post_list(request: HttpRequest) -> HttpResponse:
     """Published posts, newest first, twelve a page; a page number out of range shows the nearest page."""
     page = Paginator(Post.objects.published(), PAGE_SIZE).get_page(request.GET.get("page"))
-    return render(request, "news/list.html", {"page_obj": page})
+    return render(
+        request, "news/list.html", {"page_obj": page, "has_events": Post.objects.published().agenda().exists()}
+    )
 
 
 @login_not_required
@@ -37,10 +42,10 @@ def post_list(request: HttpRequest) -> HttpResponse:
 def post_detail(request: HttpRequest, slug: str) -> HttpResponse:
     """One published post with its neighbours in time; drafts and posts of the future answer 404."""
     post = get_object_or_404(Post.objects.published().select_related("member__municipality"), slug=slug)
-    return render(request, "news/detail.html", post_context(post))
+    return render(request, "news/detail.html", post_context(post, answering.visitor(request)))
 
 
-def post_context(post: Post) -> dict[str, Any]:
+def post_context(post: Post, visitor: Registrant | None = None) -> dict[str, Any]:
     """What the page of a post shows, in the current language."""
     member = post.member if post.member and post.member.status == Member.Status.ACTIVE else None
     time, key = post.published_at, post.pk or 0  # none yet: the preview of a new post
@@ -49,6 +54,7 @@ def post_context(post: Post) -> dict[str, Any]:
     pictures = PICTURE.search(post.body)
     return {
         **({"shared_picture": (f"/media/{pictures[0]}", *pictures.groups())} if pictures else {}),
+        **(answering.panel(post, visitor) if post.is_event else {}),
         "post": post,
         "linked_data": linked_data(post, member),
         "member": member,
@@ -76,4 +82,5 @@ def linked_data(post: Post, member: Member | None) -> list[dict[str, Any]]:
         else "",
     }
     crumbs = schema_org.breadcrumbs((gettext("News"), reverse("news:list")), (post.title, ""))
-    return [{name: value for name, value in article.items() if value}, crumbs]
+    event = [events.linked_data(post)] if post.is_event else []
+    return [{name: value for name, value in article.items() if value}, *event, crumbs]

@@ -20,6 +20,7 @@ from cluster_portal.base.required import required
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Area, Member, Municipality, Representative, User, VoterEvent, VoterNotice
 from members.people.voters import AT_ONCE, create_voter
+from news.models import Post
 
 PASSWORD = "klasteris-2020"
 numbers = count(1)
@@ -108,6 +109,16 @@ def founders() -> list[Any]:
     events = VoterEvent.objects.filter(member__in=organisations)
     VoterNotice.objects.bulk_create(VoterNotice(event=event) for event in events)
     return organisations
+
+
+def event(slug: str = "mokymai", **fields) -> Post:
+    """A published training of three hours, in ten days."""
+    start = fields.pop("starts_at", None) or timezone.now().replace(second=0, microsecond=0) + timedelta(days=10)
+    usual = {
+        "title_lt": "Mokymai", "body_lt": "Tekstas", "status": "published", "published_at": timezone.now() - timedelta(hours=1),
+        "ends_at": start + timedelta(hours=3), "venue": "Kaunas", "admits_guests": True,
+    }  # fmt: skip
+    return Post.objects.create(slug=slug, is_event=True, starts_at=start, **{**usual, **fields})
 
 
 def application(applicant: User, **fields) -> Application:

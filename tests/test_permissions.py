@@ -40,6 +40,8 @@ from members.people import invitations
 from members.people.invitations import ask_for_access, token_of
 from members.people.voters import create_voter
 from news.emails import SALT
+from news.events.people import Registrant
+from news.events.registering import register
 from news.models import Post
 from tests import factories
 
@@ -114,6 +116,12 @@ TABLE = {
     "news:feed": ALL,
     "news:subscribe": ALL,
     "news:confirm": ALL,
+    "events:list": ALL,
+    "events:calendar": ALL,
+    "events:registration": ALL,
+    "events:link": OWNERS_LINK,
+    "events:link, of a guest": ALL,  # an address without an account is nobody else’s
+    "events:link, of a draft": dict.fromkeys(PEOPLE, 410),
     "mail-leave": ALL,
     "my-organisation": only("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS, answer=302),
     "edit-organisation": only("owner", "editor"),
@@ -356,6 +364,8 @@ def create_records() -> World:
     person["former coordinator"].refresh_from_db()
 
     Post.objects.create(slug="naujiena", title_lt="Naujiena", body_lt="Tekstas", status="published")
+    hidden, event = factories.event("juodrastis", status="draft"), factories.event()
+    register(event, Registrant(person["owner"].email), ["Ona"], "lt")
     default_storage.save("logos/narys.png", ContentFile(b"\x89PNG\r\n\x1a\n"))
     owner, certificate = person["owner"], issue(member, person["coordinator"])
     Authenticator.objects.create(user=owner, type="totp", data={})
@@ -383,6 +393,10 @@ def create_records() -> World:
         "certificate": [certificate.token],
         "certificate-pdf": [certificate.token],
         "news:detail": ["naujiena"],
+        "events:registration": [event.slug],
+        "events:link": [Registrant(owner.email).token(event)],
+        "events:link, of a guest": [Registrant("a@example.org").token(event)],
+        "events:link, of a draft": [Registrant("a@example.org").token(hidden)],
         "news:confirm": [signing.dumps(["a@example.org", "lt"], salt=SALT)],
         "stop-change": [stop_url(change).rstrip("/").rpartition("/")[2]],
         "reset-second-factor": [token_for(owner, person["superuser"])],
@@ -498,6 +512,8 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
         "ballots:link-scan",
         "mail-leave",
         "news:confirm",
+        "events:link",
+        "events:link, of a guest",
         "invitation",
         "members:write",
         *own_account,
@@ -515,9 +531,10 @@ def test_no_page_that_a_stranger_reads_writes_or_locks_anything(client, world):
     paths = []
     for language in ("lt", "en"):
         with translation.override(language):
-            paths += [reverse(name, args=world.arguments.get(name, [])) for name in public]
+            paths += [reverse(name.partition(",")[0], args=world.arguments.get(name, [])) for name in public]
     paths += ["/nariai/?q=narys", "/nariai/?q=narrys&view=matches", "/paieska/?q=naujiena", "/sitemap.xml"]
     paths += ["/api/v1/members", "/api/v1/members?q=x", "/api/v1/members/narys", "/api/v1/news", "/api/v1/openapi.json"]
+    paths += ["/api/v1/events", "/naujienos/mokymai/"]
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SET LOCAL transaction_read_only = on")
         found = answers(client, {path: path for path in paths})
@@ -561,14 +578,14 @@ def test_a_coordinator_sees_only_what_they_work_on(client, world):
     found = {path: client.get(path) for path in paths}
     seen = {path for path, answer in found.items() if answer.status_code == 200}
     lists = {path for path in seen if path.count("/") == 4 and path.split("/")[2] not in ("desk", "password_change")}
-    assert lists == {"/admin/news/post/"}
+    assert lists == {"/admin/news/post/", "/admin/news/registration/"}
     areas = ("members", "applications", "mail", "identity", "reports")
     # To another page, for everybody: Django's addresses of apps, its former ones of records, and pages that were merged.
     leads_on = re.compile(rf"/admin/(\w+/(\w+/\d+/)?|{'|'.join(site.REDIRECTS)})")
     foreign = [path for path in paths if path.split("/")[2] in areas and not leads_on.fullmatch(path)]
     assert len(foreign) > 80
     assert {path: client.post(path).status_code for path in foreign if client.post(path).status_code != 403} == {}
-    pages = "".join(found[path].content.decode() for path in seen)
+    pages = "".join(found[path].text for path in seen if "html" in found[path]["Content-Type"])
     links = {unescape(link) for link in re.findall(r'href="(/admin/[^"#]*)', pages)}
     assert {link: status for link in links if (status := client.get(link).status_code) not in (200, 302)} == {}
     log = client.get("/admin/log/").content.decode()

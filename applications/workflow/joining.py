@@ -64,7 +64,7 @@ def submit(application: Application, by: User) -> Application:
     set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=timezone.now())
     to, about = [emails.recipient(application.applicant)], {"rule": DecisionRule.current()}
     copy = partial(copies.pdf, Revision.keep(application))
-    emails.queue(application, "application_submitted", to, about, pdf=copy)
+    emails.queue(application, "application_submitted", to, about, attach=copy)
     emails.tell_staff(application, "application_waiting")
     return application
 

@@ -22,6 +22,9 @@ LEAVE_MARK = "https://leave.invalid/"
 LEAVE_SALT = "cluster_portal.mail.leave"
 
 
+FILE_TYPES = {"pdf": "application/pdf", "ics": "text/calendar"}
+
+
 class Announcement(models.TextChoices):
     """What a person may choose to receive or not; every other email concerns its recipient and always comes."""
 
@@ -50,6 +53,10 @@ class Content(models.Model):
 
     def __str__(self) -> str:
         return self.text[:60]
+
+    @property
+    def file_type(self) -> str:
+        return FILE_TYPES.get(self.file_name.rpartition(".")[2], "application/octet-stream")
 
 
 class OutgoingMailQuerySet(models.QuerySet):

@@ -2,7 +2,7 @@
 
 import logging
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from functools import cache
 from typing import Any, NamedTuple
@@ -27,8 +27,8 @@ Status = OutgoingMail.Status
 NEEDED = [Status.QUEUED, Status.SENDING, Status.FAILED, Status.UNCERTAIN]  # emails whose contents are kept
 
 
-class AttachedPdf(NamedTuple):
-    """A PDF that comes with an email."""
+class AttachedFile(NamedTuple):
+    """A file that comes with an email; the ending of its name is one of `models.FILE_TYPES`."""
 
     name: str
     content: bytes
@@ -91,7 +91,8 @@ def queue_mails(
     is_asked_for: bool = False,
     about: str = "",
     reply_to: str = "",
-    pdf: Callable[[str], AttachedPdf] | None = None,
+    attach: Callable[[str], AttachedFile] | None = None,
+    announcement: str = "",
 ) -> None:
     """Queue one email to each recipient in the current transaction, rendered once in each recipient's
     language, and for each who has a context `alone`.
@@ -101,16 +102,16 @@ def queue_mails(
     it is sent and never shown to staff. `words` by language stand in for the current ones, this time only.
     What somebody has just asked for (a test) comes whatever they have chosen. `about` is what a person wrote as the subject:
     it follows that of the words, and is kept no longer than the text. Answers go to `reply_to`, else to the cluster;
-    `pdf` makes in a language what is attached.
+    `attach` makes in a language what is attached. `announcement`: what unsubscribing from it stops, where that is not the kind's own.
     """
-    kind, now = KINDS[template], timezone.now()
+    kind, now = replace(KINDS[template], announcement=announcement or KINDS[template].announcement), timezone.now()
     addressed = willing("" if is_asked_for else kind.announcement, recipients)
     if not addressed:
         return
     with read_once():
         domain = ascii_address(identity().sender_email).rpartition("@")[2] or "localhost"
         letters = composed(kind, addressed, context, words)
-        attached = cache(pdf or (lambda _language: AttachedPdf("", b"")))
+        attached = cache(attach or (lambda _language: AttachedFile("", b"")))
         contents = Content.objects.bulk_create(
             Content(
                 subject=" ".join(f"{letter.subject}: {about}".split())[:SUBJECT_LENGTH] if about else "",

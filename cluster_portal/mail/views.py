@@ -20,7 +20,7 @@ from django.views.decorators.http import require_http_methods
 
 from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link
 from cluster_portal.mail.forms import AnnouncementsForm
-from cluster_portal.mail.models import LEAVE_SALT, Announcement, BadAddress, OutgoingMail, Subscription
+from cluster_portal.mail.models import LEAVE_SALT, Announcement, BadAddress, Content, OutgoingMail, Subscription
 
 
 @login_not_required
@@ -36,8 +36,8 @@ def demo_mail(request: HttpRequest) -> HttpResponseBase:
         return framed(request, mail.html if mail else "")
     if request.GET.get("part") == "pdf":
         mail = chosen_mail(request)
-        file = mail.content.file if mail and mail.content else None
-        return HttpResponse(bytes(file or b""), content_type="application/pdf")
+        content = (mail and mail.content) or Content()
+        return HttpResponse(bytes(content.file or b""), content_type=content.file_type)
     mails = OutgoingMail.objects.exclude(status=OutgoingMail.Status.DISCARDED)
     page = Paginator(mails, 30).get_page(request.GET.get("page"))
     language = "en" if request.GET.get("lang") == "en" else "lt"

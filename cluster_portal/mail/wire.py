@@ -34,7 +34,7 @@ def message_bytes(mail: OutgoingMail) -> bytes:
     )
     message.attach_alternative(mail.html, "text/html")
     if content.file:
-        message.attach(content.file_name, bytes(content.file), "application/pdf")
+        message.attach(content.file_name, bytes(content.file), content.file_type)
     message.encoding = utf8_charset_qp
     letter = b"\r\n".join(message.message().as_bytes().splitlines()) + b"\r\n"
     return letter.replace(b"\r\nFrom ", b"\r\n=46rom=\r\n ")  # some servers would write ">From"

@@ -52,6 +52,9 @@ RULES = {
     )
 }
 
+# What else erases an address that has no account, when `manage.py forget` asks for it
+FORGET_ADDRESS: list[Callable[[str], int]] = []
+
 
 def periods() -> dict[str, int]:
     """For how many days each kind is kept."""

@@ -1,4 +1,4 @@
-"""The public API, read only, for everyone: the directory and the news."""
+"""The public API, read only, for everyone: the directory, the news and the events."""
 
 from collections.abc import Callable
 from functools import wraps
@@ -35,7 +35,7 @@ class PublicAPI(NinjaAPI):
         cluster = identity()
         licence = cluster.get_licence()
         schema["info"]["description"] = (
-            f"{cluster.name}: members and news. Open to everyone; nothing can be changed here."
+            f"{cluster.name}: members, news and events. Open to everyone; nothing can be changed here."
         )
         schema["servers"] = [{"url": settings.SITE_URL}]
         schema["info"]["license"] = {"name": licence.label, "url": licence.url}

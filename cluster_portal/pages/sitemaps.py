@@ -25,7 +25,8 @@ class PublicPages(Sitemap):
 
     def items(self) -> list[str | Post | Member]:
         shown = Post.objects.published(), Member.objects.public()
-        return [*STANDING, *(record for records in shown for record in records.only("slug", "updated_at"))]
+        events = ["events:list"] if Post.objects.published().agenda().exists() else []
+        return [*STANDING, *events, *(record for records in shown for record in records.only("slug", "updated_at"))]
 
     def location(self, item: str | Post | Member) -> str:
         return address(item) if isinstance(item, str) else item.get_absolute_url()

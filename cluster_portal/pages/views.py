@@ -30,7 +30,7 @@ POSTS_SHOWN = 3
 @login_not_required
 @public_page()
 def home(request: HttpRequest) -> HttpResponse:
-    """Who we are, what members offer, who they are (the newest where they are many), the news and the way to join."""
+    """Who we are, what members offer, who they are (the newest where they are many), the next event, the news and the way to join."""
     public = Member.objects.public()
     members = list(public[: MEMBERS_SHOWN + 1])
     has_more = len(members) > MEMBERS_SHOWN
@@ -41,6 +41,7 @@ def home(request: HttpRequest) -> HttpResponse:
         "has_more": has_more,
         "offers": shown_tags(commonest(*(public.values_list(side, flat=True) for side in SIDES))[:OFFERS_SHOWN]),
         "posts": Post.objects.published()[:POSTS_SHOWN],
+        "event": Post.objects.published().upcoming().first(),
     }
     return render(request, "pages/home.html", context)
 

@@ -67,7 +67,8 @@ def listed(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, s
     list which records are meant, where they are not all.
     """
     address = reverse(f"admin:{records.model._meta.label_lower.replace('.', '_')}_changelist")
-    return records.filter(**lookups).distinct().count(), f"{address}?{urlencode(lookups)}{filters}"
+    query = {name: ",".join(map(str, value)) if isinstance(value, list) else value for name, value in lookups.items()}
+    return records.filter(**lookups).distinct().count(), f"{address}?{urlencode(query)}{filters}"
 
 
 def fill(tables: list[ReportTable], year: int) -> list[Filled]:

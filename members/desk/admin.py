@@ -100,7 +100,7 @@ class MemberAdmin(CertificateSteps):
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """Those of the reports as well."""
-        return super().lookups(request) | {"steps__kind", "summary_en__gt"}
+        return super().lookups(request) | {"steps__kind", "summary_en__gt", "id__in"}
 
     @admin.action(description=_("Write to their representatives …"))
     def write(self, request: HttpRequest, members: models.QuerySet) -> HttpResponse:

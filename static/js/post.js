@@ -59,3 +59,9 @@ for (const field of tools ? document.querySelectorAll("textarea[name^=body_]") :
     use(field, button.dataset);
   });
 }
+
+// An event's end follows its start: two hours later at first, then as much later as it was.
+const [start, end] = ["starts_at", "ends_at"].map((name) => document.getElementById(`id_${name}`));
+let length = end?.valueAsNumber - start?.valueAsNumber;
+end?.addEventListener("change", () => { length = end.valueAsNumber - start.valueAsNumber; });
+start?.addEventListener("change", () => { if (start.value) end.valueAsNumber = start.valueAsNumber + (length > 0 ? length : 2 * 3600_000); });

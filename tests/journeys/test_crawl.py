@@ -20,7 +20,8 @@ from applications.workflow.transitions import guard_lifted
 from members.models import Member, MemberInvitation, RecordChange, User, YearlyConfirmation
 from members.organisation.confirming import link
 from members.people.invitations import ask_for_access, invite, token_of
-from news.models import Post
+from news.events.people import Registrant
+from news.models import Post, Registration
 from tests import factories
 from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
 
@@ -54,7 +55,9 @@ def create_records() -> None:
             application.attachments.create(name=f"{WORD * 3}.pdf", content_type="application/pdf", size=1, file="a.pdf")
     for number, member in enumerate(Member.objects.all()):
         Member.objects.filter(pk=member.pk).update(name=f"{WORD}{number}")
-    Post.objects.update(title_lt=WORD * 3, summary_lt=WORD * 4, body_lt=WORD * 5)
+    Post.objects.update(title_lt=WORD * 3, summary_lt=WORD * 4, body_lt=WORD * 5, venue=WORD * 4)
+    Registration.objects.update(name=WORD * 2, organisation=WORD * 3)
+    Registration.objects.filter(pk__in=Registration.objects.values("pk")[:1]).update(email=f"info@{ADDRESS}")
     User.objects.update(first_name=WORD)
 
     member = Member.objects.get(representatives__user=owner)
@@ -75,11 +78,14 @@ def beginnings() -> dict[str, list[str]]:
     members, applications = reverse("members:list"), Application.objects.order_by("pk")
     invitation = reverse("invitation", args=[token_of(MemberInvitation.objects.get())])
     owner = User.objects.get(email="member@example.org")
+    training, visit = Post.objects.agenda()
+    attendee = Registrant(f"info@{ADDRESS}").token(training)
     return {
         "": [
             reverse("home"), members, f"{members}?q={WORD * 2}", f"{members}?q=marijanpole&kind=company",
             f"{members}?offers={WORD.lower()}&seeks={WORD.lower()}", f"{members}?view=map", f"{members}?view=matches",
             f"{reverse('search')}?q={WORD}", reverse("embed-wall"), f"{reverse('home')}nera-tokio/", invitation,
+            training.get_absolute_url(), reverse("events:link", args=[attendee]), reverse("events:registration", args=[visit.slug]),
         ],
         "applicant@example.org": [
             reverse("home"), invitation, reverse("account_logout"),
@@ -89,7 +95,8 @@ def beginnings() -> dict[str, list[str]]:
         "aedilis@example.org": [reverse("ballots:list")],
         "coordinator@example.org": [
             reverse("admin:index"), reverse("admin:members_member_changelist"), reverse("admin:password_change"),
-            f"{reverse('admin:members_member_changelist')}?q=niekaip",
+            f"{reverse('admin:members_member_changelist')}?q=niekaip", reverse("admin:news_registration_changelist"),
+            *(reverse("admin:news_post_change", args=[event.pk]) for event in (training, visit)),
             *(
                 reverse("admin:applications_application_change", args=[one.pk])
                 for one in applications.filter(status__in=COORDINATORS)

@@ -9,7 +9,7 @@ from applications.models import Application
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail import delivery
 from cluster_portal.mail.models import Content, OutgoingMail
-from cluster_portal.mail.outbox import AttachedPdf, Recipient, queue_mails
+from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails
 from cluster_portal.mail.wire import message_bytes
 from cluster_portal.mail.words import Words
 from tests.processes import Inbox, smtp_server
@@ -76,7 +76,7 @@ def test_the_coordinators_own_words_have_line_ends_of_every_kind(inbox, end):
 
 def test_answers_go_to_whom_the_email_is_from_and_a_pdf_comes_with_it(inbox):
     pdf = b"%PDF-1.7\n" + bytes(range(256)) * 20 + b"%%EOF"
-    ask("Kiek?", reply_to="rašantis@žalgiris.lt", pdf=lambda language: AttachedPdf(f"prašymas-{language}.pdf", pdf))
+    ask("Kiek?", reply_to="rašantis@žalgiris.lt", attach=lambda language: AttachedFile(f"prašymas-{language}.pdf", pdf))
     delivered(inbox)
     [(_recipient, message)] = inbox.mails
     [attached] = message.iter_attachments()

@@ -37,6 +37,11 @@ def change(post: Post) -> str:
     return reverse("admin:news_post_change", args=[post.pk])
 
 
+def test_no_script_of_djangos_moves_the_focus_or_fills_in_an_address_that_is_in_use(desk):
+    page = desk.get(ADD).content.decode()
+    assert [script for script in ("change_form", "urlify") if f"admin/js/{script}" in page] == []
+
+
 def test_a_draft_gets_its_address_from_the_lithuanian_title_and_is_not_public(desk, client):
     for _time in range(2):
         assert desk.post(ADD, data()).status_code == 302

@@ -3,7 +3,7 @@
 import io
 import re
 from concurrent.futures import ThreadPoolExecutor
-from datetime import timedelta
+from datetime import datetime, time, timedelta
 from itertools import pairwise
 from threading import Event
 from time import monotonic
@@ -74,7 +74,7 @@ CHANGES = {
     "a command": lambda: call_command("make_members", 1, stdout=io.StringIO()),
     "SQL": lambda: sql("UPDATE members_member SET website = 'https://alfa.lt'"),
     "COPY": copy_in,
-    "TRUNCATE": lambda: sql("TRUNCATE news_post"),
+    "TRUNCATE": lambda: sql("TRUNCATE news_post CASCADE"),
     "after a savepoint": roll_back_a_part,
 }
 
@@ -131,6 +131,20 @@ def test_a_planned_post_that_comes_due_makes_another_generation(monkeypatch):
     assert read() == before
     at(soon)
     assert read() != before
+
+
+def test_an_event_makes_another_generation_when_registration_closes_when_it_starts_and_when_it_ends(monkeypatch):
+    def at(moment):
+        monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
+        return read()
+
+    event = factories.event(last_day=timezone.localdate() + timedelta(days=5))
+    closing = timezone.make_aware(datetime.combine(event.last_day + timedelta(days=1), time()))
+    seen = [
+        (at(moment - timedelta(milliseconds=1)), at(moment)) for moment in (closing, event.starts_at, event.ends_at)
+    ]
+    assert [before != after for before, after in seen] == [True] * 3
+    assert seen[0][1] == seen[1][0]
 
 
 def test_changes_at_once_neither_wait_nor_hide_one_another(alfa):
@@ -245,7 +259,8 @@ def test_every_table_that_a_public_page_reads_is_watched(client, founders, coord
         "/nariai/?view=map", "/nariai/?view=matches", member.get_absolute_url(), "/en/members/",
         f"/en/members/{member.slug}/", "/naujienos/", post.get_absolute_url(), "/naujienos/atom.xml", "/sitemap.xml",
         "/api/v1/members", "/api/v1/news", f"/api/v1/members/{member.slug}", "/paieska/?q=narys", "/atviri-duomenys/",
-        "/itraukti/", "/itraukti/siena/", "/asmens-duomenys/",
+        "/itraukti/", "/itraukti/siena/", "/asmens-duomenys/", factories.event(places=5).get_absolute_url(), "/renginiai/",
+        "/renginiai/kalendorius.ics", "/api/v1/events",
     ]  # fmt: skip
     with CaptureQueriesContext(connection) as queries:
         assert [client.get(path).status_code for path in paths] == [200] * len(paths)

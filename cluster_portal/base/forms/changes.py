@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import UTC, date, datetime
 from difflib import SequenceMatcher
 from itertools import takewhile
 from pathlib import PurePath
@@ -50,6 +50,8 @@ def comparable(value: Any) -> Any:
         return value.pk
     if isinstance(value, models.QuerySet):
         return sorted(row.pk for row in value)
+    if isinstance(value, datetime):
+        return value.astimezone(UTC)  # as the database gives it; a form gives the local time
     return value if isinstance(value, int | float | list | date | None) else str(value)
 
 

@@ -10,12 +10,13 @@ from django.core.management import CommandError
 from cluster_portal.base.erased import DOMAIN
 from cluster_portal.mail import outbox
 from cluster_portal.operations.command import ServerCommand
+from cluster_portal.operations.retention import FORGET_ADDRESS
 
 
 class Command(ServerCommand):
     help = (
-        "Wipes the address of somebody without an account, such as a subscriber or a contact person, from emails and"
-        " subscriptions. People with an account are erased at the desk."
+        "Wipes the address of somebody without an account, such as a subscriber or a guest of an event, from emails,"
+        " subscriptions and registrations. People with an account are erased at the desk."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
@@ -27,5 +28,7 @@ class Command(ServerCommand):
             raise CommandError(
                 f"{address} has an account: erase the person at the desk, on their page, “Erase personal data”."
             )
+        for forget in FORGET_ADDRESS:
+            forget(address)
         outbox.forget(address, f"forgotten@{DOMAIN}")
-        self.stdout.write(f"Emails and subscriptions no longer name {address}.")
+        self.stdout.write(f"Emails, subscriptions and registrations no longer name {address}.")

@@ -6,7 +6,7 @@ import pghistory
 from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchVectorField
 from django.db import models
-from django.db.models import Exists, F, Func, OuterRef, Subquery, TextField, Value
+from django.db.models import Case, Exists, F, Func, OuterRef, Subquery, TextField, Value, When
 from django.db.models.functions import Concat, Greatest, Replace, StrIndex
 from django.urls import reverse
 from django.utils import timezone
@@ -22,6 +22,7 @@ from cluster_portal.base.uploads.files import RowFileField
 from cluster_portal.country.lt.search import SearchQuerySet
 from members.models import Member, User
 from news import text
+from news.models.event import EventDetails
 
 TEXTS = [f"{part}_{language}" for part in ("title", "summary", "body") for language in ("lt", "en")]
 
@@ -40,6 +41,19 @@ class PostQuerySet(SearchQuerySet):
     def hidden(self) -> "PostQuerySet":
         """Drafts, and posts whose time has not come."""
         return self.filter(models.Q(status=Post.Status.DRAFT) | models.Q(published_at__gt=timezone.now()))
+
+    def agenda(self) -> "PostQuerySet":
+        """The events: those that are not over, the nearest first; then the others, the latest first."""
+        to_come = Case(When(ends_at__gt=timezone.now(), then="starts_at"))
+        return self.filter(is_event=True).order_by(to_come.asc(nulls_last=True), "-starts_at", "-pk")
+
+    def upcoming(self) -> "PostQuerySet":
+        """The events that are neither over nor cancelled, the nearest first."""
+        return self.filter(is_event=True, cancelled_at=None, ends_at__gt=timezone.now()).order_by("starts_at", "pk")
+
+    def held(self) -> "PostQuerySet":
+        """The published events that have taken place, or begun to."""
+        return self.published().filter(is_event=True, cancelled_at=None, starts_at__lte=timezone.now())
 
     def misnamed(self) -> "PostQuerySet":
         """Posts with a former name of their member, or of one merged into it; `renamed_at`: since when."""
@@ -65,10 +79,10 @@ class PostQuerySet(SearchQuerySet):
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
     pghistory.DeleteEvent(),
-    exclude=["search_vector", "search_title", "to_members_by", "mailed_at", "created_at", "updated_at"],
+    exclude=["search_vector", "search_title", "to_members_by", "mailed_at", "sequence", "created_at", "updated_at"],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
-class Post(models.Model):
+class Post(EventDetails):
     """One news post; its texts are Markdown, cleaned when shown."""
 
     class Status(models.TextChoices):
@@ -128,9 +142,11 @@ class Post(models.Model):
                 fields=["-published_at", "-id"], condition=models.Q(status="published"), name="post_published"
             ),
             GinIndex(fields=["search_vector"], name="post_search"),
+            *EventDetails.Meta.indexes,
         ]
         constraints = [
-            models.CheckConstraint(condition=models.Q(status__in=["draft", "published"]), name="post_status_known")
+            models.CheckConstraint(condition=models.Q(status__in=["draft", "published"]), name="post_status_known"),
+            *EventDetails.Meta.constraints,
         ]
 
     def __str__(self) -> str:
@@ -179,6 +195,16 @@ class Post(models.Model):
         if self.status == self.Status.PUBLISHED and self.published_at > timezone.now():
             return str(_("scheduled"))
         return self.get_status_display()
+
+    def free_places(self) -> int | None:
+        """Of its event; None where there is no limit."""
+        in_use = self.registrations.coming().count() if self.places and self.pk else 0
+        return self.places and max(self.places - in_use, 0)
+
+    def raise_sequence(self) -> None:
+        """The caller holds the post."""
+        self.sequence += 1
+        Post.objects.filter(pk=self.pk).update(sequence=self.sequence)
 
     @staticmethod
     def free_slug(title: str) -> str:

@@ -1,0 +1,168 @@
+"""The pages on which people register and cancel: logged in, by their link, or asking for that link."""
+
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.contrib.auth.decorators import login_not_required
+from django.core import signing
+from django.core.exceptions import ValidationError
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.utils.translation import get_language, gettext
+from django.utils.translation import gettext_lazy as _
+from django.views.decorators.csrf import csrf_exempt, csrf_protect
+
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, only_for
+from cluster_portal.base.requests.rate_limits import client, may_write_to, within
+from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.desk.admin import key_of
+from news.emails import may_ask
+from news.events import emails, registering
+from news.events.people import Registrant, read_token
+from news.events.registering import RegistrationRefused
+from news.models import Post, Registration
+from news.models.registration import NAME_LENGTH
+
+PAGE = "news/events/registration.html"
+HOURLY = 30  # registrations of one address: each is an email
+
+
+class AskForLinkForm(Prompts, forms.Form):
+    prompts = {
+        "name": _("Enter your first and last name."),
+        "email": _("Enter your email address, for example, vardas@example.org."),
+    }
+
+    name = forms.CharField(
+        label=_("First and last name"), max_length=NAME_LENGTH, widget=forms.TextInput(attrs={"autocomplete": "name"})
+    )
+    email = forms.EmailField(
+        label=_("Your email address"), max_length=254, widget=forms.EmailInput(attrs={"autocomplete": "email"})
+    )
+
+
+class RegistrationForm(Prompts, forms.Form):
+    prompts = {"names": _("Enter the first and last name of everybody who will come.")}
+
+    names = forms.CharField(
+        label=_("Who will come?"),
+        help_text=_("One full name on each line. You can name your colleagues too."),
+        max_length=2000,
+        widget=forms.Textarea(attrs={"rows": 3}),
+    )
+    organisation = forms.CharField(
+        label=_("Organisation (optional)"),
+        max_length=200,
+        required=False,
+        widget=forms.TextInput(attrs={"autocomplete": "organization"}),
+    )
+
+    def clean_names(self) -> list[str]:
+        """After a comma comes a second person or a job title, and only the writer knows which."""
+        names = [name for name in map(clean_line, self.cleaned_data["names"].splitlines()) if name]
+        if not names or any(len(name) > NAME_LENGTH or {*name} & {*",;"} for name in names):
+            raise ValidationError(gettext("Write one name on each line, without commas or job titles."))
+        return names
+
+    def clean_organisation(self) -> str:
+        return clean_line(self.cleaned_data["organisation"])
+
+
+def visitor(request: HttpRequest) -> Registrant | None:
+    """Who is logged in."""
+    return Registrant(request.user.email.lower()) if request.user.is_authenticated else None
+
+
+def panel(post: Post, person: Registrant | None, data: Any = None) -> dict[str, Any]:
+    """What `news/events/panel.html` shows this person, or a stranger: their registrations, and the form or why there is none."""
+    free = post.free_places() if post.is_ahead else None
+    if person is None:
+        return {"free": free, "obstacle": registering.why_closed(post), "form": AskForLinkForm(data)}
+    mine = list(post.registrations.active().filter(email=person.email))
+    initial = {"organisation": mine[-1].comes_from} if mine else {"names": person.known_name()}
+    form = RegistrationForm(data, initial=initial)
+    if person.member():
+        del form.fields["organisation"]
+    return {
+        "free": free,
+        "obstacle": registering.obstacle(post, person),
+        "form": form,
+        "person": person,
+        "mine": mine,
+        "may_join": not post.cancelled_at and any(row.status == Registration.State.COMING for row in mine),
+    }
+
+
+@login_not_required
+@csrf_exempt  # the post's page sets no cookie, and a stranger's form only sends an email
+def registration(request: HttpRequest, slug: str) -> HttpResponse:
+    """Where the form of the post's page is sent."""
+    post = get_object_or_404(Post.objects.published(), slug=slug, is_event=True)
+    if person := visitor(request):
+        return csrf_protect(answer)(request, post, person, post.get_absolute_url())
+    context = {"post": post, "asked": "asked" in request.GET, **panel(post, None, request.POST or None)}
+    form = context["form"]
+    if request.method == "POST" and not context["obstacle"] and form.is_valid():
+        # The same for every address, so that none can be probed; the link's page tells its owner who may come.
+        person = Registrant(form.cleaned_data["email"].lower(), clean_line(form.cleaned_data["name"]))
+        if may_ask(client(request)) and may_write_to(person.email, request):
+            emails.ask_to_confirm(post, person, get_language())
+            return redirect(f"{request.path}?asked=1")
+        form.add_error(None, gettext("Too many emails have been asked for. Please try again in an hour."))
+    return render(request, PAGE, context, status=422 if form.errors else 200)
+
+
+@by_emailed_link
+def by_link(request: HttpRequest, token: str) -> HttpResponse:
+    """The invitation and every later email lead here. Only a button does anything, for mail programs look at links by themselves."""
+    try:
+        key, person = read_token(token)
+    except signing.BadSignature:
+        why = {"why": NOT_VALID if token else OPEN_AGAIN, "typed": request.POST.get("names", "")}
+        return render(request, PAGE, why, status=404)
+    post = Post.objects.published().filter(pk=key, is_event=True).first()
+    if post is None:
+        return render(request, PAGE, {"why": gettext("This event is no longer announced.")}, status=410)
+    if account := person.account():
+        only_for(account, request, request.POST.get("names", ""))
+    return answer(request, post, person, request.path)
+
+
+def answer(request: HttpRequest, post: Post, person: Registrant, afterwards: str) -> HttpResponse:
+    """GET shows the person's registrations; POST adds some, or cancels one."""
+    is_sent = request.method == "POST"
+    context = {"post": post, **panel(post, person, request.POST if is_sent and "cancel" not in request.POST else None)}
+    try:
+        if "cancel" in request.POST:
+            cancel(request, post, person)
+            return redirect(afterwards)
+        if is_sent and context["form"].is_valid():
+            register(request, post, person, **context["form"].cleaned_data)
+            return redirect(afterwards)
+    except RegistrationRefused as refusal:
+        context["refusal"] = str(refusal)
+    return render(request, PAGE, context, status=422 if is_sent else 200)
+
+
+def cancel(request: HttpRequest, post: Post, person: Registrant) -> None:
+    theirs = post.registrations.exclude(name="").filter(email=person.email)
+    if row := theirs.filter(pk=key_of(Registration, request.POST["cancel"])).first():
+        registering.cancel(post, row.pk)
+        messages.success(request, gettext("Registration cancelled: %(name)s.") % {"name": row})
+
+
+def register(request: HttpRequest, post: Post, person: Registrant, names: list[str], organisation: str = "") -> None:
+    if not within("registrations", person.email, HOURLY, 3600):
+        raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
+    rows = registering.register(post, person, names, get_language(), organisation)
+    if not rows:
+        messages.info(request, gettext("Everybody you named is registered already."))
+    elif any(row.status == Registration.State.WAITING for row in rows):
+        waiting = ", ".join(row.name for row in rows if row.status == Registration.State.WAITING)
+        words = gettext("The event is full. On the waiting list: %(names)s. We will email you if a place becomes free.")
+        messages.warning(request, words % {"names": waiting})
+    else:
+        words = gettext("Registration confirmed. We have emailed the details to %(address)s.")
+        messages.success(request, words % {"address": person.email})

@@ -1,0 +1,62 @@
+"""Events as entries for calendars (RFC 5545): one that is emailed, and all to subscribe to."""
+
+from collections.abc import Sequence
+from datetime import date, timedelta
+from uuid import NAMESPACE_URL, uuid5
+
+import icalendar
+from django.conf import settings
+from django.utils import timezone
+
+from cluster_portal.base.text.cleaning import ascii_address
+from cluster_portal.identity.current import identity
+from news.models import Post
+
+CONFIRMED, CANCELLED = "CONFIRMED", "CANCELLED"
+
+
+def for_attendee(post: Post, status: str) -> bytes:
+    """With the link to join. It is published, and no REQUEST: a mail program would offer to decline, and the portal never hear of it."""
+    event = entry(post, status, post.online_url)
+    event.DTSTAMP = timezone.now()
+    return calendar_of([event], method="CANCEL" if status == CANCELLED else "PUBLISH")
+
+
+def for_everybody(posts: Sequence[Post]) -> bytes:
+    events = [entry(post, CANCELLED if post.cancelled_at else CONFIRMED) for post in posts]
+    return calendar_of(events, **{"name": identity().name, "x-wr-calname": identity().name})
+
+
+def entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
+    cluster, page = identity(), settings.SITE_URL + post.get_absolute_url()
+    organiser = icalendar.vCalAddress(f"mailto:{ascii_address(cluster.contact_email or cluster.sender_email)}")
+    organiser.name = cluster.name
+    event = icalendar.Event()
+    for name, value in {
+        # Of what never changes: neither another slug nor another domain makes it a second entry.
+        "uid": uuid5(NAMESPACE_URL, f"post:{post.pk}:{post.created_at.timestamp():.0f}"),
+        "sequence": post.sequence,
+        "dtstamp": post.updated_at,
+        "dtstart": timezone.localtime(post.starts_at),
+        "dtend": timezone.localtime(post.ends_at),
+        "status": status,
+        "summary": post.title,
+        "description": "\n\n".join(filter(None, [post.summary, online_url, page])),
+        "location": post.venue or online_url or post.where,
+        "url": page,
+        "organizer": organiser,
+    }.items():
+        event.add(name, value)
+    return event
+
+
+def calendar_of(events: Sequence[icalendar.Event], **properties: str) -> bytes:
+    """With the time zone's rules for the years of the events; where there is none, that keeps the file valid."""
+    calendar = icalendar.Calendar()
+    for name, value in {"prodid": "-//cluster-portal//EN", "version": "2.0", **properties}.items():
+        calendar.add(name, value)
+    years = [moment.year for event in events for moment in (event.start, event.end)] or [timezone.localdate().year]
+    first, last = date(min(years), 1, 1) - timedelta(days=1), date(max(years) + 1, 1, 2)
+    calendar.add_component(icalendar.Timezone.from_tzid(settings.TIME_ZONE, first_date=first, last_date=last))
+    calendar.subcomponents += events
+    return bytes(calendar.to_ical())

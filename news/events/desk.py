@@ -1,0 +1,164 @@
+"""Who comes, at the desk: the list on the post's page with its ticks and files, and the list over all events."""
+
+from typing import Any
+
+from django.contrib import admin, messages
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import URLPattern, path, reverse
+from django.utils import timezone
+from django.utils.http import content_disposition_header
+from django.utils.translation import gettext, gettext_noop, pgettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.country.lt.sorting import sort_key
+from cluster_portal.desk.admin import DeskAdmin, StaffReads, key_of
+from cluster_portal.reports.documents import of_cluster
+from cluster_portal.reports.pages import FILES
+from members.files.downloads import title, workbook
+from news.events.steps import STEPS
+from news.models import Post, Registration
+from news.models.registration import RegistrationQuerySet
+
+BLANK_LINES = 5  # of the attendance list, for those who come without registering
+
+
+def by_name(rows: RegistrationQuerySet) -> list[Registration]:
+    return sorted(rows.select_related("member"), key=lambda row: sort_key(row.name))
+
+
+def takes_attendance(post: Post) -> bool:
+    """From its first day on, since people come before the start."""
+    return not post.cancelled_at and timezone.localdate(post.starts_at) <= timezone.localdate()
+
+
+def attendees(post: Post) -> dict[str, Any] | None:
+    """What the post's page shows of them; nothing before the event is published."""
+    rows = post.registrations
+    if not post.is_event or (post.is_hidden and not rows.exists()):
+        return None
+    participants, waiting = by_name(rows.participants()), rows.waiting().filter(attended=False).select_related("member")
+    return {
+        "groups": [(_("Participants"), participants), (_("Waiting list"), list(waiting))],
+        "has_people": bool(participants or waiting),
+        "cancelled": by_name(rows.filter(status=Registration.State.CANCELLED)),
+        "takes_attendance": takes_attendance(post),
+        "present": sum(row.attended for row in participants),
+        "coming": rows.coming().count(),
+    }
+
+
+def attendance_list(post: Post) -> bytes:
+    """To sign, as funders ask for it."""
+    people = [[str(row), row.comes_from] for row in by_name(post.registrations.participants())]
+    words = {
+        "title": gettext("List of participants"),
+        "event": post.title,
+        "facts": [post.when, post.where],
+        "columns": [gettext("No."), gettext("First and last name"), gettext("Organisation"), gettext("Signature")],
+        "rows": people + [["", ""]] * BLANK_LINES,
+        "signed": gettext("Organiser’s name and signature"),
+    }
+    return of_cluster("attendance.typ", words)
+
+
+def as_workbook(post: Post) -> bytes:
+    """Everybody in the order in which they registered, cancelled or not."""
+    columns = ("name", "member", "organisation", "email", "status", "attended", "created_at")
+    rows = [
+        [
+            str(row), row.member.name if row.member else "", row.organisation, row.email, row.get_status_display(),
+            gettext("yes") if row.attended else "", f"{timezone.localtime(row.created_at):%Y-%m-%d %H:%M}",
+        ]
+        for row in post.registrations.select_related("member")
+    ]  # fmt: skip
+    return workbook([[title(Registration._meta.get_field(name)) for name in columns], *rows])
+
+
+class EventPages(DeskAdmin):
+    """The part of the posts' pages that is about those who come."""
+
+    def get_urls(self) -> list[URLPattern]:
+        wrap = self.admin_site.admin_view
+        return [
+            *(path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, f"news_post_{name}") for name, step in STEPS.items()),
+            *(path(f"<int:pk>/participants.{kind}", wrap(self.file_view), {"kind": kind}, f"news_post_{kind}") for kind in FILES),
+            path("<int:pk>/attendance/", wrap(self.attendance_view), name="news_post_attendance"),
+            *super().get_urls(),
+        ]  # fmt: skip
+
+    def render_change_form(self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any) -> Any:
+        """As the event is stored: a form that was refused has written into its own copy."""
+        stored = context["original"] and Post.objects.get(pk=context["original"].pk)
+        context |= {"event": stored, "attendees": stored and attendees(stored)}
+        return super().render_change_form(request, context, *args, **kwargs)
+
+    def event(self, request: HttpRequest, pk: int) -> Post:
+        post: Post = self.found(request, pk)
+        if not post.is_event:
+            raise Http404
+        return post
+
+    def file_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
+        post = self.event(request, pk)
+        name = pgettext("file name", "participants") + f"-{timezone.localdate(post.starts_at)}.{kind}"
+        return HttpResponse(
+            attendance_list(post) if kind == "pdf" else as_workbook(post),
+            content_type=FILES[kind],
+            headers={"Content-Disposition": content_disposition_header(True, name)},
+        )
+
+    def attendance_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Saves the ticks that differ from what the page showed, so that two at the door do not undo each other's."""
+        if request.method == "POST":
+            self.lock(str(pk))
+        post = self.event(request, pk)
+        if request.method == "POST" and takes_attendance(post):
+            now, shown = (
+                {key_of(Registration, key) for key in request.POST.getlist(name)} for name in ("present", "shown")
+            )
+            rows = post.registrations.listed()
+            rows.filter(pk__in=now - shown).update(attended=True)
+            rows.filter(pk__in=shown - now).update(attended=False)
+            self.log_done(request, post, gettext_noop("Attendance was marked."))
+            messages.success(
+                request, gettext("Saved. Present: %(count)d.") % {"count": rows.filter(attended=True).count()}
+            )
+        elif request.method == "POST":
+            messages.error(request, gettext("Nothing was saved: the event was cancelled or moved to a later day."))
+        return redirect("admin:news_post_change", pk)
+
+
+@admin.register(Registration)
+class RegistrationAdmin(StaffReads):
+    """What the report's figure leads to; each line leads to its event."""
+
+    section = "news"
+    list_title = _("Registrations for events")
+    list_display = ["person", "comes_from", "post", "day", "attended"]
+    list_filter = ["attended"]
+    list_select_related = ["post", "member"]
+    ordering = ["-post__starts_at", "pk"]
+    search_fields = ["name", "email", "organisation", "member__name"]
+    search_help_text = _("Search by name or email address")
+
+    def lookups(self, request: HttpRequest) -> set[str]:
+        return super().lookups(request) | {"post__in"}
+
+    @admin.display(description=_("first and last name"))
+    def person(self, row: Registration) -> str:
+        return str(row)
+
+    @admin.display(description=_("organisation"))
+    def comes_from(self, row: Registration) -> str:
+        return row.comes_from
+
+    @admin.display(description=_("day"), ordering="post__starts_at")
+    def day(self, row: Registration) -> str:
+        return f"{timezone.localdate(row.post.starts_at)}" if row.post.starts_at else ""
+
+    def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
+        row = self.get_object(request, object_id)
+        return redirect(
+            reverse("admin:news_post_change", args=[row.post_id]) if row else "admin:news_registration_changelist"
+        )

@@ -1,0 +1,137 @@
+"""What is said to those who have registered: one email to an address, however many people it has named. The caller holds the post."""
+
+from collections.abc import Collection
+from functools import partial
+from hashlib import sha256
+from typing import Any
+from uuid import uuid4
+
+from django.utils import timezone, translation
+from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
+
+from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
+from cluster_portal.mail.outbox import AttachedFile, Recipient, discard_unsent, queue_mails
+from news.emails import UNCONFIRMED_REGISTRATION
+from news.events import calendar
+from news.events.people import Registrant
+from news.models import Post, Registration
+
+CONFIRMED, CANCELLED = calendar.CONFIRMED, calendar.CANCELLED
+
+
+def key_of(post: Post) -> str:
+    """How the keys of these emails begin; those that begin with the post's own topic have announced it."""
+    return f"event:{post.pk}"
+
+
+def mails_to_registered(post: Post) -> OutgoingMailQuerySet:
+    return OutgoingMail.objects.filter(key__startswith=f"{key_of(post)}:")
+
+
+def ask_to_confirm(post: Post, person: Registrant, language: str) -> None:
+    """To whoever owns the address. The name that was typed is in the link alone: strangers put no words into our emails."""
+    queue_mails(
+        key=f"{UNCONFIRMED_REGISTRATION}:{uuid4()}",
+        recipients=[Recipient(person.email, language)],
+        template="news/emails/confirm_registration",
+        context={"post": post, "link": person.link(post)},
+        topic=UNCONFIRMED_REGISTRATION,
+        confidential=True,
+    )
+
+
+def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key: str = "", **context: Any) -> None:
+    """Each gets their own link, and the people whom they have named. `entry`: the status of the calendar's entry that is attached."""
+    by_address: dict[str, list[Registration]] = {}
+    for row in post.registrations.filter(email__in=addresses).exclude(email=""):
+        by_address.setdefault(row.email, []).append(row)
+    if not by_address:
+        return
+    if entry:
+        post.raise_sequence()  # whoever cancels and comes back needs a higher one too
+    queue_mails(
+        key=key or f"{key_of(post)}:{kind}:{uuid4()}",
+        recipients=[
+            Recipient(address, rows[-1].language, alone={"people": rows, "link": Registrant(address).link(post)})
+            for address, rows in by_address.items()
+        ],
+        template=f"news/emails/{kind}",
+        context={"post": post, **context},
+        topic=post.topic,
+        confidential=True,
+        attach=partial(attached, post, entry) if entry else None,
+    )
+
+
+def attached(post: Post, status: str, language: str) -> AttachedFile:
+    with translation.override(language):
+        return AttachedFile(pgettext("file name", "event") + ".ics", calendar.for_attendee(post, status))
+
+
+def with_a_place(post: Post) -> set[str]:
+    return {*post.registrations.coming().values_list("email", flat=True)}
+
+
+def tell_all(post: Post, kind: str, entry: str, **context: Any) -> int:
+    """Those who have a place get the entry, those who wait the words alone. Returns to how many addresses."""
+    discard_unsent(f"{key_of(post)}:reminder")
+    holders, everybody = with_a_place(post), {*post.registrations.active().values_list("email", flat=True)}
+    tell(post, kind, holders, entry, **context)
+    tell(post, kind, everybody - holders, **context)
+    return len(everybody - {""})
+
+
+def registered(post: Post, address: str, names: list[str]) -> None:
+    if post.registrations.coming().filter(email=address, name__in=names).exists():
+        tell(post, "registered", [address], CONFIRMED)
+    else:
+        tell(post, "waiting", [address])
+
+
+def moved_up(post: Post, addresses: set[str]) -> None:
+    tell(post, "moved_up", addresses, CONFIRMED)
+
+
+def registration_cancelled(post: Post, row: Registration) -> None:
+    """`row` is as it was. The entry leaves the calendar with the last place that the address had."""
+    was_last = row.status == Registration.State.COMING and row.email not in with_a_place(post)
+    tell(post, "registration_cancelled", [row.email], CANCELLED if was_last else "", name=row.name)
+
+
+def reminder(post: Post, addresses: set[str]) -> None:
+    """Once for each day on which the event was to begin."""
+    key = f"{key_of(post)}:reminder:{timezone.localdate(post.starts_at)}"
+    reminded = OutgoingMail.objects.filter(key__startswith=f"{key}:").values_list("to", flat=True)
+    tell(post, "event_reminder", addresses.difference(reminded), key=key)
+
+
+def differences(before: Post, post: Post) -> list[str]:
+    """What people who come must know of a change, a sentence each, in the current language."""
+    found = []
+    if before.when != post.when:
+        found.append(_("The time has changed. It was: %(before)s") % {"before": before.when})
+    if before.where != post.where:
+        found.append(_("The venue has changed. It was: %(before)s") % {"before": before.where})
+    if post.online_url not in ("", before.online_url):
+        found.append(_("There is a new link to join online."))
+    return found
+
+
+def event_changed(post: Post, before: Post) -> int:
+    return tell_all(post, "event_changed", CONFIRMED, changes=lambda: "\n".join(differences(before, post)))
+
+
+def event_cancelled(post: Post, reason: str) -> None:
+    tell_all(post, "event_cancelled", CANCELLED, reason=reason)
+
+
+def message(post: Post, recipients: list[Recipient], text: str) -> None:
+    """The coordinator's own words; the same ones go out once a day, however often the button is pressed."""
+    queue_mails(
+        key=f"{key_of(post)}:message:{timezone.localdate()}:{sha256(text.encode()).hexdigest()[:16]}",
+        recipients=recipients,
+        template="news/emails/event_message",
+        context={"post": post, "text": text},
+        topic=post.topic,
+    )

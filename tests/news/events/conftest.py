@@ -1,0 +1,23 @@
+"""The tests of events run at a fixed moment, which they move."""
+
+import pytest
+
+from tests.news.events.moments import NOW
+
+
+@pytest.fixture(autouse=True)
+def clock(monkeypatch):
+    def set_to(moment) -> None:
+        monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
+
+    set_to(NOW)
+    return set_to
+
+
+@pytest.fixture
+def desk(coordinator):
+    from django.test import Client
+
+    client = Client()
+    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    return client

@@ -1,0 +1,151 @@
+"""Events in public: the lists, the page, the feeds; and registering there."""
+
+import json
+import re
+
+import pytest
+from django.test import Client
+from icalendar import Calendar
+
+from cluster_portal.mail.models import OutgoingMail
+from members.models import Representative
+from news import emails
+from news.events.people import Registrant
+from news.models import Post
+from tests import factories
+from tests.news.events.moments import at
+from tests.news.events.people import mails, register, statuses
+
+pytestmark = pytest.mark.django_db
+PAGE, FORM = "/naujienos/mokymai/", "/renginiai/mokymai/registracija/"
+
+
+def own_page(client, event, who: str = "ona", name: str = "") -> str:
+    return client.get(f"/renginiai/nuoroda/{Registrant(f'{who}@example.org', name).token(event)}/").url
+
+
+def test_a_cluster_without_events_shows_nothing_of_them(client):
+    factories.event(status="draft")
+    Post.objects.create(slug="a", title_lt="A", body_lt="A", status="published", published_at=at(1, 9))
+    assert [path for path in ("/", "/naujienos/", "/sitemap.xml") if "/renginiai/" in client.get(path).text] == []
+    assert "Renginių dar nėra" in client.get("/renginiai/").text
+    assert Calendar.from_ical(client.get("/en/events/calendar.ics").content).events == []
+    assert client.get(FORM).status_code == client.get("/renginiai/a/registracija/").status_code == 404
+
+
+def test_what_comes_is_first_and_what_was_below(client):
+    for title, day in (("Seniausias", 1), ("Vėlesnis", 20), ("Buvęs", 3), ("Atšauktas", 5), ("Artimas", 6)):
+        factories.event(f"d{day}", title_lt=title, starts_at=at(day, 10), cancelled_at=at(4, 9) if day == 5 else None)
+    in_order = ["Atšauktas", "Artimas", "Vėlesnis", "Buvęs", "Seniausias"]
+    headings = re.findall(r"<h[23][^>]*>(?:<a [^>]*>)?([^<]+)", client.get("/renginiai/").text)
+    assert headings == ["Artimiausi renginiai", *in_order[:3], "Praėję renginiai", *in_order[3:]]
+    assert [one["title"] for one in client.get("/api/v1/events").json()["results"]] == in_order
+    assert re.search(r"Artimiausias renginys: <a [^>]*>Artimas<", client.get("/").text)
+    assert [path for path in ("/naujienos/", "/sitemap.xml") if "/renginiai/" not in client.get(path).text] == []
+
+
+def test_programs_are_told_when_and_where(client, settings):
+    factories.event(title_en="Training", places=20, online_url="https://meet.example.org/a")
+    url = f"{settings.SITE_URL}/en/news/mokymai/"
+    assert client.get("/api/v1/events?lang=en").json()["results"] == [
+        {
+            "slug": "mokymai", "title": "Training", "summary": "", "language": "en", "starts_at": "2027-05-14T07:00:00Z",
+            "ends_at": "2027-05-14T10:00:00Z", "venue": "Kaunas", "is_online": True, "places": 20, "last_day": None,
+            "admits_guests": True, "is_open": True, "is_cancelled": False, "url": url,
+        }
+    ]  # fmt: skip
+    (data,) = re.findall(r'ld\+json">(.*?)</script>', client.get("/en/news/mokymai/").text)
+    (event,) = [thing for thing in json.loads(data)["@graph"] if thing["@type"] == "Event"]
+    assert (event["startDate"], event["eventStatus"]) == (
+        "2027-05-14T10:00:00+03:00",
+        "https://schema.org/EventScheduled",
+    )
+    assert [place["@type"] for place in event["location"]] == ["Place", "VirtualLocation"]
+    assert "14 May 2027, 10:00–13:00" in client.get("/en/news/atom.xml").text
+
+
+def test_no_public_page_has_a_name_or_the_link_to_join(client):
+    event = factories.event(places=5, online_url="https://meet.example.org/a")
+    register(event, "ona", "Nepakartojama")
+    paths = [
+        "/",
+        PAGE,
+        FORM,
+        "/naujienos/",
+        "/naujienos/atom.xml",
+        "/renginiai/",
+        "/renginiai/kalendorius.ics",
+        "/api/v1/events",
+    ]
+    paths.append(own_page(client, event, "jonas"))
+    assert [path for path in paths if re.search("Nepakartojama|meet.example|ona@", client.get(path).text)] == []
+    assert "Liko vietų: 4." in client.get(PAGE).text
+    assert "meet.example" in client.get(own_page(client, event)).text
+
+
+def test_a_guest_is_registered_only_by_the_button_behind_the_emailed_link():
+    event, guest = factories.event(), Client(enforce_csrf_checks=True)
+    asked = guest.post(FORM, {"name": "Ona Pirk.lt", "email": "Ona@Example.org"}, follow=True)
+    assert "tik tada registracija įsigalios" in asked.text
+    (mail,) = mails("ona")
+    assert "Pirk.lt" not in mail.text
+    page = guest.get(re.search(r"/renginiai/nuoroda/\S+", mail.text)[0], follow=True)
+    assert ("Ona Pirk.lt</textarea>" in page.text, statuses(event)) == (True, {})
+    typed = {
+        "names": "Ona\r\n\r\n Jonas ",
+        "organisation": "Kolegija",
+        "csrfmiddlewaretoken": page.context["csrf_token"],
+    }
+    assert "Registracija patvirtinta" in guest.post(page.request["PATH_INFO"], typed, follow=True).text
+    assert [(row.name, row.email, row.organisation) for row in event.registrations.all()] == [
+        ("Ona", "ona@example.org", "Kolegija"), ("Jonas", "ona@example.org", "Kolegija"),
+    ]  # fmt: skip
+
+
+def test_strangers_cannot_flood_a_mailbox_and_an_address_that_never_confirms_is_forgotten(client, clock):
+    factories.event()
+    answers = [client.post(FORM, {"name": "Ona", "email": "ona@example.org"}) for _time in range(6)]
+    assert [answer.status_code for answer in answers] == [302] * 5 + [422]
+    assert 'value="ona@example.org"' in answers[-1].text
+    clock(at(11, 10, 1))
+    assert (emails.forget_unconfirmed(), OutgoingMail.objects.count()) == (5, 0)
+
+
+def test_a_members_person_who_is_logged_in_registers_on_the_page_and_no_other_site_does():
+    event, ona = (
+        factories.event(admits_guests=False),
+        factories.person("ona@example.org", first_name="Ona", last_name="O"),
+    )
+    Representative.objects.create(member=factories.member("Alfa"), user=ona, role="editor")
+    client = Client(enforce_csrf_checks=True)
+    client.force_login(ona, backend="django.contrib.auth.backends.ModelBackend")
+    page = client.get(PAGE)
+    assert ("Ona O</textarea>" in page.text, "organisation" in page.context["form"].fields) == (True, False)
+    assert client.post(FORM, {"names": "Ona O"}).status_code == 403
+    assert client.post(FORM, {"names": "Ona O", "csrfmiddlewaretoken": page.context["csrf_token"]}).url == PAGE
+    assert event.registrations.get().member.name == "Alfa"
+
+
+def test_a_link_cancels_its_own_registrations_alone(client):
+    event = factories.event()
+    (ona,), (jonas,) = register(event, "ona"), register(event, "jonas")
+    for key in (jonas.pk, "x", ona.pk):
+        assert client.post(own_page(client, event), {"cancel": key}).status_code == 302
+    assert statuses(event) == {"Ona": "cancelled", "Jonas": "coming"}
+
+
+@pytest.mark.parametrize(
+    ("names", "moment", "why"),
+    [
+        ("Ona Onaitė, direktorė", at(5, 9), "be kablelių"),
+        ("O" * 101, at(5, 9), "be kablelių"),
+        ("\n".join("ABCDEFGHIJK"), at(5, 9), "ne daugiau kaip 10"),
+        ("Ona Onaitė", at(14, 10), "Registracija baigėsi"),
+    ],
+)
+def test_a_refusal_says_why_and_keeps_what_was_typed(client, clock, names, moment, why):
+    event = factories.event()
+    page = own_page(client, event)
+    clock(moment)
+    answer = client.post(page, {"names": names})
+    assert (answer.status_code, why in answer.text, names in answer.text, statuses(event)) == (422, True, True, {})

@@ -1,0 +1,257 @@
+"""Places, the waiting list, and what each person is emailed."""
+
+import random
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from copy import copy
+from datetime import date
+from email import message_from_bytes, policy
+
+import pytest
+from django.db import IntegrityError, connection, transaction
+from icalendar import Calendar
+
+from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
+from cluster_portal.mail.wire import message_bytes
+from members.models import Representative
+from news.events import registering
+from news.events.people import Registrant
+from news.events.registering import RegistrationRefused
+from news.models import Post, Registration
+from news.tasks import mail_new_posts, remind_of_events
+from tests import factories
+from tests.news.events.moments import at
+from tests.news.events.people import edit, entry, mails, register, statuses, subjects
+from tests.processes import after
+
+pytestmark = pytest.mark.django_db
+CONFIRMED, WAITING, MOVED_UP = "Registracija patvirtinta", "Laukiančiųjų sąraše", "Jums skirta vieta"
+
+
+def test_the_confirmation_has_day_hour_place_and_an_entry_in_vilnius_time():
+    register(factories.event(venue="Kaunas, salė 2; įėjimas iš kiemo", online_url="https://meet.example.org/a"), "ona")
+    message = message_from_bytes(message_bytes(*mails("ona")), policy=policy.default)
+    text = message.get_body(["plain"]).get_content().replace("\xa0", " ")
+    for words in (
+        "2027 m. gegužės 14 d., 10:00–13:00",
+        "Kaunas, salė 2; įėjimas iš kiemo",
+        "https://meet.example.org/a",
+    ):
+        assert words in text
+    (file,) = message.iter_attachments()
+    assert (file.get_content_type(), file.get_filename()) == ("text/calendar", "renginys.ics")
+    assert "DTSTART;TZID=Europe/Vilnius:20270514T100000\r\n" in file.get_content()
+    calendar = Calendar.from_ical(file.get_content())
+    assert [zone.tz_name for zone in calendar.timezones] == ["Europe/Vilnius"]
+    assert (calendar.events[0].end, calendar.events[0]["location"]) == (at(14, 13), "Kaunas, salė 2; įėjimas iš kiemo")
+
+
+def test_who_finds_no_place_waits_without_entry_or_link_and_moves_up_in_order():
+    event = factories.event(places=2, online_url="https://meet.example.org/a")
+    register(event, "ona")
+    register(event, "jonas", "Jonas", "Kolegė")
+    register(event, "petras", language="en")
+    assert statuses(event) == {"Ona": "coming", "Jonas": "coming", "Kolegė": "waiting", "Petras": "waiting"}
+    assert "Jonas – vieta skirta\nKolegė – laukiančiųjų sąraše" in mails("jonas")[0].text
+    assert (entry(mails("petras")[0]), "meet.example.org" in mails("petras")[0].text) == (None, False)
+    for name in ("Ona", "Ona", "Jonas"):
+        registering.cancel(event, event.registrations.get(name=name).pk)
+    assert statuses(event) == {"Ona": "cancelled", "Jonas": "cancelled", "Kolegė": "coming", "Petras": "coming"}
+    assert subjects("ona") == [CONFIRMED, "Registracija atšaukta"]
+    assert subjects("petras") == ["On the waiting list", "You have a place"]
+    assert [bool(entry(mail)) for mail in mails("jonas")] == [True, True, False]  # the colleague still comes
+
+
+def test_one_entry_for_ever_whose_sequence_rises_with_each_email(desk):
+    event = factories.event()
+    registering.cancel(event, register(event, "ona")[0].pk)
+    register(event, "ona")
+    edit(desk, event, slug="kitas", venue="Alytus")
+    registering.call_off(event, "")
+    entries = [entry(mail) for mail in mails("ona")]
+    assert [one["status"] for one in entries] == ["CONFIRMED", "CANCELLED", "CONFIRMED", "CONFIRMED", "CANCELLED"]
+    (public,) = Calendar.from_ical(desk.get("/renginiai/kalendorius.ics").content).events
+    assert {one.uid for one in entries} == {public.uid}
+    numbers = [one.sequence for one in entries]
+    assert numbers == sorted(set(numbers))
+    assert (public["status"], public.sequence) == ("CANCELLED", numbers[-1])
+
+
+def test_a_second_registration_from_an_address_adds_the_new_names_up_to_a_limit():
+    event = factories.event()
+    register(event, "ona")
+    assert register(event, "ona", "ONA") == []
+    assert [row.name for row in register(event, "ona", "Ona", "Jonas", "Jonas")] == ["Jonas"]
+    assert subjects("ona") == [CONFIRMED] * 2
+    with pytest.raises(RegistrationRefused, match="ne daugiau kaip 10"):
+        register(event, "ona", *"ABCDEFGHI")
+    assert len(register(event, "ona", *"ABCDEFGH")) == 8
+
+
+@pytest.mark.parametrize(
+    ("fields", "moment", "why"),
+    [
+        ({"last_day": date(2027, 5, 10)}, at(10, 23, 59), ""),
+        ({"last_day": date(2027, 5, 10)}, at(11, 0), "Registracija baigėsi"),
+        ({"last_day": date(2027, 5, 14)}, at(14, 10), "Registracija baigėsi"),
+        ({}, at(14, 9, 59), ""),
+        ({}, at(14, 13), "jau įvyko"),
+        ({"cancelled_at": at(4, 9)}, at(5, 9), "atšauktas"),
+        ({"status": "draft"}, at(5, 9), "nebeskelbiamas"),
+        ({"admits_guests": False}, at(5, 9), "tik nariams"),
+    ],
+)
+def test_until_when_and_who_may_register(clock, fields, moment, why):
+    event = factories.event(**fields)
+    clock(moment)
+    with pytest.raises(RegistrationRefused, match=why) if why else transaction.atomic():
+        register(event, "ona")
+    assert event.registrations.count() == (not why)
+
+
+def test_members_are_known_by_their_peoples_addresses_and_guests_by_what_they_type():
+    alfa, beta = factories.member("Alfa"), factories.member("Beta", contact_email="Jonas@example.org")
+    Representative.objects.create(member=alfa, user=factories.person("ona@example.org"), role="editor")
+    factories.member("Gama", email="buves@example.org", status="suspended")
+    event = factories.event()
+    for who in ("ona", "jonas", "buves"):
+        register(event, who)
+    for name, organisation in (("Rūta", "alfa"), ("Ieva", "Kolegija")):
+        registering.register(event, Registrant("svecias@example.org"), [name], "lt", organisation)
+    assert [(row.member, row.organisation) for row in event.registrations.all()] == [
+        (alfa, ""), (beta, ""), (None, ""), (alfa, ""), (None, "Kolegija"),
+    ]  # fmt: skip
+
+
+def test_a_place_is_passed_on_after_the_last_day_but_never_after_the_start(clock, desk):
+    event = factories.event(places=1, last_day=date(2027, 5, 10))
+    ona, jonas, _petras = (register(event, who)[0] for who in ("ona", "jonas", "petras"))
+    clock(at(14, 9, 59))
+    registering.cancel(event, ona.pk)
+    clock(at(14, 10))
+    with pytest.raises(RegistrationRefused):
+        registering.cancel(event, jonas.pk)
+    edit(desk, event, places=5)
+    assert statuses(event) == {"Ona": "cancelled", "Jonas": "coming", "Petras": "waiting"}
+    assert (Post.objects.get().places, subjects("petras")) == (5, [WAITING])
+
+
+def test_a_change_of_time_or_place_is_told_to_all_with_what_it_was_and_no_other_change_is(desk):
+    event = factories.event(places=1)
+    register(event, "ona")
+    register(event, "john", language="en")
+    edit(desk, event, body_lt="Kitas tekstas", last_day="2027-05-12")
+    assert OutgoingMail.objects.count() == 2
+    answer = edit(desk, event, starts_at="2027-05-15T14:00", ends_at="2027-05-16T12:00", venue="Alytus")
+    assert "Siunčiama laiškų apie pakeitimą: 2." in answer.text
+    assert entry(mails("ona")[-1]).start == at(15, 14)
+    waits = mails("john")[-1]
+    assert entry(waits) is None
+    for words in (
+        "Time: 15 May 2027, 14:00 – 16 May 2027, 12:00 (Lithuanian time)\nVenue: Alytus",
+        "The time has changed. It was: 14 May 2027, 10:00–13:00",
+        "The venue has changed. It was: Kaunas",
+    ):
+        assert words in waits.text
+
+
+def test_the_reminder_comes_once_on_the_day_before_to_those_who_had_a_place_earlier(clock, desk):
+    event = factories.event(places=2)
+    register(event, "ona")
+    clock(at(13, 8))
+    register(event, "jonas")
+    register(event, "petras")
+
+    def reminded(moment) -> list[int]:
+        clock(moment)
+        remind_of_events()
+        return [subjects(who).count("Priminimas") for who in ("ona", "jonas", "petras")]
+
+    assert [reminded(moment) for moment in (at(13, 8, 59), at(13, 9), at(13, 20))] == [[0, 0, 0], [1, 0, 0], [1, 0, 0]]
+    edit(desk, event, starts_at="2027-05-21T10:00", ends_at="2027-05-21T13:00")
+    assert reminded(at(14, 9)) == [0, 0, 0]  # the one that had not left no longer holds
+    assert reminded(at(21, 10)) == [0, 0, 0]  # too late
+    assert reminded(at(20, 9)) == [1, 1, 0]
+
+
+@pytest.mark.parametrize("admits_guests", [True, False])
+def test_whoever_may_come_is_invited_once_by_a_link_of_their_own(coordinator, admits_guests):
+    factories.member("Alfa", contact_email="ona@example.org")
+    for who in ("ona", "jonas"):
+        Subscription.objects.choose(f"{who}@example.org", Announcement.NEWS, True, "lt")
+    event = factories.event(admits_guests=admits_guests, to_members_by=coordinator)
+    mail_new_posts()
+    (of_member,), (of_subscriber,) = mails("ona"), mails("jonas")
+    assert (of_member.subject, of_member.announcement) == ("Kvietimas: Mokymai", "mailings")
+    assert Registrant("ona@example.org").token(event) in of_member.text
+    assert (Registrant("jonas@example.org").token(event) in of_subscriber.text) == admits_guests
+    assert of_subscriber.announcement == "news"
+
+
+def test_cancelling_the_event_tells_all_and_stops_the_invitations_that_have_not_left():
+    Subscription.objects.choose("jonas@example.org", Announcement.NEWS, True, "lt")
+    event = factories.event(places=1)
+    mail_new_posts()
+    register(event, "ona")
+    register(event, "petras")
+    registering.call_off(event, "Susirgo lektorius.")
+    assert [subjects(who)[1:] for who in ("ona", "petras")] == [["Renginys atšauktas"]] * 2
+    assert "> Susirgo lektorius." in mails("ona")[-1].text
+    assert mails("jonas") == []
+
+
+def test_the_database_gives_no_place_twice():
+    event = factories.event(places=1)
+    register(event, "ona", "Ona", "Jonas")
+    with pytest.raises(IntegrityError, match="the event is full"):
+        event.registrations.update(status="coming")
+
+
+@pytest.mark.django_db(transaction=True)
+def test_of_two_who_take_the_last_place_at_once_one_gets_it():
+    event = factories.event(places=1)
+    after(lambda: register(event, "ona"), lambda: register(event, "jonas"))
+    assert statuses(event) == {"Ona": "coming", "Jonas": "waiting"}
+
+
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("seed", range(3))
+def test_however_many_act_at_once_no_place_is_given_twice_and_nobody_waits_while_one_is_free(seed):
+    event = factories.event(places=3)
+
+    def change_places(places: int) -> None:
+        post = registering.locked(event.pk)
+        before, post.places = copy(post), max(places, post.registrations.coming().count())
+        post.save()
+        registering.changed(post, before)
+
+    def check() -> None:
+        """One statement, so that it sees one moment."""
+        rows = list(Registration.objects.active().values_list("status", "post__places"))
+        states = [status for status, _places in rows]
+        assert states == sorted(states)  # nobody has overtaken anybody
+        assert not rows or states.count("coming") == min(len(rows), rows[0][1])
+
+    def act(thread: int) -> None:
+        dice = random.Random(f"{seed} {thread}")
+        try:
+            for _turn in range(15):
+                who, roll = f"p{dice.randrange(8)}", dice.random()
+                with suppress(RegistrationRefused), transaction.atomic():
+                    if roll < 0.5:
+                        register(event, who, *dice.sample("ABC", dice.randint(1, 2)))
+                    elif roll < 0.8:
+                        for row in event.registrations.active().filter(email=f"{who}@example.org")[:1]:
+                            registering.cancel(event, row.pk)
+                    elif roll < 0.9:
+                        registering.erase(Registration.objects.filter(email=f"{who}@example.org"))
+                    else:
+                        change_places(dice.randint(1, 8))
+                check()
+        finally:
+            connection.close()
+
+    with ThreadPoolExecutor(4) as threads:
+        list(threads.map(act, range(4)))
+    for row in event.registrations.coming():  # each who has a place was told so
+        assert any(f"{row.name} – vieta skirta" in mail.text for mail in mails(row.email.partition("@")[0]))
