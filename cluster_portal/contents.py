@@ -46,13 +46,16 @@ import members.desk.tags
 import members.directory.member_page
 import members.files.admin
 import members.mail_kinds
+import members.people.addresses
 import members.privacy.erasure
 import members.privacy.tables
 import members.retention
 import news.admin
 import news.cluster_file
 import news.erasure
+import news.events.admin
 import news.events.mail_kinds
+import news.events.registering
 import news.events.reports
 import news.mail_kinds
 import news.start_page
@@ -163,6 +166,7 @@ rows.SEARCHED += [
     *applications.desk.start_page.SEARCHED,
     *news.start_page.SEARCHED,
     *members.desk.start_page.SEARCHED,
+    news.start_page.REGISTRATIONS,
     *cluster_portal.mail.start_page.SEARCHED,
 ]
 log.TRAILS += [
@@ -223,6 +227,7 @@ members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
     "is_voter": "ballots:list",
     "is_representative": "my-organisation",
 }
+members.people.addresses.MOVED_ALONG += [Subscription.objects.move, news.events.registering.change_address]
 members.privacy.erasure.HOOKS += applications.erasure.HOOKS
 members.privacy.tables.TABLES += [*applications.erasure.TABLES, *news.erasure.TABLES]
 members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER]

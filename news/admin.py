@@ -12,7 +12,7 @@ from django.shortcuts import redirect, render
 from django.urls import URLPattern, path, reverse
 from django.utils import timezone, translation
 from django.utils.formats import date_format
-from django.utils.translation import gettext, ngettext
+from django.utils.translation import gettext, ngettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import key_of
@@ -20,20 +20,11 @@ from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.models import OutgoingMail
 from members.permissions import signed_in
 from news import emails
-from news.events import registering
-from news.events.desk import EventPages
+from news.events.desk import EventPages, as_announced
 from news.forms import EVENT_FIELDS, PostForm, PublishForm
 from news.models import Post, PostQuerySet
 from news.pictures import remove_unshown
 from news.views import post_context
-
-
-def who_may_come(post: Post) -> str:
-    if not post.is_open:
-        return gettext("Registration has closed.")
-    if post.admits_guests:
-        return gettext("Anybody can register.")
-    return gettext("Only members’ representatives can register, with their colleagues.")
 
 
 class StateFilter(admin.SimpleListFilter):
@@ -42,11 +33,18 @@ class StateFilter(admin.SimpleListFilter):
     title, parameter_name = _("status"), "state"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
-        return [("draft", _("draft")), ("scheduled", _("scheduled")), ("published", _("published"))]
+        return [
+            ("draft", _("draft")),
+            ("scheduled", _("scheduled")),
+            ("published", _("published")),
+            ("events", _("events")),
+        ]
 
     def queryset(self, request: HttpRequest, queryset: Any) -> Any:
         if self.value() == "draft":
             return queryset.filter(status=Post.Status.DRAFT)
+        if self.value() == "events":
+            return queryset.filter(is_event=True)
         if self.value() == "scheduled":
             return queryset.hidden().filter(status=Post.Status.PUBLISHED)
         return queryset.published() if self.value() == "published" else queryset
@@ -59,7 +57,7 @@ class PostAdmin(EventPages):
     section = "news"
     form = PostForm
     list_title, add_title, change_title = _("News posts"), _("New post"), _("Edit the news post")
-    list_display = ["title_lt", "state", "public_from", "member"]
+    list_display = ["title_lt", "state", "public_from", "event_day", "member"]
     list_filter = [StateFilter]
     list_select_related = ["member"]
     search_fields = ["title_lt", "title_en"]
@@ -101,6 +99,10 @@ class PostAdmin(EventPages):
         """A draft has no such time: the one that it was planned for, or begun at, reads as if it would still appear then."""
         return None if post.status == Post.Status.DRAFT else post.published_at
 
+    @admin.display(description=_("event"), ordering="starts_at")
+    def event_day(self, post: Post) -> Any:
+        return (pgettext("event", "Cancelled") if post.cancelled_at else post.starts_at) if post.is_event else None
+
     def view_on_site(self, post: Post) -> str | None:
         return None if post.is_hidden else post.get_absolute_url()
 
@@ -118,8 +120,8 @@ class PostAdmin(EventPages):
     def save_model(self, request: HttpRequest, obj: Post, form: Any, change: bool) -> None:
         before = Post.objects.filter(pk=obj.pk).first()
         super().save_model(request, obj, form, change)
-        if before and obj.is_event and form.has_changed() and (count := registering.changed(obj, before)):
-            messages.success(request, gettext("Emails about the change being sent: %(count)d.") % {"count": count})
+        if before and obj.is_event and form.has_changed():
+            self.tell_of_change(request, obj, before)
         remove_unshown([form.initial.get(name) or "" for name in ("body_lt", "body_en")])
 
     def get_deleted_objects(self, objs: Any, request: HttpRequest) -> Any:
@@ -202,7 +204,7 @@ class PostAdmin(EventPages):
         elif form.is_valid():
             return self.publish_now(request, posts, **form.cleaned_data)
         sentences = [
-            *(f"{post.when}. {post.where}. {who_may_come(post)}" for post in hidden if post.is_event),
+            *(as_announced(post) for post in hidden if post.is_event),
             gettext("Everyone sees it in the news, on the home page and in the feed."),
             gettext("You can unpublish it at any time, but emails already sent cannot be recalled."),
         ]

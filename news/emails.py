@@ -92,8 +92,8 @@ def news_post(post: Post, put: Callable[..., None] = queue_mails) -> None:
 def to_members(post: Post, by: User) -> None:
     """To one person of each member, in the words of the email to the subscribers and the post's languages."""
     if post.is_open:
-        people = reach(Mailing(text_lt=post.title_lt, text_en=post.title_en), Member.objects.public()).recipients
-        return invite(post, people, Announcement.MAILINGS, got_because=KINDS["members/emails/mailing"].reason)
+        in_both = Mailing(text_lt=post.title_lt, text_en=post.title_lt)  # everybody is invited in their own language
+        return invite(post, reach(in_both, Member.objects.public()).recipients, Announcement.MAILINGS)
     kind = KINDS[NEWS_POST]
     typed: dict[str, str] = {}
     for language, words in sendable(kind, dict(settings.LANGUAGES)).items():
@@ -110,17 +110,31 @@ def to_members(post: Post, by: User) -> None:
         send(new_mailing(Member.objects.public(), by, **typed), by, key=post.topic)
 
 
-def invite(post: Post, people: list[Recipient], announcement: str = "", **context: Any) -> None:
-    """To an event, each by a link of their own that registers without a log-in."""
+def invite(post: Post, people: list[Recipient], announcement: str = Announcement.NEWS) -> None:
+    """To an event, each by a link of their own that registers without a log-in; as subscribers, or as members' people."""
+    mailed = {*mails_about(post).values_list(Lower("to"), flat=True)}  # no link is written that nobody gets
+    people = [to for to in people if to.email.lower() not in mailed]
+    reason = KINDS[INVITATION if announcement == Announcement.NEWS else "members/emails/mailing"].reason
     queue_mails(
         key=post.topic,
         recipients=[to._replace(alone={"link": Registrant(to.email.lower()).link(post)}) for to in people],
         template=INVITATION,
-        context={"post": post, **context},
+        context={"post": post, "got_because": reason},
         topic=post.topic,
         confidential=True,
         announcement=announcement,
     )
+
+
+def renew_invitations(post: Post) -> None:
+    """Write those that have not left again, with the event's new time or venue."""
+    waiting = mails_about(post).filter(status=OutgoingMail.Status.QUEUED, confidential=True)
+    old = list(waiting.select_for_update(skip_locked=True))
+    give_up(OutgoingMail.objects.filter(pk__in=[mail.pk for mail in old]))
+    for announcement in {mail.announcement for mail in old}:
+        invite(
+            post, [Recipient(mail.to, mail.language) for mail in old if mail.announcement == announcement], announcement
+        )
 
 
 def subscribers() -> list[Recipient]:
@@ -145,10 +159,12 @@ def mails_about(post: Post) -> OutgoingMailQuerySet:
 
 
 def recall(post: Post) -> int:
-    """Discard the emails about the post that have not left; returns how many. They give their keys up, for the post may appear
-    again.
-    """
-    mails = mails_about(post).filter(announcement__in=[Announcement.NEWS, Announcement.MAILINGS])
+    """Discard the emails about the post that have not left; returns how many."""
+    return give_up(mails_about(post).filter(announcement__in=[Announcement.NEWS, Announcement.MAILINGS]))
+
+
+def give_up(mails: OutgoingMailQuerySet) -> int:
+    """Those that have not left are discarded and free their keys, since they may be written again; returns how many."""
     count = mails.recall()
     mails.filter(status=OutgoingMail.Status.DISCARDED).update(key=Concat(Value("taken back:"), Cast("pk", CharField())))
     return count

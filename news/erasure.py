@@ -6,13 +6,13 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.erased import DOMAIN
+from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.mail.outbox import forget_mails
 from cluster_portal.operations.retention import Rule
 from members.privacy.tables import Kept, addressed
 from news.events import emails
 from news.events.registering import erase
-from news.models import Post, Registration
+from news.models import Registration
 
 
 def old_registrations(kept: timedelta) -> QuerySet[Registration]:
@@ -23,11 +23,9 @@ def old_registrations(kept: timedelta) -> QuerySet[Registration]:
 
 
 def erase_old(kept: timedelta) -> int:
-    """The outbox forgets to whom it wrote about the event as well."""
-    old = old_registrations(kept)
-    for post in Post.objects.filter(pk__in=old.values("post")):
-        forget_mails(emails.mails_to_registered(post), f"forgotten@{DOMAIN}")
-    return erase(old)
+    """The outbox forgets to whom it wrote so long ago as well, also about events that have been deleted."""
+    forget_mails(emails.mails_to_registered().filter(created_at__lt=timezone.now() - kept), FORGOTTEN)
+    return erase(old_registrations(kept))
 
 
 def forget(address: str) -> int:
@@ -42,7 +40,7 @@ TABLES = [
         erase=lambda user: erase(Registration.objects.filter(addressed("email")(user))),
     )
 ]  # fmt: skip
-WHY = "Who is to email a post to the members is in no history, and forgotten once it is done: the email names them."
+WHY = "Who is to email a post to the members is in no history, and forgotten once it is done."
 WITHOUT_PERSONAL_DATA = dict.fromkeys(["news.Post", "news.PostEvent"], WHY)
 RULES = [
     Rule(

@@ -58,7 +58,7 @@ class PostForm(EditForm):
             "title_lt": _("Title"),
             "summary_lt": _("Summary"),
             "body_lt": _("Text"),
-            "is_event": _("People can come: a training, a visit or a fair"),
+            "is_event": _("People can come: an event with registration"),
         }
         widgets = {
             name: forms.Textarea(attrs={"rows": 3})

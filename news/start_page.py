@@ -1,6 +1,7 @@
 """What the start page of the desk shows of posts: what waits, what appears when, and what a search finds."""
 
-from django.db.models import Q, QuerySet, Value
+from django.db.models import Q, QuerySet, TextField, Value
+from django.db.models.functions import Concat
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -14,6 +15,11 @@ PAGE = "admin:news_post_change"
 
 def found(words: str) -> QuerySet:
     return Post.objects.filter(search_title__contains=bare(Value(words)))
+
+
+def registrations_found(words: str) -> QuerySet:
+    rows = Registration.objects.alias(bare_name=bare("name"))
+    return rows.filter(Q(bare_name__contains=bare(Value(words))) | Q(email__icontains=words))
 
 
 def scheduled() -> QuerySet:
@@ -57,3 +63,7 @@ DATES = [
     ),
 ]  # fmt: skip
 SEARCHED = [Source("posts", _("News posts"), found, PAGE, label="title_lt", moment="published_at")]
+REGISTRATIONS = Source(
+    "registrations", _("Registrations for events"), registrations_found, "admin:news_registration_change",
+    label=Concat("name", Value(" – "), "post__title_lt", output_field=TextField()),
+)  # fmt: skip

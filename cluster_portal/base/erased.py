@@ -1,6 +1,7 @@
 """The addresses that stand for people whose data have been erased."""
 
 DOMAIN = "anonymised.invalid"  # RFC 2606: no email ever gets there
+FORGOTTEN = f"forgotten@{DOMAIN}"  # in the place of an address that had no account
 
 
 def stand_in(number: int) -> str:

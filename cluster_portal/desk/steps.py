@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, ClassVar
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
+from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import SeenForm
 from cluster_portal.base.text.cleaning import single_marks
@@ -51,6 +52,7 @@ class Step(SeenForm):
     title: "StrOrPromise"
     button: "ClassVar[StrOrPromise]" = ""  # the title, where it is empty
     done: "ClassVar[StrOrPromise]"
+    stale = _("This page was out of date, so nothing was done. Check it and try again.")
     template: ClassVar[str] = "admin/step.html"
     is_final: ClassVar[bool] = False  # cannot be undone, and looks so
     # What a link may fill in. Nothing else: else a link could put words into an email, where nobody looks before pressing.

@@ -22,9 +22,6 @@ LEAVE_MARK = "https://leave.invalid/"
 LEAVE_SALT = "cluster_portal.mail.leave"
 
 
-FILE_TYPES = {"pdf": "application/pdf", "ics": "text/calendar"}
-
-
 class Announcement(models.TextChoices):
     """What a person may choose to receive or not; every other email concerns its recipient and always comes."""
 
@@ -56,7 +53,10 @@ class Content(models.Model):
 
     @property
     def file_type(self) -> str:
-        return FILE_TYPES.get(self.file_name.rpartition(".")[2], "application/octet-stream")
+        """A calendar's entry names its method there too, or mail programs do not act on it (RFC 6047, 2.4)."""
+        if not self.file_name.endswith(".ics"):
+            return "application/pdf"
+        return "text/calendar; method=" + ("CANCEL" if b"\r\nMETHOD:CANCEL" in bytes(self.file or b"") else "PUBLISH")
 
 
 class OutgoingMailQuerySet(models.QuerySet):

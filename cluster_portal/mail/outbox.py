@@ -28,7 +28,7 @@ NEEDED = [Status.QUEUED, Status.SENDING, Status.FAILED, Status.UNCERTAIN]  # ema
 
 
 class AttachedFile(NamedTuple):
-    """A file that comes with an email; the ending of its name is one of `models.FILE_TYPES`."""
+    """A PDF or a calendar's entry (.ics) that comes with an email."""
 
     name: str
     content: bytes

@@ -23,13 +23,13 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.requests.rate_limits import may_write_to
 from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.base.text.cleaning import clean_address
-from cluster_portal.mail.models import Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.accounts import attempts
 from members.accounts.changes import address_changes_before, stop_url
 from members.accounts.log_ins import record, steps
 from members.accounts.one_time_link import came_by_link
 from members.models import AccountChange, LogIn, User
+from members.people.addresses import move_along
 from members.permissions import Roles
 
 # The page of whoever has a role, of several the first (see `contents.py`)
@@ -152,6 +152,8 @@ class AccountAdapter(DefaultAccountAdapter):
 
 
 @receiver(email_changed)
-def announcements_move_along(from_email_address: EmailAddress, to_email_address: EmailAddress, **_context: Any) -> None:
-    """Whoever changes the address keeps what they chose to get, and what not."""
-    Subscription.objects.move(from_email_address.email, to_email_address.email)
+def keep_what_the_address_had(
+    from_email_address: EmailAddress, to_email_address: EmailAddress, **_context: Any
+) -> None:
+    """Whoever changes the address keeps what they chose to get, and their places at events."""
+    move_along(from_email_address.email, to_email_address.email)

@@ -23,9 +23,8 @@ from django.utils import timezone
 
 from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, only_for
 from cluster_portal.base.requests.sessions import end_sessions
-from cluster_portal.mail.models import Subscription
 from members.models import AccountChange, User
-from members.people.addresses import people_with
+from members.people.addresses import move_along, people_with
 
 A_MOMENT = timedelta(minutes=1)  # within which a change is recorded after it was made
 signer = signing.Signer(salt="members.people.account_changes")
@@ -101,7 +100,7 @@ def give_back(user: User, change: AccountChange) -> None:
     EmailAddress.objects.filter(user=user).delete()
     EmailAddress.objects.create(user=user, email=address, verified=True, primary=True)
     if user.email != address:
-        Subscription.objects.move(user.email, address)
+        move_along(user.email, address)
     user.email = address
     user.set_unusable_password()
     user.save(update_fields=["email", "password"])

@@ -1,9 +1,19 @@
 """Whose an email address is: nobody's before it is confirmed. So nobody gains by adding another's to their own account."""
 
+from collections.abc import Callable
+
 from allauth.account.models import EmailAddress
 from django.db.models import Q, QuerySet
 
 from members.models import Representative, User
+
+# What is kept by address and follows its person to a new one; each is given the old and the new (see `contents.py`).
+MOVED_ALONG: list[Callable[[str, str], None]] = []
+
+
+def move_along(old: str, new: str) -> None:
+    for move in MOVED_ALONG:
+        move(old, new)
 
 
 def people_with(address: str) -> QuerySet[User]:

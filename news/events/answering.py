@@ -7,14 +7,15 @@ from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
 from django.core import signing
 from django.core.exceptions import ValidationError
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
+from django.utils.text import format_lazy
 from django.utils.translation import get_language, gettext
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, only_for
+from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, lead_on, only_for
 from cluster_portal.base.requests.rate_limits import client, may_write_to, within
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.admin import key_of
@@ -47,9 +48,11 @@ class RegistrationForm(Prompts, forms.Form):
     prompts = {"names": _("Enter the first and last name of everybody who will come.")}
 
     names = forms.CharField(
-        label=_("Who will come?"),
-        help_text=_("One full name on each line. You can name your colleagues too."),
-        max_length=2000,
+        label=_("Who is coming?"),
+        help_text=format_lazy(
+            _("One full name on each line. You can add colleagues, up to {count} people in all."),
+            count=registering.NAMES_MAX,
+        ),
         widget=forms.Textarea(attrs={"rows": 3}),
     )
     organisation = forms.CharField(
@@ -81,8 +84,11 @@ def panel(post: Post, person: Registrant | None, data: Any = None) -> dict[str, 
     if person is None:
         return {"free": free, "obstacle": registering.why_closed(post), "form": AskForLinkForm(data)}
     mine = list(post.registrations.active().filter(email=person.email))
-    initial = {"organisation": mine[-1].comes_from} if mine else {"names": person.known_name()}
-    form = RegistrationForm(data, initial=initial)
+    name = person.name or ("" if mine else person.known_name())  # a guest's second link brings a second name
+    is_new = name.casefold() not in [row.name.casefold() for row in mine]
+    form = RegistrationForm(
+        data, initial={"names": name if is_new else "", "organisation": mine[-1].comes_from if mine else ""}
+    )
     if person.member():
         del form.fields["organisation"]
     return {
@@ -97,50 +103,52 @@ def panel(post: Post, person: Registrant | None, data: Any = None) -> dict[str, 
 
 @login_not_required
 @csrf_exempt  # the post's page sets no cookie, and a stranger's form only sends an email
-def registration(request: HttpRequest, slug: str) -> HttpResponse:
+def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
     """Where the form of the post's page is sent."""
     post = get_object_or_404(Post.objects.published(), slug=slug, is_event=True)
     if person := visitor(request):
-        return csrf_protect(answer)(request, post, person, post.get_absolute_url())
-    context = {"post": post, "asked": "asked" in request.GET, **panel(post, None, request.POST or None)}
+        return csrf_protect(answer)(request, post, person, redirect(post))
+    typed = request.POST.get("names", "")  # where the log-in has ended while the page was open
+    context = {"post": post, "typed": typed, **panel(post, None, None if typed else request.POST or None)}
     form = context["form"]
     if request.method == "POST" and not context["obstacle"] and form.is_valid():
         # The same for every address, so that none can be probed; the link's page tells its owner who may come.
         person = Registrant(form.cleaned_data["email"].lower(), clean_line(form.cleaned_data["name"]))
         if may_ask(client(request)) and may_write_to(person.email, request):
             emails.ask_to_confirm(post, person, get_language())
-            return redirect(f"{request.path}?asked=1")
+            return render(request, PAGE, {"post": post, "sent_to": person.email})
         form.add_error(None, gettext("Too many emails have been asked for. Please try again in an hour."))
-    return render(request, PAGE, context, status=422 if form.errors else 200)
+    return render(request, PAGE, context, status=422 if form.errors or typed else 200)
 
 
 @by_emailed_link
-def by_link(request: HttpRequest, token: str) -> HttpResponse:
+def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
     """The invitation and every later email lead here. Only a button does anything, for mail programs look at links by themselves."""
+    typed = request.POST.get("names", "")
     try:
         key, person = read_token(token)
     except signing.BadSignature:
-        why = {"why": NOT_VALID if token else OPEN_AGAIN, "typed": request.POST.get("names", "")}
-        return render(request, PAGE, why, status=404)
+        return render(request, PAGE, {"why": NOT_VALID if token else OPEN_AGAIN, "typed": typed}, status=404)
     post = Post.objects.published().filter(pk=key, is_event=True).first()
     if post is None:
-        return render(request, PAGE, {"why": gettext("This event is no longer announced.")}, status=410)
+        return render(request, PAGE, {"why": gettext("This event is no longer announced."), "typed": typed}, status=410)
     if account := person.account():
-        only_for(account, request, request.POST.get("names", ""))
-    return answer(request, post, person, request.path)
+        only_for(account, request, typed)
+    without_name = Registrant(person.email).token(post)  # or the page would offer that name again
+    return answer(request, post, person, lead_on(request, "events:link", without_name))
 
 
-def answer(request: HttpRequest, post: Post, person: Registrant, afterwards: str) -> HttpResponse:
+def answer(request: HttpRequest, post: Post, person: Registrant, afterwards: HttpResponseBase) -> HttpResponseBase:
     """GET shows the person's registrations; POST adds some, or cancels one."""
     is_sent = request.method == "POST"
     context = {"post": post, **panel(post, person, request.POST if is_sent and "cancel" not in request.POST else None)}
     try:
         if "cancel" in request.POST:
             cancel(request, post, person)
-            return redirect(afterwards)
+            return afterwards
         if is_sent and context["form"].is_valid():
             register(request, post, person, **context["form"].cleaned_data)
-            return redirect(afterwards)
+            return afterwards
     except RegistrationRefused as refusal:
         context["refusal"] = str(refusal)
     return render(request, PAGE, context, status=422 if is_sent else 200)
@@ -159,10 +167,9 @@ def register(request: HttpRequest, post: Post, person: Registrant, names: list[s
     rows = registering.register(post, person, names, get_language(), organisation)
     if not rows:
         messages.info(request, gettext("Everybody you named is registered already."))
-    elif any(row.status == Registration.State.WAITING for row in rows):
-        waiting = ", ".join(row.name for row in rows if row.status == Registration.State.WAITING)
+    if names := [row.name for row in rows if row.status == Registration.State.COMING]:
+        words = gettext("Registration confirmed: %(names)s. We have emailed the details to %(address)s.")
+        messages.success(request, words % {"names": ", ".join(names), "address": person.email})
+    if names := [row.name for row in rows if row.status == Registration.State.WAITING]:
         words = gettext("The event is full. On the waiting list: %(names)s. We will email you if a place becomes free.")
-        messages.warning(request, words % {"names": waiting})
-    else:
-        words = gettext("Registration confirmed. We have emailed the details to %(address)s.")
-        messages.success(request, words % {"address": person.email})
+        messages.warning(request, words % {"names": ", ".join(names)})

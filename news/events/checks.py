@@ -22,6 +22,10 @@ def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
         faults["starts_at"] = _("Enter when the event starts.")
     elif start <= timezone.now() and stored.is_ahead and rows.active().exists():
         faults["starts_at"] = _("This time has passed, and people have registered. Check the date.")
+    elif start > timezone.now() and is_on_record(stored):
+        faults["starts_at"] = _(
+            "This event has taken place, and its list is on record. Write a new post for the next one."
+        )
     if not end or (start and end <= start):
         faults["ends_at"] = _("Enter when the event ends: later than it starts.")
     if start and typed["last_day"] and typed["last_day"] > timezone.localdate(start):
@@ -32,3 +36,11 @@ def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
         words = _("Places given already: %(count)d. To have fewer, cancel some registrations first.")
         faults["places"] = words % {"count": given}
     return faults
+
+
+def is_on_record(stored: Post) -> bool:
+    """Whether it has begun and cannot be postponed any more: somebody was there, or its people would be led to a draft."""
+    if not (stored.pk and stored.is_event and stored.has_begun):
+        return False
+    rows = stored.registrations.listed()
+    return (rows if stored.is_hidden else rows.filter(attended=True)).exists()

@@ -1,22 +1,25 @@
-"""Who comes, at the desk: the list on the post's page with its ticks and files, and the list over all events."""
+"""Who comes, at the desk: the list on the post's page with its ticks and files."""
 
+from http import HTTPStatus
 from typing import Any
 
-from django.contrib import admin, messages
+from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import URLPattern, path, reverse
-from django.utils import timezone
+from django.urls import URLPattern, path
+from django.utils import timezone, translation
 from django.utils.http import content_disposition_header
 from django.utils.translation import gettext, gettext_noop, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.country.lt.sorting import sort_key
-from cluster_portal.desk.admin import DeskAdmin, StaffReads, key_of
+from cluster_portal.desk.admin import DeskAdmin, key_of
+from cluster_portal.desk.steps import Step
 from cluster_portal.reports.documents import of_cluster
 from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
-from news.events.steps import STEPS
+from news.events import registering
+from news.events.steps import STEPS, recipients, unreachable
 from news.models import Post, Registration
 from news.models.registration import RegistrationQuerySet
 
@@ -44,8 +47,15 @@ def attendees(post: Post) -> dict[str, Any] | None:
         "cancelled": by_name(rows.filter(status=Registration.State.CANCELLED)),
         "takes_attendance": takes_attendance(post),
         "present": sum(row.attended for row in participants),
+        "is_expected": post.is_ahead and rows.active().exists(),
         "coming": rows.coming().count(),
     }
+
+
+def as_announced(post: Post) -> str:
+    """For a last look before it is published."""
+    closed = gettext("The event or its last day to register has passed, so nobody can register. Check the dates.")
+    return f"{post.when}. {post.where}. {post.terms if post.is_open else closed}"
 
 
 def attendance_list(post: Post) -> bytes:
@@ -68,7 +78,7 @@ def as_workbook(post: Post) -> bytes:
     rows = [
         [
             str(row), row.member.name if row.member else "", row.organisation, row.email, row.get_status_display(),
-            gettext("yes") if row.attended else "", f"{timezone.localtime(row.created_at):%Y-%m-%d %H:%M}",
+            gettext("yes") if row.attended else gettext("no") if post.has_begun else "", f"{timezone.localtime(row.created_at):%Y-%m-%d %H:%M}",
         ]
         for row in post.registrations.select_related("member")
     ]  # fmt: skip
@@ -93,6 +103,24 @@ class EventPages(DeskAdmin):
         context |= {"event": stored, "attendees": stored and attendees(stored)}
         return super().render_change_form(request, context, *args, **kwargs)
 
+    def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
+        """The log says who took which step, and names nobody else: it is never erased."""
+        response = super().step_view(request, pk, step)
+        if response.status_code == HTTPStatus.FOUND:
+            with translation.override(None):
+                self.log_done(request, self.found(request, pk), str(step.title))
+        return response
+
+    def tell_of_change(self, request: HttpRequest, post: Post, before: Post) -> None:
+        """Email those whom the saved change concerns, and say so."""
+        concerned, moved_up = registering.changed(post, before)
+        if count := len(recipients(concerned)):
+            messages.success(request, gettext("Emails about the change being sent: %(count)d.") % {"count": count})
+        if moved_up:
+            messages.success(request, gettext("Given a place: %(names)s.") % {"names": ", ".join(map(str, moved_up))})
+        for sentence in unreachable(concerned or moved_up):
+            messages.warning(request, sentence)
+
     def event(self, request: HttpRequest, pk: int) -> Post:
         post: Post = self.found(request, pk)
         if not post.is_event:
@@ -101,7 +129,7 @@ class EventPages(DeskAdmin):
 
     def file_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
         post = self.event(request, pk)
-        name = pgettext("file name", "participants") + f"-{timezone.localdate(post.starts_at)}.{kind}"
+        name = pgettext("file name", "participants") + f"-{timezone.localdate(post.starts_at)}-{post.slug}.{kind}"
         return HttpResponse(
             attendance_list(post) if kind == "pdf" else as_workbook(post),
             content_type=FILES[kind],
@@ -120,6 +148,8 @@ class EventPages(DeskAdmin):
             rows = post.registrations.listed()
             rows.filter(pk__in=now - shown).update(attended=True)
             rows.filter(pk__in=shown - now).update(attended=False)
+            if "all" in request.POST:
+                rows.coming().update(attended=True)
             self.log_done(request, post, gettext_noop("Attendance was marked."))
             messages.success(
                 request, gettext("Saved. Present: %(count)d.") % {"count": rows.filter(attended=True).count()}
@@ -127,38 +157,3 @@ class EventPages(DeskAdmin):
         elif request.method == "POST":
             messages.error(request, gettext("Nothing was saved: the event was cancelled or moved to a later day."))
         return redirect("admin:news_post_change", pk)
-
-
-@admin.register(Registration)
-class RegistrationAdmin(StaffReads):
-    """What the report's figure leads to; each line leads to its event."""
-
-    section = "news"
-    list_title = _("Registrations for events")
-    list_display = ["person", "comes_from", "post", "day", "attended"]
-    list_filter = ["attended"]
-    list_select_related = ["post", "member"]
-    ordering = ["-post__starts_at", "pk"]
-    search_fields = ["name", "email", "organisation", "member__name"]
-    search_help_text = _("Search by name or email address")
-
-    def lookups(self, request: HttpRequest) -> set[str]:
-        return super().lookups(request) | {"post__in"}
-
-    @admin.display(description=_("first and last name"))
-    def person(self, row: Registration) -> str:
-        return str(row)
-
-    @admin.display(description=_("organisation"))
-    def comes_from(self, row: Registration) -> str:
-        return row.comes_from
-
-    @admin.display(description=_("day"), ordering="post__starts_at")
-    def day(self, row: Registration) -> str:
-        return f"{timezone.localdate(row.post.starts_at)}" if row.post.starts_at else ""
-
-    def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
-        row = self.get_object(request, object_id)
-        return redirect(
-            reverse("admin:news_post_change", args=[row.post_id]) if row else "admin:news_registration_changelist"
-        )

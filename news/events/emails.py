@@ -25,8 +25,9 @@ def key_of(post: Post) -> str:
     return f"event:{post.pk}"
 
 
-def mails_to_registered(post: Post) -> OutgoingMailQuerySet:
-    return OutgoingMail.objects.filter(key__startswith=f"{key_of(post)}:")
+def mails_to_registered(post: Post | None = None) -> OutgoingMailQuerySet:
+    """About this event, or about any."""
+    return OutgoingMail.objects.filter(key__startswith=f"{key_of(post)}:" if post else "event:")
 
 
 def ask_to_confirm(post: Post, person: Registrant, language: str) -> None:
@@ -57,7 +58,7 @@ def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key
             for address, rows in by_address.items()
         ],
         template=f"news/emails/{kind}",
-        context={"post": post, **context},
+        context={"post": post, "has_entry": bool(entry), **context},
         topic=post.topic,
         confidential=True,
         attach=partial(attached, post, entry) if entry else None,
@@ -73,24 +74,24 @@ def with_a_place(post: Post) -> set[str]:
     return {*post.registrations.coming().values_list("email", flat=True)}
 
 
-def tell_all(post: Post, kind: str, entry: str, **context: Any) -> int:
-    """Those who have a place get the entry, those who wait the words alone. Returns to how many addresses."""
+def tell_all(post: Post, kind: str, entry: str, **context: Any) -> None:
+    """Those who have a place get the entry, those who wait the words alone."""
     discard_unsent(f"{key_of(post)}:reminder")
     holders, everybody = with_a_place(post), {*post.registrations.active().values_list("email", flat=True)}
     tell(post, kind, holders, entry, **context)
     tell(post, kind, everybody - holders, **context)
-    return len(everybody - {""})
 
 
-def registered(post: Post, address: str, names: list[str]) -> None:
-    if post.registrations.coming().filter(email=address, name__in=names).exists():
-        tell(post, "registered", [address], CONFIRMED)
+def registered(post: Post, rows: list[Registration]) -> None:
+    """They are of one address, those who have a place first."""
+    if rows[0].status == Registration.State.COMING:
+        tell(post, "registered", [rows[0].email], CONFIRMED)
     else:
-        tell(post, "waiting", [address])
+        tell(post, "waiting", [rows[0].email])
 
 
-def moved_up(post: Post, addresses: set[str]) -> None:
-    tell(post, "moved_up", addresses, CONFIRMED)
+def moved_up(post: Post, rows: list[Registration]) -> None:
+    tell(post, "moved_up", {row.email for row in rows}, CONFIRMED, moved_up=rows)
 
 
 def registration_cancelled(post: Post, row: Registration) -> None:
@@ -114,20 +115,21 @@ def differences(before: Post, post: Post) -> list[str]:
     if before.where != post.where:
         found.append(_("The venue has changed. It was: %(before)s") % {"before": before.where})
     if post.online_url not in ("", before.online_url):
-        found.append(_("There is a new link to join online."))
+        found.append(_("The link to join online has changed."))
     return found
 
 
-def event_changed(post: Post, before: Post) -> int:
-    return tell_all(post, "event_changed", CONFIRMED, changes=lambda: "\n".join(differences(before, post)))
+def event_changed(post: Post, before: Post) -> None:
+    tell_all(post, "event_changed", CONFIRMED, changes=lambda: "\n".join(differences(before, post)))
 
 
 def event_cancelled(post: Post, reason: str) -> None:
     tell_all(post, "event_cancelled", CANCELLED, reason=reason)
 
 
-def message(post: Post, recipients: list[Recipient], text: str) -> None:
-    """The coordinator's own words; the same ones go out once a day, however often the button is pressed."""
+def message(post: Post, recipients: list[Recipient], text: str) -> int:
+    """The coordinator's own words; the same ones go out once a day, however often the button is pressed. Returns to how many."""
+    before = mails_to_registered(post).count()
     queue_mails(
         key=f"{key_of(post)}:message:{timezone.localdate()}:{sha256(text.encode()).hexdigest()[:16]}",
         recipients=recipients,
@@ -135,3 +137,4 @@ def message(post: Post, recipients: list[Recipient], text: str) -> None:
         context={"post": post, "text": text},
         topic=post.topic,
     )
+    return mails_to_registered(post).count() - before

@@ -11,7 +11,8 @@ from cluster_portal.mail.models import Announcement
 from news.mail_kinds import EXAMPLE, LINK, SUMMARY
 from news.models import Registration
 
-REGISTERED = _("You received this email because this address is registered for the event.")
+REGISTERED = _("You received this email because this address was used to register for the event.")
+NEW_ENTRY = _("Open the attached file to update your calendar. If it then shows the event twice, delete the old entry.")
 
 
 def given(name: str, meaning: Any, example: Any, path: str, *, required: bool = False) -> Placeholder:
@@ -21,6 +22,10 @@ def given(name: str, meaning: Any, example: Any, path: str, *, required: bool = 
 def people(context: Context) -> str:
     rows = [row for row in context["people"] if row.status != Registration.State.CANCELLED]
     return "\n".join(f"{row} – {row.get_status_display()}" for row in rows)
+
+
+def moved_up(context: Context) -> str:
+    return ", ".join(row.name for row in context["people"] if row in context["moved_up"])
 
 
 def link_to_join(context: Context) -> str:
@@ -42,9 +47,10 @@ EVENT = (
     ),
 )
 OWN_PAGE = Placeholder("link", _("link: to register or cancel"), EXAMPLE, LINK, is_link=True, required=True)
+TERMS = given("terms", _("who may register, how many and until when"), _("Register by 10 May 2027."), "post.terms")
 OF_REGISTERED = (
     OWN_PAGE,
-    Placeholder("people", _("who is registered by this address"), _("Ona Onaitė – has a place"), people),
+    Placeholder("people", _("who is registered by this address"), _("Ona Onaitė – place confirmed"), people),
     Placeholder("online", _("link: to join online, where there is one"), EXAMPLE, link_to_join, is_link=True),
 )
 
@@ -53,20 +59,22 @@ def kind(name: str, title: Any, *placeholders: Placeholder, **fields: Any) -> Em
     return EmailKind(f"news/emails/{name}", title, (*EVENT, *placeholders), **{"reason": REGISTERED, **fields})
 
 
+# Only the stranger's link is urgent: all that follows leaves in the order in which it happened.
 KINDS = [
-    kind("invitation", _("Event: the invitation"), SUMMARY, OWN_PAGE, reason=SUBSCRIBED, announcement=Announcement.NEWS),
-    kind("confirm_registration", _("Event: confirm the registration"), OWN_PAGE, reason=GAVE_ADDRESS, urgent=True),
-    kind("registered", _("Event: the registration is confirmed"), *OF_REGISTERED, urgent=True),
-    kind("waiting", _("Event: on the waiting list"), *OF_REGISTERED, urgent=True),
-    kind("moved_up", _("Event: a place has become free"), *OF_REGISTERED, urgent=True),
+    kind("invitation", _("Event: the invitation"), SUMMARY, TERMS, OWN_PAGE, reason=SUBSCRIBED, announcement=Announcement.NEWS),
+    kind("confirm_registration", _("Event: confirm the registration"), TERMS, OWN_PAGE, reason=GAVE_ADDRESS, urgent=True),
+    kind("registered", _("Event: the registration is confirmed"), *OF_REGISTERED),
+    kind("waiting", _("Event: on the waiting list"), *OF_REGISTERED),
+    kind("moved_up", _("Event: a place has become free"), *OF_REGISTERED, Placeholder("names", _("who has got a place"), "Ona Onaitė", moved_up)),
     kind(
         "registration_cancelled", _("Event: a registration is cancelled"), OWN_PAGE,
-        given("name", _("whose registration it was"), "Ona Onaitė", "name"), urgent=True,
+        given("name", _("whose registration it was"), "Ona Onaitė", "name"),
     ),
     kind("event_reminder", _("Event: the reminder on the day before"), *OF_REGISTERED),
     kind(
         "event_changed", _("Event: another time or venue"), *OF_REGISTERED,
-        given("changes", _("what has changed"), _("There is a new link to join online."), "changes", required=True),
+        given("changes", _("what has changed"), _("The link to join online has changed."), "changes", required=True),
+        Placeholder("calendar", _("how to correct the calendar, where an entry is attached"), NEW_ENTRY, lambda context: NEW_ENTRY if context["has_entry"] else ""),
     ),
     kind(
         "event_cancelled", _("Event: it is cancelled"),

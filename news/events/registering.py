@@ -10,8 +10,8 @@ from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from members.models import Member
-from news.emails import recall
+from cluster_portal.desk.steps import StepRefused
+from news.emails import recall, renew_invitations
 from news.events import emails
 from news.events.people import Registrant
 from news.models import Post, Registration
@@ -21,8 +21,8 @@ NAMES_MAX = 10  # that one address registers for one event
 REMINDED_FROM = time(9)  # on the day before
 
 
-class RegistrationRefused(Exception):
-    """Nothing was changed; the message is for the person."""
+class RegistrationRefused(StepRefused):
+    """Nothing was changed; the message is for the person, at the desk too."""
 
 
 def locked(key: int) -> Post:
@@ -57,58 +57,76 @@ def register(
         raise RegistrationRefused(_("This event is no longer announced."))
     if why := obstacle(post, person):
         raise RegistrationRefused(why)
-    names = not_listed(post, person, names)
-    if names and len(names) + post.registrations.active().filter(email=person.email).count() > NAMES_MAX:
+    theirs = [row.name.casefold() for row in post.registrations.active().filter(email=person.email)]
+    names = list({name.casefold(): name for name in names if name.casefold() not in theirs}.values())
+    if names and len(names) + len(theirs) > NAMES_MAX:
         words = _("One address can register at most %(count)d people. For more, write to the coordinator.")
         raise RegistrationRefused(words % {"count": NAMES_MAX})
-    return enter(post, person, names, language, organisation)
+    member = person.member()
+    alike = {
+        "email": person.email,
+        "language": language,
+        "member": member,
+        "organisation": "" if member else organisation,
+    }
+    return enter(post, [Registration(name=name, **alike) for name in names]) if names else []
 
 
 @transaction.atomic
-def add_by_hand(post: Post, person: Registrant, language: str, organisation: str = "") -> Registration:
+def add_by_hand(post: Post, row: Registration) -> Registration:
     """The coordinator may register anybody, after the last day too. Raises RegistrationRefused."""
     post = locked(post.pk)
-    if not not_listed(post, person, [person.name]):
-        raise RegistrationRefused(_("%(name)s is on the list already.") % {"name": person.name})
-    return enter(post, person, [person.name], language, organisation)[0]
+    if namesakes(post, row):
+        raise RegistrationRefused(_("%(name)s is on the list already.") % {"name": row})
+    return enter(post, [row])[0]
 
 
-def not_listed(post: Post, person: Registrant, names: Sequence[str]) -> list[str]:
-    """The names that this address has not registered yet, each once."""
-    known = {row.name.casefold() for row in post.registrations.listed().filter(email=person.email)}
-    return list({name.casefold(): name for name in names if name.casefold() not in known}.values())
+def namesakes(post: Post, row: Registration) -> QuerySet[Registration]:
+    """Others on the list who would be the same person: by the address, or without one by where they come from."""
+    others = post.registrations.listed().exclude(pk=row.pk).filter(name__iexact=row.name, email=row.email)
+    return others if row.email else others.filter(member=row.member, organisation=row.organisation)
 
 
-def enter(post: Post, person: Registrant, names: list[str], language: str, organisation: str) -> list[Registration]:
-    """At the end of the waiting list, from which the free places are filled; once the event has begun, as present."""
-    if not names:
-        return []
-    named = Member.objects.public().called(organisation).first() if organisation else None
-    member = named or (None if organisation else person.member())
-    rows = Registration.objects.bulk_create(
-        Registration(
-            post=post, name=name, email=person.email, language=language, member=member, organisation="" if member else organisation,
-            status=State.WALK_IN if post.has_begun else State.WAITING, attended=post.has_begun,
-        )
-        for name in names
-    )  # fmt: skip
-    if not post.has_begun:
-        fill_places(post, but_for=person.email)
-        emails.registered(post, person.email, names)
-    return list(post.registrations.filter(pk__in=[row.pk for row in rows]))
+def enter(post: Post, rows: list[Registration]) -> list[Registration]:
+    """People of one address join the waiting list, from which the free places are filled; once the event has begun, they are
+    present. Returns them as they are then.
+    """
+    fill_places(post)  # so that no place below goes to anybody else, who would not be told
+    has_begun = post.has_begun
+    for row in rows:
+        row.post, row.status, row.attended = post, State.WALK_IN if has_begun else State.WAITING, has_begun
+        row.save()
+    if not has_begun:
+        fill_places(post, is_told=False)
+    entered = list(post.registrations.filter(pk__in=[row.pk for row in rows]))
+    if not has_begun:
+        emails.registered(post, entered)
+    return entered
 
 
-def fill_places(post: Post, but_for: str = "") -> None:
-    """Give the free places to those who have waited longest, and tell them, `but_for` one address. The caller holds the post."""
-    if not post.is_ahead:
-        return
-    next_ones = list(post.registrations.waiting()[: post.free_places()])
+def fill_places(post: Post, is_told: bool = True) -> list[Registration]:
+    """Give the free places to those who have waited longest; returns them. The caller holds the post."""
+    next_ones = list(post.registrations.waiting()[: post.free_places()]) if post.is_ahead else []
     set_status(next_ones, State.COMING)
-    emails.moved_up(post, {row.email for row in next_ones} - {but_for})
+    if is_told:
+        emails.moved_up(post, next_ones)
+    return next_ones
 
 
 def set_status(rows: Sequence[Registration], status: str) -> None:
-    Registration.objects.filter(pk__in=[row.pk for row in rows]).update(status=status, changed_at=timezone.now())
+    """Whoever cancels was not there, though somebody may have ticked them that morning."""
+    absent = {"attended": False} if status == State.CANCELLED else {}
+    Registration.objects.filter(pk__in=[row.pk for row in rows]).update(
+        status=status, changed_at=timezone.now(), **absent
+    )
+
+
+def give_extra_place(post: Post, row: Registration) -> None:
+    """One more place, for somebody who waits, out of turn: a speaker, say. The caller holds the post."""
+    post.places = post.registrations.coming().count() + 1
+    post.save()
+    set_status([row], State.COMING)
+    emails.moved_up(post, [row])
 
 
 @transaction.atomic
@@ -125,15 +143,17 @@ def cancel(post: Post, key: int) -> None:
         emails.registration_cancelled(post, row)
 
 
-def changed(post: Post, before: Post) -> int:
-    """After the coordinator has saved the event, which was as `before`: another time or place is told, and more places are filled.
-    Returns how many addresses are told of the change. The caller holds the post.
+def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registration]]:
+    """After the coordinator has saved the event, which was as `before`. Returns whom another time or venue concerns, and who
+    has got a place; they are emailed. The caller holds the post.
     """
     post.raise_sequence()
-    is_news = before.is_event and emails.differences(before, post) and not (post.cancelled_at or post.is_over)
-    count = emails.event_changed(post, before) if is_news else 0
-    fill_places(post)
-    return count
+    concerned = []
+    if before.is_event and emails.differences(before, post) and not (post.cancelled_at or post.is_over):
+        renew_invitations(post)
+        emails.event_changed(post, before)
+        concerned = list(post.registrations.active())
+    return concerned, fill_places(post)
 
 
 @transaction.atomic
@@ -160,14 +180,29 @@ def remind() -> None:
                 emails.reminder(post, {row.email for row in earlier})
 
 
+def locked_for(rows: QuerySet[Registration]) -> list[Post]:
+    """The posts of these registrations, always locked in the same order."""
+    return list(Post.objects.select_for_update().filter(pk__in=rows.values("post")).order_by("pk"))
+
+
 @transaction.atomic
 def erase(rows: QuerySet[Registration]) -> int:
     """Forget who these were; returns how many. Places at events that lie ahead go to the next; the report's figures stay."""
-    posts = [locked(key) for key in sorted({*rows.values_list("post", flat=True)})]
-    for post in posts:
+    count = 0
+    for post in locked_for(rows):
         if post.is_ahead:
             set_status(list(rows.filter(post=post)), State.CANCELLED)
-    count = rows.update(name="", email="", organisation="")
-    for post in posts:
+        count += rows.filter(post=post).update(name="", email="", organisation="")
         fill_places(post)
     return count
+
+
+@transaction.atomic
+def change_address(old: str, new: str) -> None:
+    """Registrations follow their person; one that the new address has made as well is not needed twice."""
+    rows = Registration.objects.filter(email=old.lower()).exclude(email=new.lower())
+    for post in locked_for(rows):
+        known = post.registrations.listed().filter(email=new.lower()).values("name")
+        set_status(list(rows.filter(post=post, name__in=known)), State.CANCELLED)
+        rows.filter(post=post).update(email=new.lower())
+        fill_places(post)

@@ -1,16 +1,18 @@
-"""The coordinator's steps with an event: adding somebody, cancelling a registration, writing to all, calling it off."""
+"""The coordinator's steps with an event and with those who come to it."""
 
+from collections.abc import Iterable
 from typing import Any
 
 from django import forms
 from django.conf import settings
-from django.utils.translation import gettext, ngettext
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.admin import key_of
 from cluster_portal.desk.steps import Preview, Step, StepRefused
-from cluster_portal.mail.outbox import Recipient, willing
+from cluster_portal.mail.outbox import Recipient, forget_mails, willing
 from members.models import Member, User
 from news.events import emails, registering
 from news.events.people import Registrant
@@ -18,8 +20,19 @@ from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH, RegistrationQuerySet
 
 
-def recipients(rows: RegistrationQuerySet) -> list[Recipient]:
-    return willing("", (Recipient(row.email, row.language, row.name) for row in rows.exclude(email="")))
+def recipients(rows: Iterable[Registration]) -> list[Recipient]:
+    """Each address once, with all the people whom it has named."""
+    by_address: dict[str, list[Registration]] = {}
+    for row in rows:
+        by_address.setdefault(row.email, []).append(row)
+    by_address.pop("", None)
+    return willing("", (Recipient(to, its[-1].language, ", ".join(map(str, its))) for to, its in by_address.items()))
+
+
+def unreachable(rows: Iterable[Registration]) -> list[str]:
+    """A sentence about those whom no email reaches, where there are any."""
+    names = ", ".join(row.name for row in rows if row.name and not row.email)
+    return [gettext("No email address is known, so tell them yourself: %(names)s.") % {"names": names}] if names else []
 
 
 class EventStep(Step):
@@ -35,73 +48,111 @@ class EventStep(Step):
 class AddAttendee(EventStep):
     """Somebody who has telephoned, or stands at the door."""
 
-    title = _("Add somebody")
+    title = _("Add a participant")
     button = _("Add to the list")
-    template = "admin/news/post/add_attendee.html"
     prompts = {"name": _("Enter the first and last name.")}
 
     name = forms.CharField(label=_("First and last name"), max_length=NAME_LENGTH)
-    organisation = forms.CharField(
-        label=_("Organisation"),
-        max_length=200,
-        required=False,
-        help_text=_("Choose a member, or type another name."),
-        widget=forms.TextInput(attrs={"list": "members"}),
-    )
+    member = forms.ModelChoiceField(Member.objects.public(), label=_("Member"), required=False)
+    organisation = forms.CharField(label=_("A guest’s organisation"), max_length=200, required=False)
     email = forms.EmailField(label=_("Email address"), max_length=254, required=False)
-
-    def members(self) -> list[str]:
-        return list(Member.objects.public().values_list("name", flat=True))
 
     def preview(self) -> Preview:
         if self.record.has_begun:
             return Preview([_("The event has started, so the person is marked as present and gets no email.")])
-        full = _("The event is full, so the person joins the waiting list. To make room, raise the number of places.")
+        full = _("The event is full, so the person joins the waiting list. You can then give them an extra place.")
         emailed = _("With an email address they get the confirmation, the reminder and word of any change.")
         return Preview([full if self.record.free_places() == 0 else _("The person gets a place."), emailed])
 
     def take(self, by: User) -> str:
         typed = self.cleaned_data
-        person = Registrant(typed["email"].lower(), clean_line(typed["name"]))
-        language = account.language if (account := person.account()) else settings.LANGUAGE_CODE
-        try:
-            row = registering.add_by_hand(self.record, person, language, clean_line(typed["organisation"]))
-        except registering.RegistrationRefused as refusal:
-            raise StepRefused(str(refusal)) from refusal
+        person = Registrant(typed["email"].lower())
+        member, account = typed["member"] or person.member(), person.account()
+        row = Registration(
+            name=clean_line(typed["name"]), email=person.email, language=account.language if account else settings.LANGUAGE_CODE,
+            member=member, organisation="" if member else clean_line(typed["organisation"]),
+        )  # fmt: skip
+        row = registering.add_by_hand(self.record, row)
         return f"{row}: {row.get_status_display()}."
 
 
-class CancelRegistration(EventStep):
+class RegistrationStep(EventStep):
     """The address names `who`."""
 
-    title = _("Cancel the registration")
-    is_final = True
     from_address = ("who",)
-
-    def row(self) -> Registration:
-        row = self.record.registrations.active().filter(pk=key_of(Registration, self.initial.get("who", ""))).first()
-        if row is None:
-            raise StepRefused(gettext("This registration has been cancelled already."))
-        return row
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
         return super().obstacle(record) or ("" if record.is_ahead else gettext("The event has started."))
 
+    def row(self, among: RegistrationQuerySet) -> Registration:
+        row = among.filter(pk=key_of(Registration, self.initial.get("who", ""))).first()
+        if row is None:
+            raise StepRefused(gettext("This registration has changed in the meantime. Look at the list again."))
+        return row
+
+    def successor(self, row: Registration) -> list[str]:
+        """Who gets the place that this one gives up."""
+        is_passed_on = self.record.is_ahead and row.status == Registration.State.COMING
+        first = list(self.record.registrations.waiting()[:1]) if is_passed_on else []
+        words = gettext("The place goes to %(name)s, who is first on the waiting list.")
+        return [words % {"name": one} for one in first] + unreachable(first)
+
+
+class GivePlace(RegistrationStep):
+    title = _("Give an extra place")
+
     def preview(self) -> Preview:
-        row = self.row()
-        sentences = [gettext("%(name)s will be removed from the list.") % {"name": row}]
-        if row.status == Registration.State.COMING and (first := self.record.registrations.waiting().first()):
-            sentences.append(gettext("The place goes to %(name)s, who is first on the waiting list.") % {"name": first})
-        return Preview(sentences, recipients(self.record.registrations.filter(pk=row.pk)))
+        row = self.row(self.record.registrations.waiting())
+        sentence = gettext("The event gets one more place, and it goes to %(name)s.") % {"name": row}
+        return Preview([sentence, *unreachable([row])], recipients([row]))
 
     def take(self, by: User) -> str:
-        row = self.row()
-        try:
-            registering.cancel(self.record, row.pk)
-        except registering.RegistrationRefused as refusal:
-            raise StepRefused(str(refusal)) from refusal
+        row = self.row(self.record.registrations.waiting())
+        registering.give_extra_place(self.record, row)
+        return gettext("Given a place: %(names)s.") % {"names": row}
+
+
+class CancelRegistration(RegistrationStep):
+    title = _("Cancel the registration")
+    is_final = True
+
+    def preview(self) -> Preview:
+        row = self.row(self.record.registrations.active())
+        sentence = gettext("%(name)s will be removed from the list.") % {"name": row}
+        return Preview([sentence, *self.successor(row)], recipients([row]))
+
+    def take(self, by: User) -> str:
+        row = self.row(self.record.registrations.active())
+        registering.cancel(self.record, row.pk)
         return gettext("Registration cancelled: %(name)s.") % {"name": row}
+
+
+class EraseRegistration(RegistrationStep):
+    """For a guest or a colleague who asks for it, and for a line that was added by mistake."""
+
+    title = _("Erase personal data")
+    is_final = True
+
+    @classmethod
+    def obstacle(cls, record: Post) -> str:
+        return ""
+
+    def preview(self) -> Preview:
+        row = self.row(self.record.registrations.exclude(name=""))
+        words = gettext("The name and address of %(name)s will be erased from this event. This cannot be undone.")
+        counted = gettext("Somebody who was present is still counted; anybody else leaves the list and gets no email.")
+        return Preview([words % {"name": row}, counted, *self.successor(row)])
+
+    def take(self, by: User) -> str:
+        rows = self.record.registrations
+        row = self.row(rows.exclude(name=""))
+        if not row.attended:
+            registering.set_status([row], Registration.State.CANCELLED)
+        registering.erase(rows.filter(pk=row.pk))
+        if not rows.filter(email=row.email).exists():
+            forget_mails(emails.mails_to_registered(self.record).filter(to=row.email), FORGOTTEN)
+        return gettext("The personal data have been erased.")
 
 
 class WriteToAttendees(Step):
@@ -128,14 +179,16 @@ class WriteToAttendees(Step):
         words = _(
             "The subject is the event’s title. Everybody gets an email of their own, with the text as you write it."
         )
-        return Preview([words], recipients(self.record.registrations.participants()))
+        rows = self.record.registrations.participants()
+        return Preview([words, *unreachable(rows)], recipients(rows))
 
     def take(self, by: User) -> str:
         rows = self.record.registrations
         people = recipients(rows.listed() if self.cleaned_data.get("to_waiting") else rows.participants())
-        emails.message(self.record, people, self.cleaned_data["text"])
-        said = ngettext("%(count)d email is on its way.", "%(count)d emails are on their way.", len(people))
-        return said % {"count": len(people)}
+        count = emails.message(self.record, people, self.cleaned_data["text"])
+        if not count:
+            return gettext("Nothing was sent: there is nobody who has not had this text today.")
+        return gettext("Emails being sent: %(count)d.") % {"count": count}
 
 
 class CancelEvent(EventStep):
@@ -155,7 +208,8 @@ class CancelEvent(EventStep):
             _("The event’s page and the calendar will say that it is cancelled. This cannot be undone."),
             _("To postpone it instead, change its time: the registrations stay."),
         ]
-        return Preview(sentences, recipients(self.record.registrations.active()))
+        rows = self.record.registrations.active()
+        return Preview([*sentences, *unreachable(rows)], recipients(rows))
 
     def take(self, by: User) -> str:
         registering.call_off(self.record, self.cleaned_data["reason"])
@@ -165,7 +219,9 @@ class CancelEvent(EventStep):
 # By the last part of their addresses
 STEPS: dict[str, type[Step]] = {
     "add-person": AddAttendee,
+    "give-place": GivePlace,
     "cancel-registration": CancelRegistration,
+    "erase-registration": EraseRegistration,
     "write": WriteToAttendees,
     "cancel": CancelEvent,
 }

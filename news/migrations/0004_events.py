@@ -1,6 +1,5 @@
 import django.core.validators
 import django.db.models.deletion
-import django.db.models.functions.text
 import django.utils.timezone
 import pgtrigger.compiler
 import pgtrigger.migrations
@@ -27,10 +26,12 @@ class Migration(migrations.Migration):
                 ('email', models.EmailField(blank=True, max_length=254, verbose_name='email address')),
                 ('language', models.CharField(choices=[('lt', 'Lithuanian'), ('en', 'English')], max_length=2, verbose_name='language')),
                 ('organisation', models.CharField(blank=True, max_length=200, verbose_name='organisation')),
-                ('status', models.CharField(choices=[('coming', 'has a place'), ('waiting', 'on the waiting list'), ('cancelled', 'cancelled registration'), ('walk_in', 'came without registering')], default='waiting', max_length=10, verbose_name='status')),
+                ('status', models.CharField(choices=[('coming', 'place confirmed'), ('waiting', 'on the waiting list'), ('cancelled', 'cancelled registration'), ('walk_in', 'came without registering')], default='waiting', max_length=10, verbose_name='status')),
                 ('attended', models.BooleanField(default=False, verbose_name='attended')),
                 ('created_at', models.DateTimeField(default=django.utils.timezone.now, verbose_name='registered')),
                 ('changed_at', models.DateTimeField(default=django.utils.timezone.now, verbose_name='changed')),
+                ('member', models.ForeignKey(blank=True, null=True, on_delete=django.db.models.deletion.SET_NULL, related_name='registrations', to='members.member', verbose_name='member')),
+                ('post', models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='registrations', to='news.post', verbose_name='event')),
             ],
             options={
                 'verbose_name': 'registration for an event',
@@ -165,23 +166,13 @@ class Migration(migrations.Migration):
             model_name='post',
             constraint=models.CheckConstraint(condition=models.Q(('is_event', False), models.Q(('ends_at__gt', models.F('starts_at')), ('ends_at__isnull', False), ('starts_at__isnull', False), models.Q(('online_url', ''), ('venue', ''), _negated=True)), _connector='OR'), name='event_has_time_and_place'),
         ),
-        migrations.AddField(
-            model_name='registration',
-            name='member',
-            field=models.ForeignKey(blank=True, null=True, on_delete=django.db.models.deletion.SET_NULL, related_name='registrations', to='members.member', verbose_name='member'),
-        ),
-        migrations.AddField(
-            model_name='registration',
-            name='post',
-            field=models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='registrations', to='news.post', verbose_name='event'),
-        ),
         migrations.AddConstraint(
             model_name='registration',
             constraint=models.CheckConstraint(condition=models.Q(('status__in', ['coming', 'waiting', 'cancelled', 'walk_in'])), name='registration_status_known'),
         ),
         migrations.AddConstraint(
             model_name='registration',
-            constraint=models.UniqueConstraint(models.F('post'), models.F('email'), django.db.models.functions.text.Lower('name'), condition=models.Q(models.Q(('status', 'cancelled'), _negated=True), models.Q(('name', ''), _negated=True)), name='registered_once'),
+            constraint=models.UniqueConstraint(condition=models.Q(models.Q(('status', 'cancelled'), _negated=True), models.Q(('email', ''), _negated=True)), fields=('post', 'email', 'name'), name='registered_once'),
         ),
         pgtrigger.migrations.AddTrigger(
             model_name='registration',

@@ -78,6 +78,17 @@ class EventDetails(models.Model):
             return gettext("%(venue)s, or online") % {"venue": self.venue}
         return self.venue or gettext("Online")
 
+    @property
+    def terms(self) -> str:
+        """Who may register, until when, and how many; empty where nothing is limited."""
+        day = {"day": self.last_day and date_format(self.last_day, "DATE_FORMAT")}
+        sentences = [
+            not self.admits_guests and gettext("Only members’ representatives can register, with their colleagues."),
+            self.places and gettext("Number of places: %(count)d.") % {"count": self.places},
+            self.last_day and gettext("Register by %(day)s.") % day,
+        ]
+        return " ".join(sentence for sentence in sentences if sentence)
+
 
 def day_and_hour(moment: datetime) -> str:
     return f"{date_format(moment, 'DATE_FORMAT')}, {moment:%H:%M}"

@@ -4,7 +4,6 @@ import pgtrigger
 from django.conf import settings
 from django.db import models
 from django.db.models import CheckConstraint, Q, UniqueConstraint
-from django.db.models.functions import Lower
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -41,7 +40,7 @@ class Registration(models.Model):
     """
 
     class State(models.TextChoices):
-        COMING = "coming", _("has a place")
+        COMING = "coming", _("place confirmed")
         WAITING = "waiting", _("on the waiting list")
         CANCELLED = "cancelled", _("cancelled registration")
         WALK_IN = "walk_in", _("came without registering")
@@ -70,7 +69,9 @@ class Registration(models.Model):
                 condition=Q(status__in=["coming", "waiting", "cancelled", "walk_in"]), name="registration_status_known"
             ),
             UniqueConstraint(
-                "post", "email", Lower("name"), condition=~Q(status="cancelled") & ~Q(name=""), name="registered_once"
+                fields=["post", "email", "name"],
+                condition=~Q(status="cancelled") & ~Q(email=""),
+                name="registered_once",
             ),
         ]
         triggers = [

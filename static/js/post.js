@@ -64,4 +64,7 @@ for (const field of tools ? document.querySelectorAll("textarea[name^=body_]") :
 const [start, end] = ["starts_at", "ends_at"].map((name) => document.getElementById(`id_${name}`));
 let length = end?.valueAsNumber - start?.valueAsNumber;
 end?.addEventListener("change", () => { length = end.valueAsNumber - start.valueAsNumber; });
-start?.addEventListener("change", () => { if (start.value) end.valueAsNumber = start.valueAsNumber + (length > 0 ? length : 2 * 3600_000); });
+start?.addEventListener("change", () => {
+  const isTypedFirst = end.value && !(length > 0);
+  if (start.value && !isTypedFirst) end.valueAsNumber = start.valueAsNumber + (length ||= 2 * 3600_000);
+});

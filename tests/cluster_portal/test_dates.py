@@ -29,11 +29,11 @@ DAYS_OF_STEPS = {
 }
 
 
-# An answer is expected, and a member leaves, on a day to come, and the forms check it; what is due the portal works out.
+# An answer is expected, registration closes and a member leaves on a day to come, and the forms check it; what is due the portal works out.
 PAST = [
     name
     for name in (*DAYS, *DAYS_OF_STEPS)
-    if not name.endswith((".answer_by", ".due_on", ".desk_until", "Departure.day", ".confirmed_day"))
+    if not name.endswith((".answer_by", ".due_on", ".desk_until", "Departure.day", ".confirmed_day", ".last_day"))
 ]
 
 

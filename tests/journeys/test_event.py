@@ -37,7 +37,7 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     desk.locator("[name=title_lt]").fill("Meistrų mokymai")
     desk.locator("[name=body_lt]").fill("Trys valandos ceche.")
     expect(desk.locator("[name=venue]")).to_be_hidden()
-    hand.press("checkbox", "Kviečiame dalyvauti: tai mokymai, vizitas ar paroda")
+    hand.press("checkbox", "Tai renginys su registracija (mokymai, vizitas, paroda)")
     desk.locator("[name=starts_at]").fill(f"{day}T10:00")
     expect(desk.locator("[name=ends_at]")).to_have_value(f"{day}T12:00")
     desk.locator("[name=venue]").fill("Kaunas")
@@ -65,7 +65,10 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     for who, count in (("narys2", 8), ("narys3", 8)):  # with many colleagues
         Client().post(link(who, "Kvietimas"), {"names": "\n".join(f"Meistras {who} {one}" for one in range(count))})
 
-    for guest, button in (("ona", "Registruotis"), ("jonas", "Įsirašyti į sąrašą")):  # the last place, and none
+    for guest, button in (
+        ("ona", "Registruotis"),
+        ("jonas", "Įsirašyti į laukiančiųjų sąrašą"),
+    ):  # the last place, and none
         phone.goto("/naujienos/meistru-mokymai/")
         phone.get_by_label("Vardas ir pavardė").fill(guest.title())
         phone.get_by_label("Jūsų el. pašto adresas").fill(f"{guest}@example.org")
@@ -85,7 +88,7 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     hand.press("button", "Išsaugoti")
     hand.said("Siunčiama laiškų apie pakeitimą: 5.")
     assert re.search(
-        r"(?s)14:00–16:00.*Buvo: .*10:00–12:00", email("ona", "Pakeitimas").get_body(["plain"]).get_content()
+        r"(?s)14:00–16:00.*Buvo: .*10:00–12:00", email("ona", "Pasikeitė").get_body(["plain"]).get_content()
     )
 
     start = timezone.localtime() - timedelta(days=1)

@@ -41,6 +41,7 @@ def test_what_a_person_asks_for_and_waits_for_is_urgent():
         "mail/emails/test",
         "members/emails/change_stopped",
         "members/emails/message_code",
+        "news/emails/confirm_registration",
         "news/emails/confirm_subscription",
     }
 

@@ -64,7 +64,20 @@ def test_every_email_template_is_of_a_kind_that_the_coordinator_can_edit():
 def test_the_english_of_the_emails_is_spelled_right():
     hunspell = pytest.importorskip("hunspell")
     speller = hunspell.Hunspell("en_US", hunspell_data_dir=str(Path(hunspell.__file__).parent / "dictionaries"))
-    right = {"organisation", "organisations", "app", "ip", "recusal", "recused", "recuses", "spam", "dkim", "dmarc"}
+    right = {
+        "organisation",
+        "organisations",
+        "app",
+        "ip",
+        "recusal",
+        "recused",
+        "recuses",
+        "spam",
+        "dkim",
+        "dmarc",
+        "online",
+        "cancelled",
+    }
     for template, kind in KINDS.items():
         text = NOT_PROSE.sub(" ", re.sub(r"\{\w+\}|\]\([^)]*\)", " ", " ".join(default_words(kind, "en"))))
         unknown = {word for word in WORD.findall(text) if len(word) > 1 and word.lower() not in right}

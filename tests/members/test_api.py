@@ -61,7 +61,7 @@ def test_one_member(client):
 def test_the_schema_names_the_addresses_and_a_package_can_be_called_after_it(client, settings):
     settings.SITE_URL = "https://klasteris.example"
     schema = client.get("/api/v1/openapi.json").json()
-    assert set(schema["paths"]) == {"/api/v1/members", "/api/v1/members/{slug}", "/api/v1/news"}
+    assert set(schema["paths"]) == {"/api/v1/members", "/api/v1/members/{slug}", "/api/v1/news", "/api/v1/events"}
     assert schema["servers"] == [{"url": "https://klasteris.example"}]
     assert schema["info"]["title"].isascii()
 

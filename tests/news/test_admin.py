@@ -39,7 +39,8 @@ def change(post: Post) -> str:
 
 def test_no_script_of_djangos_moves_the_focus_or_fills_in_an_address_that_is_in_use(desk):
     page = desk.get(ADD).content.decode()
-    assert [script for script in ("change_form", "urlify") if f"admin/js/{script}" in page] == []
+    assert "admin/js/change_form" not in page
+    assert 'data-prepopulated-fields="[]"' in page
 
 
 def test_a_draft_gets_its_address_from_the_lithuanian_title_and_is_not_public(desk, client):

@@ -9,6 +9,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 import pytest
+from django.contrib.contenttypes.models import ContentType
 from django.core.files.base import ContentFile
 from django.core.management import call_command
 from django.db import connection
@@ -110,7 +111,9 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
             patch.setitem(usual, "USER", RUNTIME_ROLE)
             with override_settings(**settings), connected_with(NAME=name):
                 call_command("restore", copy.archive, "--replace")
+                ContentType.objects.clear_cache()  # the archive has numbers of its own for them
                 yield copy
         finally:
             patch.undo()
+            ContentType.objects.clear_cache()
             on_server(*(f'DROP DATABASE "{each}" WITH (FORCE)' for each in copy.databases()), f'DROP ROLE "{owner}"')

@@ -302,7 +302,7 @@ def test_the_public_pages_are_these_and_no_others():
         "home": set(), "about": set(), "how-to-join": set(), "sitemap": set(), "sitemap-file": set(), "open-data": set(), "embed": set(),
         "personal-data": set(), "mark": set(), "icon": set(),
         "embed-wall": {"founders"}, "members:list": filters, "members:detail": set(), "news:list": {"page"},
-        "news:detail": set(), "news:feed": set(),
+        "news:detail": set(), "news:feed": set(), "events:list": {"page"}, "events:calendar": set(),
     }  # fmt: skip
 
 

@@ -9,10 +9,10 @@ from openpyxl import load_workbook
 from pypdf import PdfReader
 
 from cluster_portal.mail.models import OutgoingMail
+from members.models import Member
 from members.privacy.erasure import anonymise
 from news import erasure
 from news.events import registering, reports
-from news.events.people import Registrant
 from news.models import Post, Registration
 from tests import factories
 from tests.forms import filled_in
@@ -59,7 +59,7 @@ def test_what_cannot_be_is_refused_beside_its_field(desk, event, changes, field)
 
 
 def test_more_places_go_to_those_who_wait(desk, event):
-    edit(desk, event, places="")
+    assert "Vieta skirta: Jonas." in edit(desk, event, places="").text
     assert (statuses(event)["Jonas"], subjects("jonas")[-1]) == ("coming", "Jums skirta vieta")
 
 
@@ -84,7 +84,7 @@ def test_an_event_that_people_expect_is_cancelled_before_it_is_unpublished_and_d
     assert "jonas@example.org" in desk.get(step(event, "cancel/")).text
     assert [desk.post(step(event, "cancel/")).status_code for _time in range(2)] == [302, 200]
     assert subjects("jonas").count("Renginys atšauktas") == 1
-    assert "Šis renginys atšauktas." in desk.get("/naujienos/mokymai/").text
+    assert "Renginys atšauktas" in desk.get("/naujienos/mokymai/").text
     assert desk.post(unpublish).status_code == 302
     assert "registracijos į renginį: 3." in desk.get(step(event, "delete/")).text
     desk.post(step(event, "delete/"), {"post": "yes"})
@@ -97,9 +97,10 @@ def test_somebody_added_by_hand_takes_their_turn_and_at_the_door_is_present(desk
     desk.post(add, {"name": "Petras", "email": "petras@example.org"})
     assert "Petras jau yra sąraše." in desk.post(add, {"name": "Petras", "email": "Petras@example.org"}).text
     clock(at(14, 10, 5))
-    desk.post(add, {"name": "Rūta", "organisation": "Alfa"})
-    petras, ruta = event.registrations.filter(name__in=["Petras", "Rūta"])
-    assert (petras.status, subjects("petras")) == ("waiting", ["Laukiančiųjų sąraše"])
+    desk.post(add, {"name": "Rūta", "member": Member.objects.get().pk})
+    desk.post(add, {"name": "Rūta", "organisation": "Kolegija"})  # a namesake
+    petras, ruta, _namesake = event.registrations.filter(name__in=["Petras", "Rūta"])
+    assert (petras.status, subjects("petras")) == ("waiting", ["Esate laukiančiųjų sąraše"])
     assert (ruta.status, ruta.attended, ruta.member.name) == ("walk_in", True, "Alfa")
 
 
@@ -108,7 +109,53 @@ def test_the_coordinator_cancels_a_registration_after_reading_who_gets_the_place
     assert "Vietą gaus pirmasis laukiančiųjų sąraše: Jonas." in desk.get(cancel).text
     assert desk.post(cancel).status_code == 302
     assert statuses(event) == {"Žilvinas": "coming", "Ona": "cancelled", "Jonas": "coming"}
-    assert "jau atšaukta" in desk.post(cancel).text
+    assert "Peržiūrėkite sąrašą" in desk.post(cancel).text
+    assert "Atšaukti registraciją" in desk.get("/admin/log/").text
+
+
+def test_an_extra_place_goes_out_of_turn(desk, event):
+    (speaker,) = register(event, "lektorius")
+    desk.post(step(event, f"give-place/?who={speaker.pk}"))
+    assert (Post.objects.get().places, statuses(event)["Jonas"], subjects("lektorius")[-1]) == (
+        3,
+        "waiting",
+        "Jums skirta vieta",
+    )
+
+
+def test_the_coordinator_learns_whom_no_email_reaches(desk, event):
+    desk.post(step(event, "add-person/"), {"name": "Petras"})
+    pages = [edit(desk, event, venue="Alytus"), desk.get(step(event, "cancel/"))]
+    assert ["praneškite patys: Petras." in page.text for page in pages] == [True, True]
+    assert "Žilvinas, Ona – ona@example.org" in pages[1].text
+
+
+def test_a_guest_is_found_corrected_and_erased_without_a_trace(desk, event):
+    jonas, alfa = event.registrations.get(name="Jonas"), Member.objects.get()
+    page = f"/admin/news/registration/{jonas.pk}/change/"
+    assert page in desk.get("/admin/search/?q=jonas").text
+    assert desk.post(page, {"name": "Jonas Jonaitis", "member": alfa.pk}).url == step(event, "change/")
+    assert event.registrations.get(name="Jonas Jonaitis").member == alfa
+    of_ona = f"/admin/news/registration/{event.registrations.get(name='Ona').pk}/change/"
+    assert "Žilvinas jau yra sąraše." in desk.post(of_ona, {"name": "Žilvinas"}).text
+    desk.post(step(event, f"erase-registration/?who={jonas.pk}"))
+    assert (statuses(event)[""], mails("jonas")) == ("cancelled", [])
+    assert [path for path in (page, "/admin/log/", step(event, "change/")) if "Jonaitis" in desk.get(path).text] == []
+
+
+def test_an_event_is_postponed_after_its_start_only_while_nobody_was_there(desk, event, clock):
+    next_week = {"starts_at": "2027-05-21T10:00", "ends_at": "2027-05-21T13:00"}
+    clock(at(14, 11))
+    event.registrations.update(attended=True)
+    assert "parašykite naują naujieną" in edit(desk, event, **next_week).text
+    event.registrations.update(attended=False)
+    assert "Siunčiama laiškų apie pakeitimą: 2." in edit(desk, event, **next_week).text
+
+
+def test_who_is_ticked_in_the_morning_and_cancels_was_not_there(event):
+    event.registrations.update(attended=True)
+    registering.cancel(event, event.registrations.get(name="Ona").pk)
+    assert not event.registrations.get(name="Ona").attended
 
 
 def test_what_the_coordinator_writes_goes_once_to_each_address(desk, event):
@@ -146,14 +193,15 @@ def test_attendance_is_ticked_from_the_day_on_and_two_at_the_door_keep_each_othe
     assert "Renginiai, kurių dalyviai nepažymėti" in desk.get("/admin/").text
     assert tick(present=[ona, "x"]) == [ona]
     assert tick(present=[zilvinas, jonas]) == [zilvinas, ona, jonas]
-    assert tick(shown=[ona]) == [zilvinas, jonas]
+    assert tick(shown=[ona, jonas]) == [zilvinas]
+    assert tick(all="") == [zilvinas, ona]
     assert "Renginiai, kurių dalyviai nepažymėti" not in desk.get("/admin/").text
 
 
 def test_each_figure_of_the_report_leads_to_a_list_of_as_many(desk, event, clock):
     for slug, fields in {"a": {}, "b": {"cancelled_at": at(4, 9)}, "c": {"status": "draft"}}.items():
         other = factories.event(slug, starts_at=at(2, 10), **fields)
-        registering.add_by_hand(other, Registrant("ona@example.org", "Ona"), "lt")
+        registering.add_by_hand(other, Registration(name="Ona", member=Member.objects.get()))
     factories.event("last-year", starts_at=at(2, 10).replace(year=2026))
     factories.event("to-come", starts_at=at(20, 10))
     event.registrations.exclude(name="Žilvinas").update(attended=True)
@@ -181,10 +229,11 @@ def test_a_guest_without_an_account_is_forgotten_by_the_command(event):
 def test_names_and_addresses_go_after_their_time_and_the_figures_stay(event, clock):
     (rule,), kept = erasure.RULES, timedelta(days=30)
     event.registrations.update(attended=True, organisation="Kolegija")
+    register(factories.event("istrintas"), "petras")[0].post.delete()
     clock(event.ends_at + kept)
     assert rule.count(kept) == 0
     clock(event.ends_at + kept + timedelta(minutes=1))
     assert [rule.count(kept), rule.erase(kept), rule.count(kept)] == [3, 3, 0]
     assert {*event.registrations.values_list("name", "email", "organisation")} == {("", "", "")}
-    assert mails("ona") == mails("jonas") == []
+    assert mails("ona") == mails("jonas") == mails("petras") == []
     assert [row.values for row in reports.figures(2027)] == [[1], [3], [1]]

@@ -86,7 +86,7 @@ def test_no_public_page_has_a_name_or_the_link_to_join(client):
 def test_a_guest_is_registered_only_by_the_button_behind_the_emailed_link():
     event, guest = factories.event(), Client(enforce_csrf_checks=True)
     asked = guest.post(FORM, {"name": "Ona Pirk.lt", "email": "Ona@Example.org"}, follow=True)
-    assert "tik tada registracija įsigalios" in asked.text
+    assert "Išsiuntėme laišką adresu ona@example.org." in asked.text
     (mail,) = mails("ona")
     assert "Pirk.lt" not in mail.text
     page = guest.get(re.search(r"/renginiai/nuoroda/\S+", mail.text)[0], follow=True)
@@ -102,10 +102,34 @@ def test_a_guest_is_registered_only_by_the_button_behind_the_emailed_link():
     ]  # fmt: skip
 
 
+def test_a_guests_second_link_offers_the_second_name_until_it_is_registered(client):
+    event = factories.event()
+    register(event, "ona")
+    page = own_page(client, event, name="Jonas")
+    assert re.search(r"(?s)<details open>.*Jonas</textarea>", client.get(page).text)
+    assert "<details open>" not in client.post(page, {"names": "Jonas Jonaitis"}, follow=True).text
+    assert list(statuses(event)) == ["Ona", "Jonas Jonaitis"]
+
+
+def test_whoever_got_no_place_still_reads_so_after_the_start(client, clock):
+    event = factories.event(places=1)
+    register(event, "ona", "Ona", "Jonas")
+    clock(at(14, 11))
+    assert re.search(r"Jonas</strong><br>Laukiančiųjų sąraše", client.get(own_page(client, event)).text)
+
+
+def test_the_names_stay_where_the_log_in_has_ended_or_the_event_is_gone(client):
+    page = own_page(client, factories.event())
+    without_log_in = client.post(FORM, {"names": "Nepakartojama"})
+    Post.objects.update(status="draft")
+    answers = [without_log_in, client.post(page, {"names": "Nepakartojama"})]
+    assert [(answer.status_code, "Nepakartojama" in answer.text) for answer in answers] == [(422, True), (410, True)]
+
+
 def test_strangers_cannot_flood_a_mailbox_and_an_address_that_never_confirms_is_forgotten(client, clock):
     factories.event()
     answers = [client.post(FORM, {"name": "Ona", "email": "ona@example.org"}) for _time in range(6)]
-    assert [answer.status_code for answer in answers] == [302] * 5 + [422]
+    assert [answer.status_code for answer in answers] == [200] * 5 + [422]
     assert 'value="ona@example.org"' in answers[-1].text
     clock(at(11, 10, 1))
     assert (emails.forget_unconfirmed(), OutgoingMail.objects.count()) == (5, 0)

@@ -11,9 +11,10 @@ import pytest
 from django.db import IntegrityError, connection, transaction
 from icalendar import Calendar
 
-from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
+from cluster_portal.mail.models import Announcement, Content, OutgoingMail, Subscription
 from cluster_portal.mail.wire import message_bytes
 from members.models import Representative
+from members.people.addresses import move_along
 from news.events import registering
 from news.events.people import Registrant
 from news.events.registering import RegistrationRefused
@@ -25,7 +26,7 @@ from tests.news.events.people import edit, entry, mails, register, statuses, sub
 from tests.processes import after
 
 pytestmark = pytest.mark.django_db
-CONFIRMED, WAITING, MOVED_UP = "Registracija patvirtinta", "Laukiančiųjų sąraše", "Jums skirta vieta"
+CONFIRMED, WAITING, MOVED_UP = "Registracija patvirtinta", "Esate laukiančiųjų sąraše", "Jums skirta vieta"
 
 
 def test_the_confirmation_has_day_hour_place_and_an_entry_in_vilnius_time():
@@ -40,6 +41,7 @@ def test_the_confirmation_has_day_hour_place_and_an_entry_in_vilnius_time():
         assert words in text
     (file,) = message.iter_attachments()
     assert (file.get_content_type(), file.get_filename()) == ("text/calendar", "renginys.ics")
+    assert dict(file["Content-Type"].params) == {"method": "PUBLISH", "charset": "utf-8"}
     assert "DTSTART;TZID=Europe/Vilnius:20270514T100000\r\n" in file.get_content()
     calendar = Calendar.from_ical(file.get_content())
     assert [zone.tz_name for zone in calendar.timezones] == ["Europe/Vilnius"]
@@ -59,6 +61,7 @@ def test_who_finds_no_place_waits_without_entry_or_link_and_moves_up_in_order():
     assert statuses(event) == {"Ona": "cancelled", "Jonas": "cancelled", "Kolegė": "coming", "Petras": "coming"}
     assert subjects("ona") == [CONFIRMED, "Registracija atšaukta"]
     assert subjects("petras") == ["On the waiting list", "You have a place"]
+    assert "Ją gauna: Kolegė." in mails("jonas")[1].text
     assert [bool(entry(mail)) for mail in mails("jonas")] == [True, True, False]  # the colleague still comes
 
 
@@ -70,6 +73,7 @@ def test_one_entry_for_ever_whose_sequence_rises_with_each_email(desk):
     registering.call_off(event, "")
     entries = [entry(mail) for mail in mails("ona")]
     assert [one["status"] for one in entries] == ["CONFIRMED", "CANCELLED", "CONFIRMED", "CONFIRMED", "CANCELLED"]
+    assert [mail.content.file_type.endswith("=CANCEL") for mail in mails("ona")] == [False, True, False, False, True]
     (public,) = Calendar.from_ical(desk.get("/renginiai/kalendorius.ics").content).events
     assert {one.uid for one in entries} == {public.uid}
     numbers = [one.sequence for one in entries]
@@ -85,7 +89,7 @@ def test_a_second_registration_from_an_address_adds_the_new_names_up_to_a_limit(
     assert subjects("ona") == [CONFIRMED] * 2
     with pytest.raises(RegistrationRefused, match="ne daugiau kaip 10"):
         register(event, "ona", *"ABCDEFGHI")
-    assert len(register(event, "ona", *"ABCDEFGH")) == 8
+    assert len(register(event, "ona", "İlker", "Ilker", *"ABCDEF")) == 8
 
 
 @pytest.mark.parametrize(
@@ -109,17 +113,16 @@ def test_until_when_and_who_may_register(clock, fields, moment, why):
     assert event.registrations.count() == (not why)
 
 
-def test_members_are_known_by_their_peoples_addresses_and_guests_by_what_they_type():
+def test_members_are_known_by_their_peoples_addresses_and_never_by_what_a_guest_types():
     alfa, beta = factories.member("Alfa"), factories.member("Beta", contact_email="Jonas@example.org")
     Representative.objects.create(member=alfa, user=factories.person("ona@example.org"), role="editor")
     factories.member("Gama", email="buves@example.org", status="suspended")
     event = factories.event()
     for who in ("ona", "jonas", "buves"):
         register(event, who)
-    for name, organisation in (("Rūta", "alfa"), ("Ieva", "Kolegija")):
-        registering.register(event, Registrant("svecias@example.org"), [name], "lt", organisation)
+    registering.register(event, Registrant("svecias@example.org"), ["Rūta"], "lt", "Alfa")
     assert [(row.member, row.organisation) for row in event.registrations.all()] == [
-        (alfa, ""), (beta, ""), (None, ""), (alfa, ""), (None, "Kolegija"),
+        (alfa, ""), (beta, ""), (None, ""), (None, "Alfa"),
     ]  # fmt: skip
 
 
@@ -146,9 +149,9 @@ def test_a_change_of_time_or_place_is_told_to_all_with_what_it_was_and_no_other_
     assert "Siunčiama laiškų apie pakeitimą: 2." in answer.text
     assert entry(mails("ona")[-1]).start == at(15, 14)
     waits = mails("john")[-1]
-    assert entry(waits) is None
+    assert (entry(waits), "attached" in waits.text, "pridėtą failą" in mails("ona")[-1].text) == (None, False, True)
     for words in (
-        "Time: 15 May 2027, 14:00 – 16 May 2027, 12:00 (Lithuanian time)\nVenue: Alytus",
+        "Time: 15 May 2027, 14:00 – 16 May 2027, 12:00 (Lithuanian time)\n> Venue: Alytus",
         "The time has changed. It was: 14 May 2027, 10:00–13:00",
         "The venue has changed. It was: Kaunas",
     ):
@@ -184,8 +187,36 @@ def test_whoever_may_come_is_invited_once_by_a_link_of_their_own(coordinator, ad
     (of_member,), (of_subscriber,) = mails("ona"), mails("jonas")
     assert (of_member.subject, of_member.announcement) == ("Kvietimas: Mokymai", "mailings")
     assert Registrant("ona@example.org").token(event) in of_member.text
+    assert (
+        "tik narių atstovai" in of_member.text,
+        Content.objects.filter(text__contains="nuoroda/", mails=None).count(),
+    ) == (not admits_guests, 0)
     assert (Registrant("jonas@example.org").token(event) in of_subscriber.text) == admits_guests
     assert of_subscriber.announcement == "news"
+
+
+def test_invitations_that_have_not_left_get_the_corrected_venue(desk):
+    for who in ("ona", "jonas"):
+        Subscription.objects.choose(f"{who}@example.org", Announcement.NEWS, True, "lt")
+    event = factories.event(places=20, last_day=date(2027, 5, 10))
+    mail_new_posts()
+    OutgoingMail.objects.filter(to="ona@example.org").update(status="sent", sent_at=at(4, 10))
+    edit(desk, event, venue="Alytus")
+    assert [["Alytus" in mail.text for mail in mails(who)] for who in ("ona", "jonas")] == [[False], [True]]
+    assert "Vietų skaičius: 20. Registracija – iki 2027 m. gegužės 10 d.\n" in mails("jonas")[0].text.replace(
+        "\xa0", " "
+    )
+
+
+def test_registrations_follow_their_person_to_a_new_address():
+    event = factories.event(places=3)
+    register(event, "ona", "Ona", "Kolegė")
+    register(event, "nauja", "Ona")
+    register(event, "jonas")
+    move_along("Ona@example.org", "nauja@example.org")
+    assert list(event.registrations.coming().values_list("name", "email")) == [
+        ("Kolegė", "nauja@example.org"), ("Ona", "nauja@example.org"), ("Jonas", "jonas@example.org"),
+    ]  # fmt: skip
 
 
 def test_cancelling_the_event_tells_all_and_stops_the_invitations_that_have_not_left():

@@ -7,7 +7,7 @@ from allauth.account.models import EmailAddress
 from django.contrib.auth import get_user_model
 from django.core.management import CommandError
 
-from cluster_portal.base.erased import DOMAIN
+from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.mail import outbox
 from cluster_portal.operations.command import ServerCommand
 from cluster_portal.operations.retention import FORGET_ADDRESS
@@ -30,5 +30,5 @@ class Command(ServerCommand):
             )
         for forget in FORGET_ADDRESS:
             forget(address)
-        outbox.forget(address, f"forgotten@{DOMAIN}")
+        outbox.forget(address, FORGOTTEN)
         self.stdout.write(f"Emails, subscriptions and registrations no longer name {address}.")
