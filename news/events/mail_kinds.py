@@ -65,7 +65,7 @@ KINDS = [
     kind("confirm_registration", _("Event: confirm the registration"), TERMS, OWN_PAGE, reason=GAVE_ADDRESS, urgent=True),
     kind("registered", _("Event: the registration is confirmed"), *OF_REGISTERED),
     kind("waiting", _("Event: on the waiting list"), *OF_REGISTERED),
-    kind("moved_up", _("Event: a place has become free"), *OF_REGISTERED, Placeholder("names", _("who has got a place"), "Ona Onaitė", moved_up)),
+    kind("moved_up", _("Event: a place has become free"), *OF_REGISTERED, Placeholder("names", _("the names of those given a place"), "Ona Onaitė", moved_up)),
     kind(
         "registration_cancelled", _("Event: a registration is cancelled"), OWN_PAGE,
         given("name", _("whose registration it was"), "Ona Onaitė", "name"),

@@ -187,7 +187,7 @@ class WriteToAttendees(Step):
         people = recipients(rows.listed() if self.cleaned_data.get("to_waiting") else rows.participants())
         count = emails.message(self.record, people, self.cleaned_data["text"])
         if not count:
-            return gettext("Nothing was sent: there is nobody who has not had this text today.")
+            return gettext("Nothing was sent: this text has no new recipients today.")
         return gettext("Emails being sent: %(count)d.") % {"count": count}
 
 

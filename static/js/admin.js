@@ -26,5 +26,5 @@ for (const table of document.querySelectorAll("#result_list")) {
   if (all) all.parentElement.dataset.label = all.ariaLabel;
   table.classList.add("is-labelled");
 }
-// The first mistake may stand far below the sentence that something is wrong.
-document.querySelector("#content .errorlist:not(.nonfield)")?.parentElement.querySelector("input:not([type=hidden]), select, textarea")?.focus();
+// The first mistake may stand far below the sentence that something is wrong. Whoever is typing already is left there.
+if (document.activeElement === document.body) document.querySelector("#content .errorlist:not(.nonfield)")?.parentElement.querySelector("input:not([type=hidden]), select, textarea")?.focus();

@@ -52,4 +52,4 @@ document.addEventListener("htmx:oobBeforeSwap", ({ target, detail }) => {
 });
 
 // Faults first: the summary of a form that came back takes the focus.
-document.querySelector(".error-summary")?.focus();
+if (document.activeElement === document.body) document.querySelector(".error-summary")?.focus();
