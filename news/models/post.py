@@ -36,7 +36,7 @@ class PostQuerySet(SearchQuerySet):
         return self.filter(status=Post.Status.PUBLISHED, published_at__lte=timezone.now())
 
     def newest_about(self, member: Member) -> "PostQuerySet":
-        return self.published().filter(member=member)[:5]
+        return self.published().filter(member=member).only("slug", "title_lt", "title_en", "published_at")[:5]
 
     def hidden(self) -> "PostQuerySet":
         """Drafts, and posts whose time has not come."""
