@@ -78,8 +78,6 @@ def news_post(post: Post, put: Callable[..., None] = queue_mails) -> None:
     """To the subscribers of the news, those with an account in its language. The key is the post's own: who was told of
     it as a representative is not told again. `put` takes the emails: the outbox, or a `MailPreview`.
     """
-    if post.is_open:  # those who may not come get the email below
-        invite(post, [to for to in subscribers() if Registrant(to.email.lower()).may_come(post)])
     put(
         key=post.topic,
         recipients=subscribers(),
@@ -87,6 +85,13 @@ def news_post(post: Post, put: Callable[..., None] = queue_mails) -> None:
         context={"post": post, "link": absolute("news:detail", post.slug)},
         topic=post.topic,
     )
+
+
+def to_subscribers(post: Post) -> None:
+    """Those who may register for its event are invited; the others get the usual email."""
+    if post.is_open:
+        invite(post, [to for to in subscribers() if Registrant(to.email.lower()).may_come(post)])
+    news_post(post)
 
 
 def to_members(post: Post, by: User) -> None:

@@ -27,7 +27,7 @@ def mail_new_posts() -> int:
                 if post.to_members_by:
                     emails.to_members(post, post.to_members_by)
                 if post.is_mailed:
-                    emails.news_post(post)
+                    emails.to_subscribers(post)
                 Post.objects.filter(pk=pk).update(mailed_at=timezone.now(), to_members_by=None)
                 mailed += 1
     return mailed

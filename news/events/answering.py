@@ -144,24 +144,26 @@ def answer(request: HttpRequest, post: Post, person: Registrant, afterwards: Htt
     context = {"post": post, **panel(post, person, request.POST if is_sent and "cancel" not in request.POST else None)}
     try:
         if "cancel" in request.POST:
-            cancel(request, post, person)
+            take_cancellation(request, post, person)
             return afterwards
         if is_sent and context["form"].is_valid():
-            register(request, post, person, **context["form"].cleaned_data)
+            take_registration(request, post, person, **context["form"].cleaned_data)
             return afterwards
     except RegistrationRefused as refusal:
         context["refusal"] = str(refusal)
     return render(request, PAGE, context, status=422 if is_sent else 200)
 
 
-def cancel(request: HttpRequest, post: Post, person: Registrant) -> None:
-    theirs = post.registrations.exclude(name="").filter(email=person.email)
+def take_cancellation(request: HttpRequest, post: Post, person: Registrant) -> None:
+    theirs = post.registrations.filter(email=person.email)
     if row := theirs.filter(pk=key_of(Registration, request.POST["cancel"])).first():
         registering.cancel(post, row.pk)
         messages.success(request, gettext("Registration cancelled: %(name)s.") % {"name": row})
 
 
-def register(request: HttpRequest, post: Post, person: Registrant, names: list[str], organisation: str = "") -> None:
+def take_registration(
+    request: HttpRequest, post: Post, person: Registrant, names: list[str], organisation: str = ""
+) -> None:
     if not within("registrations", person.email, HOURLY, 3600):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     rows = registering.register(post, person, names, get_language(), organisation)

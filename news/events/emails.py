@@ -1,23 +1,22 @@
 """What is said to those who have registered: one email to an address, however many people it has named. The caller holds the post."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from functools import partial
 from hashlib import sha256
 from typing import Any
 from uuid import uuid4
 
 from django.utils import timezone, translation
+from django.utils.functional import lazy
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import AttachedFile, Recipient, discard_unsent, queue_mails
 from news.emails import UNCONFIRMED_REGISTRATION
-from news.events import calendar
+from news.events.calendar import CANCELLED, CONFIRMED, for_attendee
 from news.events.people import Registrant
 from news.models import Post, Registration
-
-CONFIRMED, CANCELLED = calendar.CONFIRMED, calendar.CANCELLED
 
 
 def key_of(post: Post) -> str:
@@ -42,12 +41,19 @@ def ask_to_confirm(post: Post, person: Registrant, language: str) -> None:
     )
 
 
+def by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
+    """Without those whose address is not known."""
+    found: dict[str, list[Registration]] = {}
+    for row in rows:
+        found.setdefault(row.email, []).append(row)
+    found.pop("", None)
+    return found
+
+
 def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key: str = "", **context: Any) -> None:
     """Each gets their own link, and the people whom they have named. `entry`: the status of the calendar's entry that is attached."""
-    by_address: dict[str, list[Registration]] = {}
-    for row in post.registrations.filter(email__in=addresses).exclude(email=""):
-        by_address.setdefault(row.email, []).append(row)
-    if not by_address:
+    people = by_address(post.registrations.filter(email__in=addresses))
+    if not people:
         return
     if entry:
         post.raise_sequence()  # whoever cancels and comes back needs a higher one too
@@ -55,7 +61,7 @@ def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key
         key=key or f"{key_of(post)}:{kind}:{uuid4()}",
         recipients=[
             Recipient(address, rows[-1].language, alone={"people": rows, "link": Registrant(address).link(post)})
-            for address, rows in by_address.items()
+            for address, rows in people.items()
         ],
         template=f"news/emails/{kind}",
         context={"post": post, "has_entry": bool(entry), **context},
@@ -67,7 +73,7 @@ def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key
 
 def attached(post: Post, status: str, language: str) -> AttachedFile:
     with translation.override(language):
-        return AttachedFile(pgettext("file name", "event") + ".ics", calendar.for_attendee(post, status))
+        return AttachedFile(pgettext("file name", "event") + ".ics", for_attendee(post, status))
 
 
 def with_a_place(post: Post) -> set[str]:
@@ -120,7 +126,8 @@ def differences(before: Post, post: Post) -> list[str]:
 
 
 def event_changed(post: Post, before: Post) -> None:
-    tell_all(post, "event_changed", CONFIRMED, changes=lambda: "\n".join(differences(before, post)))
+    changes = lazy(lambda: "\n".join(differences(before, post)), str)()  # in each recipient's language
+    tell_all(post, "event_changed", CONFIRMED, changes=changes)
 
 
 def event_cancelled(post: Post, reason: str) -> None:

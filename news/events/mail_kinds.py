@@ -3,20 +3,16 @@
 from typing import Any
 
 from django.conf import settings
-from django.template import Variable
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
+from members.mail_kinds import given
 from news.mail_kinds import EXAMPLE, LINK, SUMMARY
 from news.models import Registration
 
 REGISTERED = _("You received this email because this address was used to register for the event.")
 NEW_ENTRY = _("Open the attached file to update your calendar. If it then shows the event twice, delete the old entry.")
-
-
-def given(name: str, meaning: Any, example: Any, path: str, *, required: bool = False) -> Placeholder:
-    return Placeholder(name, meaning, example, Variable(path).resolve, required=required)
 
 
 def people(context: Context) -> str:

@@ -33,8 +33,6 @@ class Registrant(NamedTuple):
 
     def known_name(self) -> str:
         """What the form begins with, so that one press will do."""
-        if self.name:
-            return self.name
         if (account := self.account()) and account.get_full_name():
             return account.get_full_name()
         member = Member.objects.public().filter(contact_email__iexact=self.email).first()

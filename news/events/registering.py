@@ -88,28 +88,23 @@ def namesakes(post: Post, row: Registration) -> QuerySet[Registration]:
 
 
 def enter(post: Post, rows: list[Registration]) -> list[Registration]:
-    """People of one address join the waiting list, from which the free places are filled; once the event has begun, they are
-    present. Returns them as they are then.
-    """
-    fill_places(post)  # so that no place below goes to anybody else, who would not be told
-    has_begun = post.has_begun
-    for row in rows:
-        row.post, row.status, row.attended = post, State.WALK_IN if has_begun else State.WAITING, has_begun
+    """People of one address get the free places, and the rest wait; once the event has begun, they are present."""
+    has_begun, free = post.has_begun, post.free_places()
+    for turn, row in enumerate(rows):
+        status = State.COMING if free is None or turn < free else State.WAITING
+        row.post, row.status, row.attended = post, State.WALK_IN if has_begun else status, has_begun
+        row.changed_at = timezone.now()
         row.save()
     if not has_begun:
-        fill_places(post, is_told=False)
-    entered = list(post.registrations.filter(pk__in=[row.pk for row in rows]))
-    if not has_begun:
-        emails.registered(post, entered)
-    return entered
+        emails.registered(post, rows)
+    return rows
 
 
-def fill_places(post: Post, is_told: bool = True) -> list[Registration]:
-    """Give the free places to those who have waited longest; returns them. The caller holds the post."""
+def fill_places(post: Post) -> list[Registration]:
+    """Give the free places to those who have waited longest, and tell them; returns them. The caller holds the post."""
     next_ones = list(post.registrations.waiting()[: post.free_places()]) if post.is_ahead else []
     set_status(next_ones, State.COMING)
-    if is_told:
-        emails.moved_up(post, next_ones)
+    emails.moved_up(post, next_ones)
     return next_ones
 
 
@@ -160,8 +155,9 @@ def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registra
 def call_off(post: Post, reason: str) -> None:
     """Cancel the event for good. Its page stays and says so; the registrations stay as a record."""
     post = locked(post.pk)
-    post.cancelled_at, post.sequence = timezone.now(), post.sequence + 1
+    post.cancelled_at = timezone.now()
     post.save()
+    post.raise_sequence()
     recall(post)
     emails.event_cancelled(post, reason)
 

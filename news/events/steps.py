@@ -22,11 +22,8 @@ from news.models.registration import NAME_LENGTH, RegistrationQuerySet
 
 def recipients(rows: Iterable[Registration]) -> list[Recipient]:
     """Each address once, with all the people whom it has named."""
-    by_address: dict[str, list[Registration]] = {}
-    for row in rows:
-        by_address.setdefault(row.email, []).append(row)
-    by_address.pop("", None)
-    return willing("", (Recipient(to, its[-1].language, ", ".join(map(str, its))) for to, its in by_address.items()))
+    people = emails.by_address(rows)
+    return willing("", (Recipient(to, its[-1].language, ", ".join(map(str, its))) for to, its in people.items()))
 
 
 def unreachable(rows: Iterable[Registration]) -> list[str]:
