@@ -51,6 +51,9 @@ import members.privacy.erasure
 import members.privacy.tables
 import members.retention
 import news.admin
+import news.calls.mail_kinds
+import news.calls.reports
+import news.calls.upkeep
 import news.cluster_file
 import news.erasure
 import news.events.admin
@@ -178,12 +181,13 @@ log.TRAILS += [
 ]
 members.desk.renaming.TITLED += news.start_page.SEARCHED
 members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
+members.desk.merging.PREPARATIONS += [news.calls.upkeep.join_answers]
 
 # Reports, and the month's email
 
 month.COUNTED += [*applications.desk.reports.COUNTED, *members.desk.reports.COUNTED]
 tables.YEAR += [*members.desk.reports.YEAR, tables.IN_FIGURES, *applications.desk.reports.YEAR]
-tables.FIGURES += [members.desk.reports.figures, news.events.reports.figures]
+tables.FIGURES += [members.desk.reports.figures, news.events.reports.figures, news.calls.reports.figures]
 tables.READINESS += [*members.desk.reports.READINESS, *applications.desk.reports.READINESS]
 
 # Emails: their kinds in the order in which the coordinator sees them, and what they can be about
@@ -195,6 +199,7 @@ kinds.KINDS |= {
         *applications.mail_kinds.KINDS,
         *news.mail_kinds.KINDS,
         *news.events.mail_kinds.KINDS,
+        *news.calls.mail_kinds.KINDS,
         *cluster_portal.mail.mail_kinds.KINDS,
         *cluster_portal.operations.mail_kinds.KINDS,
     ]
@@ -218,6 +223,8 @@ generation.SCHEDULED_CHANGES += [
     # An event's registration closes, it begins, it ends
     "(SELECT max(moment) FROM news_post, unnest(ARRAY[starts_at, ends_at,"
     " (last_day + 1)::timestamp AT TIME ZONE 'Europe/Vilnius']) moment WHERE is_event AND moment <= %s)",
+    # A call closes
+    "(SELECT max(answer_by) FROM news_post WHERE is_call AND answer_by < (%s::timestamptz AT TIME ZONE 'Europe/Vilnius')::date)",
 ]
 
 # People: where a log-in leads, and what is kept of them, for the download and the erasing
@@ -227,10 +234,14 @@ members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
     "is_voter": "ballots:list",
     "is_representative": "my-organisation",
 }
-members.people.addresses.MOVED_ALONG += [Subscription.objects.move, news.events.registering.change_address]
+members.people.addresses.MOVED_ALONG += [
+    Subscription.objects.move,
+    news.events.registering.change_address,
+    news.calls.upkeep.change_address,
+]
 members.privacy.erasure.HOOKS += applications.erasure.HOOKS
 members.privacy.tables.TABLES += [*applications.erasure.TABLES, *news.erasure.TABLES]
-members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER]
+members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER, news.erasure.OF_MEMBER]
 members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
     **applications.erasure.WITHOUT_PERSONAL_DATA,
     **news.erasure.WITHOUT_PERSONAL_DATA,

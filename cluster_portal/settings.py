@@ -212,6 +212,7 @@ CELERY_BEAT_SCHEDULE = {
             "members.tasks.forget_log_ins",
             "members.tasks.forget_sessions",
             "news.tasks.forget_unconfirmed",
+            "news.tasks.remind_of_calls",
         ],
     }.items()
     for task in tasks

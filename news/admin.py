@@ -1,10 +1,12 @@
 """News posts at the desk: the text and its picture, a preview, and the steps to the public and back."""
 
 from datetime import datetime
+from http import HTTPStatus
 from typing import Any
 from urllib.parse import urlencode
 
 from django.contrib import admin, messages
+from django.contrib.auth.models import AnonymousUser
 from django.db.models import QuerySet
 from django.forms.widgets import Script
 from django.http import Http404, HttpRequest, HttpResponse
@@ -12,16 +14,19 @@ from django.shortcuts import redirect, render
 from django.urls import URLPattern, path, reverse
 from django.utils import timezone, translation
 from django.utils.formats import date_format
-from django.utils.translation import gettext, ngettext, pgettext
+from django.utils.text import Truncator
+from django.utils.translation import gettext, gettext_noop, ngettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import key_of
 from cluster_portal.desk.permissions import DeskArea, works_on
+from cluster_portal.desk.steps import Step
 from cluster_portal.mail.models import OutgoingMail
 from members.permissions import signed_in
 from news import emails
-from news.events.desk import EventPages, as_announced
-from news.forms import EVENT_FIELDS, PostForm, PublishForm
+from news.calls.desk import CallPages, answers, as_called, keep_emails_true
+from news.events.desk import EventPages, as_announced, attendees
+from news.forms import CALL_FIELDS, EVENT_FIELDS, LATER_FIELDS, PostForm, PublishForm
 from news.models import Post, PostQuerySet
 from news.pictures import remove_unshown
 from news.views import post_context
@@ -37,21 +42,39 @@ class StateFilter(admin.SimpleListFilter):
             ("draft", _("draft")),
             ("scheduled", _("scheduled")),
             ("published", _("published")),
+            ("members", _("for members only")),
             ("events", _("events")),
+            ("calls", _("calls for partners")),
+            ("projects", _("joint projects")),
         ]
 
     def queryset(self, request: HttpRequest, queryset: Any) -> Any:
-        if self.value() == "draft":
-            return queryset.filter(status=Post.Status.DRAFT)
-        if self.value() == "events":
-            return queryset.filter(is_event=True)
-        if self.value() == "scheduled":
-            return queryset.hidden().filter(status=Post.Status.PUBLISHED)
-        return queryset.published() if self.value() == "published" else queryset
+        return {
+            "draft": queryset.filter(status=Post.Status.DRAFT),
+            "scheduled": queryset.scheduled(),
+            "published": queryset.live(),
+            "members": queryset.filter(members_only=True),
+            "events": queryset.filter(is_event=True),
+            "calls": queryset.filter(is_call=True),
+            "projects": queryset.joint_projects(),
+        }.get(self.value() or "", queryset)
+
+
+def is_for_every_member(post: Post) -> bool:
+    """Whether emailing it to all members is the usual thing."""
+    return not post.matching_members().exists() if post.takes_answers else post.is_open or post.members_only
+
+
+def who_sees(post: Post) -> str:
+    if post.members_only:
+        return gettext("Only members’ representatives see it, after logging in. Subscribers from outside get no email.")
+    if post.documents.exists():
+        return gettext("Everyone sees it in the news, on the home page and in the feed, and can open its files.")
+    return gettext("Everyone sees it in the news, on the home page and in the feed.")
 
 
 @admin.register(Post)
-class PostAdmin(EventPages):
+class PostAdmin(EventPages, CallPages):
     """A draft is written, published and unpublished by steps, each with a page that says what it does."""
 
     section = "news"
@@ -63,28 +86,39 @@ class PostAdmin(EventPages):
     search_fields = ["title_lt", "title_en"]
     search_help_text = _("Search by title")
     autocomplete_fields = ["member"]
-    texts: Any = [
-        (None, {"fields": ["title_lt", "summary_lt", "body_lt", "picture", "picture_alt_lt"]}),
-        (None, {"fields": EVENT_FIELDS, "classes": ["desk-event"]}),
-        (_("English"), {"fields": ["title_en", "summary_en", "body_en", "picture_alt_en"], "classes": ["collapse"]}),
-    ]
+    english = (
+        _("English"),
+        {"fields": ["title_en", "summary_en", "body_en", "picture_alt_en"], "classes": ["collapse"]},
+    )
     corrections = (_("Corrections"), {"fields": ["corrections_lt", "corrections_en"], "classes": ["collapse"]})
     actions = ["publish", "take_back"]
 
     class Media:
-        js = [Script("js/post.js", defer=True)]
+        js = [Script("js/post.js", defer=True), Script("js/forms.js", defer=True)]
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """Those of the reports as well."""
         return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
 
     def get_fieldsets(self, request: HttpRequest, obj: Post | None = None) -> Any:
-        """Readers are told of corrections to what they may have read."""
-        was_read = obj and (obj.corrections_lt or Post.objects.published().filter(pk=obj.pk).exists())
+        """Readers are told of corrections to what they may have read; a call is closed, and has an outcome, once it is out."""
+        was_read = obj and (obj.corrections_lt or Post.objects.live().filter(pk=obj.pk).exists())
+        was_out = obj and (was_read or obj.is_closed_early or obj.outcome)
+        files = ["removed_files", "new_files"] if obj and obj.documents.exists() else ["new_files"]
         # Choosing a member is looking through the register.
         about = ["member", "slug"] if works_on(request.user, DeskArea.MEMBERS) else ["slug"]
         more = (_("More"), {"fields": about, "classes": ["collapse"]})
-        return [*self.texts, *([self.corrections] if was_read else []), more]
+        return [
+            (
+                None,
+                {"fields": ["title_lt", "summary_lt", "body_lt", "picture", "picture_alt_lt", *files, "members_only"]},
+            ),
+            (None, {"fields": EVENT_FIELDS, "classes": ["desk-event"]}),
+            (None, {"fields": [*CALL_FIELDS, *(LATER_FIELDS if was_out else [])], "classes": ["desk-call"]}),
+            self.english,
+            *([self.corrections] if was_read else []),
+            more,
+        ]
 
     def has_delete_permission(self, request: HttpRequest, obj: Post | None = None) -> bool:
         """Drafts may go; what is public is unpublished first."""
@@ -99,8 +133,12 @@ class PostAdmin(EventPages):
         """A draft has no such time: the one that it was planned for, or begun at, reads as if it would still appear then."""
         return None if post.status == Post.Status.DRAFT else post.published_at
 
-    @admin.display(description=_("event"), ordering="starts_at")
+    @admin.display(description=_("event or call"), ordering="starts_at")
     def event_day(self, post: Post) -> Any:
+        if post.is_call and post.takes_answers:
+            return gettext("Answers until %(day)s") % {"day": post.answer_by}
+        if post.is_call:
+            return Truncator(post.outcome).chars(80) or gettext("The call is closed")
         return (pgettext("event", "Cancelled") if post.cancelled_at else post.starts_at) if post.is_event else None
 
     def view_on_site(self, post: Post) -> str | None:
@@ -117,12 +155,43 @@ class PostAdmin(EventPages):
 
     # The page of a post
 
+    def render_change_form(self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any) -> Any:
+        """Those who have answered, as the post is stored: a form that was refused has written into its own copy."""
+        if stored := context["original"] and Post.objects.get(pk=context["original"].pk):
+            context |= {"event": stored, "attendees": attendees(stored), "answers": answers(stored)}
+        return super().render_change_form(request, context, *args, **kwargs)
+
+    def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
+        """The log says who took which step, and names nobody else: it is never erased."""
+        response = super().step_view(request, pk, step)
+        if response.status_code == HTTPStatus.FOUND:
+            with translation.override(None):
+                self.log_done(request, self.found(request, pk), str(step.title))
+        return response
+
     def save_model(self, request: HttpRequest, obj: Post, form: Any, change: bool) -> None:
         before = Post.objects.filter(pk=obj.pk).first()
         super().save_model(request, obj, form, change)
+        if form.save_files():
+            self.log_done(request, obj, gettext_noop("Files were added or removed."))
+        if before and not obj.is_hidden and obj.members_only != before.members_only:
+            self.change_readers(request, obj)
         if before and obj.is_event and form.has_changed():
             self.tell_of_change(request, obj, before)
+        if before and before.is_call:
+            obj.raise_sequence()
+            keep_emails_true(obj, before)
         remove_unshown([form.initial.get(name) or "" for name in ("body_lt", "body_en")])
+
+    def change_readers(self, request: HttpRequest, post: Post) -> None:
+        if post.members_only:
+            emails.recall_from_outsiders(post)
+            words = gettext(
+                "Only members see the post now. Copies that others made while it was public cannot be recalled."
+            )
+        else:
+            words = gettext("Everyone sees the post now, with its pictures and files.")
+        messages.warning(request, words)
 
     def get_deleted_objects(self, objs: Any, request: HttpRequest) -> Any:
         """A draft's registrations go with it, though nobody may delete them by themselves."""
@@ -136,6 +205,8 @@ class PostAdmin(EventPages):
         """The post's page in the language of the button; the chosen picture waits in the form until something is saved."""
         if "picture" in request.FILES:
             messages.info(request, gettext("The chosen picture is put into the text once the post is saved."))
+        if "new_files" in request.FILES:
+            messages.info(request, gettext("The chosen files are listed once the post is saved."))
         record.updated_at = timezone.now()  # as saving would set it
         return self.page(request, record, request.POST["_preview"])
 
@@ -145,7 +216,9 @@ class PostAdmin(EventPages):
 
     def page(self, request: HttpRequest, post: Post, language: str, **context: Any) -> HttpResponse:
         with translation.override("en" if language == "en" else "lt"):
-            return render(request, "news/preview.html", {**post_context(post), "is_preview": True, **context})
+            return render(
+                request, "news/preview.html", {**post_context(post, AnonymousUser()), "is_preview": True, **context}
+            )
 
     def response_add(self, request: HttpRequest, obj: Post, post_url_continue: str | None = None) -> HttpResponse:
         return self.next_step(request, obj) or super().response_add(request, obj, post_url_continue)
@@ -185,8 +258,8 @@ class PostAdmin(EventPages):
         readers = sum(emails.to_be_mailed(post, is_mailed=True, to_members=False) for post in hidden)
         members = sum(emails.to_be_mailed(post, is_mailed=False, to_members=True) for post in hidden)
         data = request.POST if request.method == "POST" else None
-        planned = next((post for post in hidden if post.status == Post.Status.PUBLISHED), None)
-        chosen: dict[str, Any] = {"to_members": any(post.is_open for post in hidden)}
+        planned = next((post for post in hidden if post.status != Post.Status.DRAFT), None)
+        chosen: dict[str, Any] = {"to_members": any(map(is_for_every_member, hidden))}
         if planned:
             chosen = {
                 "at": planned.published_at,
@@ -205,7 +278,8 @@ class PostAdmin(EventPages):
             return self.publish_now(request, posts, **form.cleaned_data)
         sentences = [
             *(as_announced(post) for post in hidden if post.is_event),
-            gettext("Everyone sees it in the news, on the home page and in the feed."),
+            *(sentence for post in hidden if post.is_call for sentence in as_called(post)),
+            *dict.fromkeys(map(who_sees, hidden)),
             gettext("You can unpublish it at any time, but emails already sent cannot be recalled."),
         ]
         lacking = [
@@ -214,7 +288,7 @@ class PostAdmin(EventPages):
             for post in hidden
             if post.untranslated
         ]
-        public = [] if hidden else [gettext("It is public already.")]
+        public = [] if hidden else [gettext("It is published already.")]
         return self.step(
             request, posts, gettext("Publish"), [*sentences, *lacking], form=form, obstacles=public,
             other_buttons=[("_test", gettext("Send me a test"))],
@@ -223,7 +297,7 @@ class PostAdmin(EventPages):
     def publish_now(
         self, request: HttpRequest, posts: PostQuerySet, at: Any, is_mailed: bool = True, to_members: bool | None = None
     ) -> HttpResponse:
-        """Those of the posts that the public does not see yet. When they appear, `tasks.mail_new_posts` emails the subscribers and,
+        """Those of the posts that have not appeared. When they appear, `tasks.mail_new_posts` emails the subscribers and,
         if `to_members`, the members; None leaves that as it was chosen before.
         """
         published = list(posts.hidden().select_for_update(of=("self",)))
@@ -234,7 +308,7 @@ class PostAdmin(EventPages):
             post.save()
         count = len(published)
         mails = sum(
-            emails.to_be_mailed(post, is_mailed=post.is_mailed, to_members=bool(post.to_members_by))
+            emails.to_be_mailed(post, is_mailed=post.is_mailed, to_members=bool(post.to_members_by), to_matching=True)
             for post in published
         )
         if at:
@@ -254,7 +328,7 @@ class PostAdmin(EventPages):
     def unpublish_view(self, request: HttpRequest) -> HttpResponse:
         """GET says what taking the posts back does, POST does it."""
         posts = self.chosen(request)
-        drafts = posts.filter(status=Post.Status.PUBLISHED)
+        drafts = posts.exclude(status=Post.Status.DRAFT)
         if request.method == "POST":
             drafts = drafts.select_for_update(of=("self",))
         words = gettext("People have registered for “%(title)s”. Cancel the event first, so that they are told.")
@@ -284,7 +358,7 @@ class PostAdmin(EventPages):
                 mailed,
             )
             sentences.append(text % {"count": mailed})
-        already = [] if posts.filter(status=Post.Status.PUBLISHED) else [gettext("It is a draft already.")]
+        already = [] if drafts else [gettext("It is a draft already.")]
         return self.step(request, posts, gettext("Unpublish"), sentences, obstacles=already + expected)
 
     def step(self, request: HttpRequest, posts: PostQuerySet, title: str, sentences: list[str], **context: Any) -> Any:

@@ -15,6 +15,11 @@ PAGE_SIZE = 12
 router = Router(tags=["news"])
 
 
+class CallOut(Schema):
+    last_day: date  # to answer
+    is_open: bool
+
+
 class PostOut(Schema):
     slug: str
     title: str
@@ -23,6 +28,7 @@ class PostOut(Schema):
     published_at: datetime
     updated_at: datetime
     member: str | None  # slug of the member that the post is about
+    call: CallOut | None  # where the post is a call for partners
     url: str
 
 
@@ -50,6 +56,7 @@ def list_posts(
                 "published_at": post.published_at,
                 "updated_at": post.updated_at,
                 "member": post.member.slug if post.member and post.member.status == "active" else None,
+                "call": {"last_day": post.answer_by, "is_open": post.takes_answers} if post.is_call else None,
                 "url": settings.SITE_URL + post.get_absolute_url(),
             }
             for post in found["results"]

@@ -10,7 +10,7 @@ from uuid import uuid4
 from django.conf import settings
 from django.core import signing
 from django.db import transaction
-from django.db.models import CharField, Value
+from django.db.models import CharField, QuerySet, Value
 from django.db.models.functions import Cast, Concat, Lower
 from django.urls import reverse
 from django.utils import timezone, translation
@@ -27,18 +27,18 @@ from cluster_portal.mail.models import (
     OutgoingMailQuerySet,
     Subscription,
 )
-from cluster_portal.mail.outbox import Recipient, queue_mails, willing
+from cluster_portal.mail.outbox import Recipient, queue_mails, willing, without_repeats
 from cluster_portal.mail.words import Words, filled, sendable
 from members.mailings import MailingRefused, new_mailing, reach, send
 from members.models import Mailing, Member, User
-from news.events.people import Registrant
 from news.models import Post
+from news.respondents import Respondent
 
 SALT = "news.subscription"
 TOPIC = "subscription"
 UNCONFIRMED_REGISTRATION = "registration"  # the other topic of emails to an address that a stranger has typed
 NEWS_POST = "news/emails/news_post"
-INVITATION = "news/emails/invitation"
+INVITATION, CALL = "news/emails/invitation", "news/emails/call"
 SUBJECT_LENGTH = 200  # of an email to members
 DAY = 24 * 3600  # seconds
 LINK_VALID = 7 * DAY
@@ -80,31 +80,52 @@ def news_post(post: Post, put: Callable[..., None] = queue_mails) -> None:
     """
     put(
         key=post.topic,
-        recipients=subscribers(),
+        recipients=subscribers(post),
         template=NEWS_POST,
-        context={"post": post, "link": absolute("news:detail", post.slug)},
+        context={"post": post, "link": post.emailed_link},
         topic=post.topic,
     )
 
 
+def invitation_to(post: Post) -> str:
+    """The kind of the email that asks for an answer; empty where the post takes none now."""
+    return INVITATION if post.is_open else CALL if post.takes_answers else ""
+
+
 def to_subscribers(post: Post) -> None:
-    """Those who may register for its event are invited; the others get the usual email."""
-    if post.is_open:
-        invite(post, [to for to in subscribers() if Registrant(to.email.lower()).may_come(post)])
+    """Those who may answer are invited; the others get the usual email."""
+    if invitation_to(post):
+        is_for_all = post.is_event and post.admits_guests
+        invite(post, subscribers(post) if is_for_all else of_members(subscribers(post)))
     news_post(post)
+
+
+def of_members(people: list[Recipient]) -> list[Recipient]:
+    inside = Member.objects.email_addresses()
+    return [to for to in people if to.email.lower() in inside]
+
+
+def one_of_each(members: QuerySet[Member]) -> list[Recipient]:
+    """Those of the members' people who get the coordinator's emails, each in their own language."""
+    return reach(Mailing(text_lt="–", text_en="–"), members).recipients
+
+
+def to_matching(post: Post) -> None:
+    """An open call, to the members that offer what it concerns."""
+    if post.takes_answers:
+        invite(post, one_of_each(post.matching_members()), Announcement.MAILINGS)
 
 
 def to_members(post: Post, by: User) -> None:
     """To one person of each member, in the words of the email to the subscribers and the post's languages."""
-    if post.is_open:
-        in_both = Mailing(text_lt=post.title_lt, text_en=post.title_lt)  # everybody is invited in their own language
-        return invite(post, reach(in_both, Member.objects.public()).recipients, Announcement.MAILINGS)
+    if invitation_to(post):
+        return invite(post, one_of_each(Member.objects.public()), Announcement.MAILINGS)
     kind = KINDS[NEWS_POST]
     typed: dict[str, str] = {}
     for language, words in sendable(kind, dict(settings.LANGUAGES)).items():
         if getattr(post, f"title_{language}"):
             with translation.override(language):
-                about = {"post": post, "link": absolute("news:detail", post.slug)}
+                about = {"post": post, "link": post.emailed_link}
                 # A curly bracket would be a placeholder.
                 values = {one.name: re.sub("[{}]", "", str(one.value(about))) for one in kind.placeholders}
             typed |= {
@@ -116,14 +137,13 @@ def to_members(post: Post, by: User) -> None:
 
 
 def invite(post: Post, people: list[Recipient], announcement: str = Announcement.NEWS) -> None:
-    """To an event, each by a link of their own that registers without a log-in; as subscribers, or as members' people."""
-    mailed = {*mails_about(post).values_list(Lower("to"), flat=True)}  # no link is written that nobody gets
-    people = [to for to in people if to.email.lower() not in mailed]
+    """To an event or a call, each by a link of their own that answers without a log-in; as subscribers, or as members' people."""
+    people = not_yet_told(post, people)  # no link is written that nobody gets
     reason = KINDS[INVITATION if announcement == Announcement.NEWS else "members/emails/mailing"].reason
     queue_mails(
         key=post.topic,
-        recipients=[to._replace(alone={"link": Registrant(to.email.lower()).link(post)}) for to in people],
-        template=INVITATION,
+        recipients=[to._replace(alone={"link": Respondent(to.email.lower()).link(post)}) for to in people],
+        template=CALL if post.is_call else INVITATION,
         context={"post": post, "got_because": reason},
         topic=post.topic,
         confidential=True,
@@ -132,7 +152,7 @@ def invite(post: Post, people: list[Recipient], announcement: str = Announcement
 
 
 def renew_invitations(post: Post) -> None:
-    """Write those that have not left again, with the event's new time or venue."""
+    """Write those that have not left again, with the event's new time or venue, or the call's new terms."""
     waiting = mails_about(post).filter(status=OutgoingMail.Status.QUEUED, confidential=True)
     old = list(waiting.select_for_update(skip_locked=True))
     give_up(OutgoingMail.objects.filter(pk__in=[mail.pk for mail in old]))
@@ -142,20 +162,27 @@ def renew_invitations(post: Post) -> None:
         )
 
 
-def subscribers() -> list[Recipient]:
-    """Who wants the news, those with an account in its language."""
+def subscribers(post: Post) -> list[Recipient]:
+    """Who wants the news and may read this post, those with an account in its language."""
     subscribers = dict(Subscription.objects.wanting(Announcement.NEWS).values_list("address", "language"))
     subscribers |= dict(User.objects.filter(email__in=subscribers).values_list("email", "language"))
-    return [Recipient(address, language) for address, language in subscribers.items()]
+    people = [Recipient(address, language) for address, language in subscribers.items()]
+    return of_members(people) if post.members_only else people
 
 
-def to_be_mailed(post: Post, *, is_mailed: bool, to_members: bool) -> int:
+def not_yet_told(post: Post, people: list[Recipient]) -> list[Recipient]:
+    mailed = {*mails_about(post).values_list(Lower("to"), flat=True)}
+    return [to for to in without_repeats(people) if to.email.lower() not in mailed]
+
+
+def to_be_mailed(post: Post, *, is_mailed: bool, to_members: bool, to_matching: bool = False) -> int:
     """How many people will get an email about the post when it appears: those who have not got one before."""
-    people = willing(Announcement.NEWS, subscribers()) if is_mailed else []
+    people = willing(Announcement.NEWS, subscribers(post)) if is_mailed else []
     if to_members:
         people += reach(Mailing(text_lt=post.title_lt), Member.objects.public()).recipients
-    mailed = mails_about(post).values_list(Lower("to"), flat=True)
-    return len({to.email.lower() for to in people}.difference(mailed))
+    if to_matching and post.takes_answers:
+        people += one_of_each(post.matching_members())
+    return len(not_yet_told(post, people))
 
 
 def mails_about(post: Post) -> OutgoingMailQuerySet:
@@ -168,6 +195,12 @@ def recall(post: Post) -> int:
     return give_up(mails_about(post).filter(announcement__in=[Announcement.NEWS, Announcement.MAILINGS]))
 
 
+def recall_from_outsiders(post: Post) -> int:
+    """The same for those who may read it no longer, now that it is for members only."""
+    mails = mails_about(post).filter(announcement=Announcement.NEWS).alias(address=Lower("to"))
+    return give_up(mails.exclude(address__in=Member.objects.email_addresses()))
+
+
 def give_up(mails: OutgoingMailQuerySet) -> int:
     """Those that have not left are discarded and free their keys, since they may be written again; returns how many."""
     count = mails.recall()
@@ -177,7 +210,7 @@ def give_up(mails: OutgoingMailQuerySet) -> int:
 
 def send_test(post: Post, person: User) -> None:
     """The email about the post to one person, in both languages; its links lead to the preview at the desk."""
-    kind = KINDS[INVITATION if post.is_open else NEWS_POST]
+    kind = KINDS[invitation_to(post) or NEWS_POST]
     for language, words in sendable(kind, dict(settings.LANGUAGES)).items():
         with translation.override(language):
             subject = _("Test: %(subject)s") % {"subject": words.subject}

@@ -7,12 +7,14 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.erased import FORGOTTEN
+from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import forget_mails
 from cluster_portal.operations.retention import Rule
-from members.privacy.tables import Kept, addressed
+from members.privacy.tables import Excerpt, Kept, addressed
+from news.calls import upkeep
 from news.events import emails
 from news.events.registering import erase
-from news.models import Registration
+from news.models import CallAnswer, Registration
 
 
 def old_registrations(kept: timedelta) -> QuerySet[Registration]:
@@ -22,15 +24,24 @@ def old_registrations(kept: timedelta) -> QuerySet[Registration]:
     return Registration.objects.filter(is_old).exclude(name="")
 
 
+def old_answers(kept: timedelta) -> QuerySet[CallAnswer]:
+    """Likewise those to calls whose last day was so long ago."""
+    before = timezone.now() - kept
+    is_old = Q(post__answer_by__lt=before.date()) | Q(post__is_call=False, changed_at__lt=before)
+    return CallAnswer.objects.filter(is_old).exclude(email="", text="")
+
+
 def erase_old(kept: timedelta) -> int:
-    """The outbox forgets to whom it wrote so long ago as well, also about events that have been deleted."""
-    forget_mails(emails.mails_to_registered().filter(created_at__lt=timezone.now() - kept), FORGOTTEN)
-    return erase(old_registrations(kept))
+    """The outbox forgets to whom it wrote so long ago as well, also about posts that have been deleted."""
+    mails = emails.mails_to_registered() | OutgoingMail.objects.filter(key__startswith="call:")
+    forget_mails(mails.filter(created_at__lt=timezone.now() - kept), FORGOTTEN)
+    return erase(old_registrations(kept)) + upkeep.erase(old_answers(kept))
 
 
 def forget(address: str) -> int:
-    """For a guest, who has no account to erase."""
-    return erase(Registration.objects.filter(email=address.lower()))
+    """For a guest or a member's contact person, who has no account to erase."""
+    theirs = Q(email=address.lower())
+    return erase(Registration.objects.filter(theirs)) + upkeep.erase(CallAnswer.objects.filter(theirs))
 
 
 TABLES = [
@@ -38,14 +49,29 @@ TABLES = [
         "registrations", "news.Registration", _("Your registrations for events"),
         "created_at post__title_lt name email member__name organisation status attended", addressed("email"),
         erase=lambda user: erase(Registration.objects.filter(addressed("email")(user))),
-    )
+    ),
+    Kept(
+        "call_answers", "news.CallAnswer", _("Your answers to calls"),
+        "changed_at post__title_lt member__name name email text is_shared is_withdrawn", addressed("email"),
+        erase=lambda user: upkeep.erase(CallAnswer.objects.filter(addressed("email")(user))),
+    ),
 ]  # fmt: skip
+OF_MEMBER = Excerpt(
+    "call_answers",
+    "news.CallAnswer",
+    _("Answers to calls"),
+    "changed_at post__title_lt text is_shared is_withdrawn",
+    "member",
+)
 WHY = "Who is to email a post to the members is in no history, and forgotten once it is done."
-WITHOUT_PERSONAL_DATA = dict.fromkeys(["news.Post", "news.PostEvent"], WHY)
+WITHOUT_PERSONAL_DATA = {
+    **dict.fromkeys(["news.Post", "news.PostEvent"], WHY),
+    "news.Document": "A file of the coordinator's, who takes it off its post.",
+}
 RULES = [
     Rule(
-        "registrations", _("Registrations for events"),
-        _("Counted from the end of the event. Names and addresses are erased; how many came, and from which members, stays."),
-        730, 30, 3650, lambda kept: old_registrations(kept).count(), erase_old,
+        "registrations", _("Registrations for events and answers to calls"),
+        _("Counted from the end of the event or call. Names, addresses and answers are erased; which members took part stays."),
+        730, 30, 3650, lambda kept: old_registrations(kept).count() + old_answers(kept).count(), erase_old,
     )
 ]  # fmt: skip

@@ -8,6 +8,7 @@ from django.contrib.auth.decorators import login_not_required
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.feedgenerator import Atom1Feed
 from django.utils.http import http_date
 from django.utils.translation import get_language, gettext
@@ -34,7 +35,8 @@ def feed(request: HttpRequest) -> HttpResponse:
         feed_copyright=f"{licence.label}, {licence.url}",
     )
     for post in Post.objects.published()[:20]:
-        facts = render_to_string("news/events/facts.html", {"post": post}) if post.is_event else ""
+        facts = render_to_string("news/facts.html", {"post": post}).strip()
+        closed = [post.closes_at] if post.is_call and post.closes_at <= timezone.now() else []  # readers fetch it again
         news.add_item(
             title=post.title,
             link=site + post.get_absolute_url(),
@@ -43,7 +45,7 @@ def feed(request: HttpRequest) -> HttpResponse:
             # A tag URI (RFC 4151) that outlives a changed slug, title or scheme
             unique_id=f"tag:{urlsplit(site).hostname},2026:news/{language}/{post.pk}",
             pubdate=post.published_at,
-            updateddate=max(post.published_at, post.updated_at),
+            updateddate=max(post.published_at, post.updated_at, *closed),
         )
     changed = http_date(news.latest_post_date().timestamp())
     return HttpResponse(news.writeString("utf-8"), news.content_type, headers={"Last-Modified": changed})

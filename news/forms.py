@@ -10,19 +10,27 @@ from django import forms
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.utils import timezone
+from django.utils.html import format_html
 from django.utils.translation import gettext, ngettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.editing import EditForm, SeenForm, digests
+from cluster_portal.base.uploads.attachments import size_limit
 from cluster_portal.base.uploads.pictures import KeepsPicture
+from members.models import Tag
+from members.organisation.forms import TagsField
+from news.calls.checks import call_faults
+from news.documents import DocumentsField, refuse_too_many
 from news.events.checks import event_faults
-from news.models import TEXTS, Post
+from news.models import TEXTS, Document, Post
 from news.pictures import fitting, keep_picture, put_into, refuse_missing
 from news.text import refuse_foreign_pictures
 
 EVENT_FIELDS = ("is_event", "starts_at", "ends_at", "venue", "online_url", "places", "last_day", "admits_guests")
+CALL_FIELDS = ("is_call", "answer_by", "offers", "shares_answers")
+LATER_FIELDS = ("is_closed_early", "outcome")  # of a call that has appeared
 DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
 DATED = re.compile(r"\d{4}-\d\d-\d\d: ")
 
@@ -32,7 +40,7 @@ class PictureInput(KeepsPicture):
 
 
 class PostForm(EditForm):
-    """A post's texts, and a picture that is put into them; its address may be left to the portal."""
+    """A post's texts, a picture that is put into them, and its files; its address may be left to the portal."""
 
     picture = forms.FileField(
         label=_("Picture"),
@@ -47,24 +55,47 @@ class PostForm(EditForm):
         help_text=_("Needed with a picture: it is read out to those who cannot see it."),
     )
     picture_alt_en = forms.CharField(label=_("What the picture shows (English)"), max_length=200, required=False)
+    new_files = DocumentsField(label=_("Files"), required=False)
+    removed_files = forms.TypedMultipleChoiceField(
+        label=_("Attached files"),
+        help_text=_("Tick a file to remove it when you save."),
+        required=False,
+        coerce=int,
+        widget=forms.CheckboxSelectMultiple,
+    )
+    offers = TagsField(
+        label=_("Offers that it concerns"),
+        required=False,
+        help_text=_("Separate with commas. When you publish, the members that offer any of these are emailed."),
+    )
 
     class Meta:
         model = Post
         fields = (
             "title_lt", "title_en", "summary_lt", "summary_en", "body_lt", "body_en", "corrections_lt", "corrections_en",
-            *EVENT_FIELDS, "member", "slug",  # last, for it locks the table
+            "members_only", *EVENT_FIELDS, *CALL_FIELDS, *LATER_FIELDS, "member", "slug",  # last, for it locks the table
         )  # fmt: skip
         labels = {
             "title_lt": _("Title"),
             "summary_lt": _("Summary"),
             "body_lt": _("Text"),
             "is_event": _("People can come: an event with registration"),
+            "is_call": _("Members can answer: a call for partners"),
+            "is_closed_early": _("Close the call before its last day"),
         }
         widgets = {
             name: forms.Textarea(attrs={"rows": 3})
-            for name in ("summary_lt", "summary_en", "corrections_lt", "corrections_en")
+            for name in ("summary_lt", "summary_en", "corrections_lt", "corrections_en", "outcome")
         }
         help_texts = {
+            "members_only": _(
+                "Only members’ representatives see the post, its pictures and its files, after logging in."
+            ),
+            "shares_answers": _("They are told so before they answer. Answers that were given earlier stay private."),
+            "outcome": _(
+                "The joint project, bid or stand. Members read it on the call’s page, and the reports count it. Leave it empty "
+                "if nothing came of it."
+            ),
             "venue": _("The address and the room. Leave it empty if the event is online only."),
             "online_url": _("Shown only to those who have a place."),
             "places": _("If left empty, there is no limit."),
@@ -93,6 +124,21 @@ class PostForm(EditForm):
         self.fields["slug"].required = False
         for name in ("body_lt", "body_en"):
             self.fields[name].validators += [refuse_foreign_pictures, refuse_missing]
+        self.fields["new_files"].help_text = gettext(
+            "PDF, documents, workbooks or slides, up to %(size)s each. Whoever sees the post can open them."
+        ) % {"size": size_limit()}
+        self.documents = list(self.instance.documents.all()) if self.instance.pk else []
+        removed: Any = self.fields["removed_files"]
+        removed.choices = [
+            (one.pk, format_html('<a href="{}">{}</a>', one.get_absolute_url(), one.name)) for one in self.documents
+        ]
+        removed.valid_value = str.isdecimal  # what a colleague has removed meanwhile is no fault
+
+    def clean_offers(self) -> list[str]:
+        """Under the names that the directory has for them."""
+        typed = self.cleaned_data["offers"]
+        known = Tag.meant_by(typed)
+        return list(dict.fromkeys(known[name].name_lt if name in known else name for name in typed))
 
     def clean_picture(self) -> ContentFile | None:
         if not self.cleaned_data["picture"]:
@@ -110,9 +156,12 @@ class PostForm(EditForm):
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean()
         self.check_picture(cleaned)
-        if self.errors.keys().isdisjoint(EVENT_FIELDS):
-            for name, fault in event_faults(cleaned, self.instance).items():
-                self.add_error(name, fault)
+        typed = dict(cleaned)  # a fault takes its field out
+        for names, faults in ((EVENT_FIELDS, event_faults), (CALL_FIELDS, call_faults)):
+            if self.errors.keys().isdisjoint(names):
+                for name, fault in faults(typed, self.instance).items():
+                    self.add_error(name, fault)
+        self.check_files(cleaned)
         cleaned |= {name: dated(cleaned[name]) for name in ("corrections_lt", "corrections_en") if name in cleaned}
         if not cleaned.get("slug") and "slug" not in self.errors:
             lock_table(Post)
@@ -120,6 +169,29 @@ class PostForm(EditForm):
         if cleaned.get("body_en") and cleaned.get("corrections_lt") and not cleaned.get("corrections_en"):
             self.add_error("corrections_en", gettext("Write it in English as well: the post has an English text."))
         return cleaned
+
+    def full_clean(self) -> None:
+        """No page can fill in a file's input, so whoever has chosen files is told that they are gone."""
+        super().full_clean()
+        if self.errors and self.cleaned_data.get("new_files"):
+            self.add_error("new_files", gettext("Choose the files again: they were not saved."))
+
+    def check_files(self, typed: dict[str, Any]) -> None:
+        kept = [one for one in self.documents if one.pk not in typed.get("removed_files", [])]
+        try:
+            refuse_too_many(len(kept) + len(typed.get("new_files", [])))
+        except ValidationError as refusal:
+            self.add_error("new_files", refusal)
+
+    def save_files(self) -> bool:
+        """Once the post is saved; returns whether any came or went."""
+        post, typed = self.instance, self.cleaned_data
+        removed = [one for one in self.documents if one.pk in typed["removed_files"]]
+        for one in removed:
+            one.delete()
+        for file in typed["new_files"]:
+            Document(post=post).keep(*file)
+        return bool(removed or typed["new_files"])
 
     def check_picture(self, typed: dict[str, Any]) -> None:
         """A picture needs its description in each language of the post, and a description its picture."""
@@ -166,11 +238,13 @@ class PublishForm(SeenForm):
     prompts = {"at": DAY_AND_TIME}
 
     def __init__(self, posts: Iterable[Post], readers: int, members: int, *args: Any, **kwargs: Any) -> None:
-        state = json.dumps(digests({str(post.pk): values(post, TEXTS) for post in posts}))
+        state = json.dumps(digests({str(post.pk): values(post, [*TEXTS, "members_only", "offers"]) for post in posts}))
         super().__init__(*args, state=state, **kwargs)
         words = ngettext("Email it to %(count)d subscriber", "Email it to %(count)d subscribers", readers)
         self.fields["is_mailed"].label = words % {"count": readers}
         words = gettext("Email it to the members too, one person of each (recipients: %(count)d)")
+        if any(post.offers and post.takes_answers for post in posts):
+            words = gettext("Email it to all members, whatever they offer (recipients: %(count)d)")
         self.fields["to_members"].label = words % {"count": members}
         if not readers:
             del self.fields["is_mailed"]

@@ -3,7 +3,7 @@
 from django.template import Variable
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, EmailKind, Placeholder
+from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.topics import Topics
 from news.models import Post
@@ -16,6 +16,12 @@ SUMMARY = Placeholder(
     _("Makes precision metal parts."),
     lambda context: context["post"].summary or context["post"].beginning,
 )
+
+
+def page(context: Context) -> str:
+    """The post's, unless a test leads to its preview."""
+    return context.get("page") or context["post"].emailed_link()
+
 
 KINDS = [
     EmailKind(

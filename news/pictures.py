@@ -12,7 +12,7 @@ from django.db import models
 from django.utils.translation import gettext
 
 from cluster_portal.base.uploads.pictures import redrawn
-from news.models import Picture, Post
+from news.models import Picture, Post, PostQuerySet
 from news.text import SMALL_SIDE, pictures_in, small_copy
 
 LARGE_SIDE = 2 * SMALL_SIDE  # pixels, for screens with two in each of the page's
@@ -61,6 +61,12 @@ def shown() -> set[str]:
     folder = "/media/news/"
     posts = Post.objects.filter(models.Q(body_lt__contains=folder) | models.Q(body_en__contains=folder))
     return pictures_in(text for texts in posts.values_list("body_lt", "body_en") for text in texts)
+
+
+def is_shown(name: str, posts: PostQuerySet) -> bool:
+    """Whether one of these posts shows the picture of this name, or of which this is the small copy."""
+    large = name.replace("-small.webp", ".webp")
+    return posts.filter(models.Q(body_lt__contains=large) | models.Q(body_en__contains=large)).exists()
 
 
 def remove_unshown(texts: Iterable[str]) -> None:

@@ -1,14 +1,14 @@
 """What the start page of the desk shows of posts: what waits, what appears when, and what a search finds."""
 
-from django.db.models import Q, QuerySet, TextField, Value
-from django.db.models.functions import Concat
+from django.db.models import Case, DateTimeField, Q, QuerySet, TextField, Value, When
+from django.db.models.functions import Cast, Concat, Least
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.country.lt.search import bare
 from cluster_portal.desk.rows import Source
 from members.models import Member
-from news.models import Post, Registration
+from news.models import CallAnswer, Post, Registration
 
 PAGE = "admin:news_post_change"
 
@@ -22,10 +22,6 @@ def registrations_found(words: str) -> QuerySet:
     return rows.filter(Q(bare_name__contains=bare(Value(words))) | Q(email__icontains=words))
 
 
-def scheduled() -> QuerySet:
-    return Post.objects.filter(status=Post.Status.PUBLISHED, published_at__gt=timezone.now())
-
-
 def unticked() -> QuerySet:
     """Events that are over, with people on their list and nobody marked as present."""
     expected, present = Registration.objects.coming().exclude(name=""), Registration.objects.filter(attended=True)
@@ -33,7 +29,17 @@ def unticked() -> QuerySet:
     return over.filter(pk__in=expected.values("post")).exclude(pk__in=present.values("post"))
 
 
+def without_outcome() -> QuerySet:
+    """Closed calls in which somebody was interested."""
+    return Post.objects.live().closed_calls().filter(outcome="", pk__in=CallAnswer.objects.standing().values("post"))
+
+
 WAITING = [
+    Source(
+        "calls-closed", _("Closed calls"), lambda person: without_outcome(), PAGE, label="title_lt",
+        moment=Least(Cast("answer_by", DateTimeField()), Case(When(is_closed_early=True, then="updated_at"))),
+        hint=_("Write what came of it, or mark it as seen if nothing did"),
+    ),
     Source(
         "events-unticked", _("Events without attendance"), lambda person: unticked(), PAGE, label="title_lt",
         moment="ends_at", hint=_("Mark who was there: the yearly report counts them"),
@@ -50,15 +56,16 @@ WAITING = [
     ),
     Source(
         "posts-of-gone", _("Scheduled posts about organisations that are not active members"),
-        lambda person: scheduled().exclude(member=None).exclude(member__status=Member.Status.ACTIVE), PAGE,
+        lambda person: Post.objects.scheduled().exclude(member=None).exclude(member__status=Member.Status.ACTIVE), PAGE,
         label="title_lt", moment="updated_at", hint=_("Unpublish the post, or mark it as seen if it should appear"),
     ),
 ]  # fmt: skip
 DATES = [
-    Source("events", _("Event"), lambda person: Post.objects.published().upcoming(), PAGE, label="title_lt", moment="starts_at"),
+    Source("events", _("Event"), lambda person: Post.objects.live().upcoming(), PAGE, label="title_lt", moment="starts_at"),
+    Source("calls", _("Last day of a call"), lambda person: Post.objects.live().open_calls(), PAGE, label="title_lt", moment="answer_by"),
     Source(
         "posts-scheduled", _("Appears in the news"),
-        lambda person: scheduled(), PAGE,
+        lambda person: Post.objects.scheduled(), PAGE,
         label="title_lt", moment="published_at",
     ),
 ]  # fmt: skip

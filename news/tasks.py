@@ -6,6 +6,7 @@ from django.db.models import Q
 from django.utils import timezone
 
 from news import emails
+from news.calls import emails as call_emails
 from news.events import registering
 from news.models import Post
 
@@ -14,9 +15,9 @@ FRESH = timedelta(days=7)  # an older post, dated back or imported, is no news
 
 @shared_task
 def mail_new_posts() -> int:
-    """Email every post that has become public, once, to those who were chosen; returns how many posts."""
-    is_wanted = Q(is_mailed=True) | Q(to_members_by__isnull=False)
-    fresh = Post.objects.published().filter(
+    """Email every post that has appeared, once, to those who were chosen; returns how many posts."""
+    is_wanted = Q(is_mailed=True) | Q(to_members_by__isnull=False) | Q(is_call=True)
+    fresh = Post.objects.live().filter(
         is_wanted, mailed_at=None, cancelled_at=None, published_at__gt=timezone.now() - FRESH
     )
     mailed = 0
@@ -24,6 +25,7 @@ def mail_new_posts() -> int:
         with transaction.atomic():
             post = fresh.select_for_update(skip_locked=True, of=("self",)).filter(pk=pk).first()
             if post:
+                emails.to_matching(post)
                 if post.to_members_by:
                     emails.to_members(post, post.to_members_by)
                 if post.is_mailed:
@@ -37,6 +39,12 @@ def mail_new_posts() -> int:
 def remind_of_events() -> None:
     """Remind those who have a place at tomorrow's events."""
     registering.remind()
+
+
+@shared_task
+def remind_of_calls() -> None:
+    """Tell the coordinator of the calls that close in a week."""
+    call_emails.remind()
 
 
 @shared_task

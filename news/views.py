@@ -4,22 +4,26 @@ from typing import Any
 
 from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
+from django.contrib.auth.models import AnonymousUser
 from django.core.paginator import Paginator
 from django.db.models import Q
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404, render
 from django.urls import reverse
 from django.utils.translation import gettext
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.text.bilingual import text_language
+from cluster_portal.base.uploads.kept import attachment_response
+from cluster_portal.desk.entrance import asks_staff
 from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
-from members.models import Member
+from members.models import Member, User
+from news.calls import answering as calls
 from news.events import answering
 from news.events import views as events
-from news.events.people import Registrant
-from news.models import Post
+from news.models import Document, Post
+from news.respondents import logged_in
 from news.text import PICTURE
 
 PAGE_SIZE = 12
@@ -29,24 +33,32 @@ PAGE_SIZE = 12
 @require_safe
 @public_page("page")
 def post_list(request: HttpRequest) -> HttpResponse:
-    """Published posts, newest first, twelve a page; a page number out of range shows the nearest page."""
-    page = Paginator(Post.objects.published(), PAGE_SIZE).get_page(request.GET.get("page"))
-    return render(
-        request, "news/list.html", {"page_obj": page, "has_events": Post.objects.published().agenda().exists()}
-    )
+    """The posts that the visitor may read, newest first, twelve a page; a page number out of range shows the nearest page."""
+    posts = Post.objects.visible_to(request.user)
+    page = Paginator(posts, PAGE_SIZE).get_page(request.GET.get("page"))
+    return render(request, "news/list.html", {"page_obj": page, "has_events": posts.events_and_calls().exists()})
 
 
 @login_not_required
 @require_safe
 @public_page()
 def post_detail(request: HttpRequest, slug: str) -> HttpResponse:
-    """One published post with its neighbours in time; drafts and posts of the future answer 404."""
-    post = get_object_or_404(Post.objects.published().select_related("member__municipality"), slug=slug)
-    return render(request, "news/detail.html", post_context(post, answering.visitor(request)))
+    """One post with its neighbours in time; what the visitor may not read answers 404, as if it were not there."""
+    post = get_object_or_404(Post.objects.visible_to(request.user).select_related("member__municipality"), slug=slug)
+    return render(request, "news/detail.html", post_context(post, request.user))
 
 
-def post_context(post: Post, visitor: Registrant | None = None) -> dict[str, Any]:
-    """What the page of a post shows, in the current language."""
+@login_not_required
+@require_safe
+@asks_staff
+def post_file(request: HttpRequest, pk: int) -> HttpResponseBase:
+    file = get_object_or_404(Document, pk=pk, post__in=Post.objects.with_files_for(request.user))
+    return attachment_response(request, file)
+
+
+def post_context(post: Post, user: User | AnonymousUser) -> dict[str, Any]:
+    """What the page of a post shows this person, in the current language."""
+    posts, person = Post.objects.visible_to(user), logged_in(user)
     member = post.member if post.member and post.member.status == Member.Status.ACTIVE else None
     time, key = post.published_at, post.pk or 0  # none yet: the preview of a new post
     newer = Q(published_at__gt=time) | Q(published_at=time, pk__gt=key)
@@ -54,12 +66,14 @@ def post_context(post: Post, visitor: Registrant | None = None) -> dict[str, Any
     pictures = PICTURE.search(post.body)
     return {
         **({"shared_picture": (f"/media/{pictures[0]}", *pictures.groups())} if pictures else {}),
-        **(answering.panel(post, visitor) if post.is_event else {}),
+        **(answering.panel(post, person) if post.is_event else {}),
+        **(calls.panel(post, user, person) if post.is_call else {}),
+        "documents": list(post.documents.all()) if post.pk else [],
         "post": post,
         "linked_data": linked_data(post, member),
         "member": member,
-        "newer": Post.objects.published().filter(newer).order_by("published_at", "pk").first(),
-        "older": Post.objects.published().filter(older).first(),
+        "newer": posts.filter(newer).order_by("published_at", "pk").first(),
+        "older": posts.filter(older).first(),
     }
 
 

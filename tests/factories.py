@@ -20,7 +20,7 @@ from cluster_portal.base.required import required
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Area, Member, Municipality, Representative, User, VoterEvent, VoterNotice
 from members.people.voters import AT_ONCE, create_voter
-from news.models import Post
+from news.models import Document, Post
 
 PASSWORD = "klasteris-2020"
 numbers = count(1)
@@ -119,6 +119,21 @@ def event(slug: str = "mokymai", **fields) -> Post:
         "ends_at": start + timedelta(hours=3), "venue": "Kaunas", "admits_guests": True,
     }  # fmt: skip
     return Post.objects.create(slug=slug, is_event=True, starts_at=start, **{**usual, **fields})
+
+
+def call(slug: str = "stendas", **fields) -> Post:
+    """A published call that takes answers for ten more days."""
+    usual = {
+        "title_lt": "Stendas", "body_lt": "Tekstas", "status": "published", "published_at": timezone.now() - timedelta(hours=1),
+        "answer_by": timezone.localdate() + timedelta(days=10), "is_mailed": False,
+    }  # fmt: skip
+    return Post.objects.create(slug=slug, is_call=True, **{**usual, **fields})
+
+
+def document(post: Post, name: str = "Protokolas.pdf") -> Document:
+    file = Document(post=post)
+    file.keep(name, "application/pdf", ContentFile(b"%PDF-1.4 %%EOF"))
+    return file
 
 
 def application(applicant: User, **fields) -> Application:

@@ -40,12 +40,13 @@ from members.people import invitations
 from members.people.invitations import ask_for_access, token_of
 from members.people.voters import create_voter
 from news.emails import SALT
-from news.events.people import Registrant
 from news.events.registering import register
 from news.models import Post
+from news.respondents import Respondent
 from tests import factories
 
 pytestmark = pytest.mark.django_db
+PICTURE = "news/0123456789abcdef-10x10.webp"
 
 # Who asks, by what they have to do with the objects of the addresses: a draft, a member's page, a founders' ballot.
 PEOPLE = (
@@ -77,6 +78,8 @@ ACTION = {**ENTITLED, "voter": 302, "second voter": 302}  # a GET leads to the b
 LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "voter": 200}
 LINK_ACTION = {**LINK, "stranger": 302, "voter": 302}
 OWNERS_LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "owner": 200}  # likewise
+MEMBERS_PEOPLE = ("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS)
+FOR_MEMBERS = {**dict.fromkeys(PEOPLE, 404), **dict.fromkeys([*MEMBERS_PEOPLE, *STAFF, "news coordinator"], 200)}
 
 FOR_WATCHERS = dict.fromkeys(
     PEOPLE, 403
@@ -113,13 +116,23 @@ TABLE = {
     "search": ALL,
     "news:list": ALL,
     "news:detail": ALL,
+    "news:detail, for members": FOR_MEMBERS,
+    "news:file": ALL,
+    "news:file, for members": FOR_MEMBERS,
+    "news:file, of a draft": {**dict.fromkeys(PEOPLE, 404), **dict.fromkeys([*STAFF, "news coordinator"], 200)},
+    "media, for members": FOR_MEMBERS,
     "news:feed": ALL,
     "news:subscribe": ALL,
     "news:confirm": ALL,
     "events:list": ALL,
     "events:calendar": ALL,
     "events:registration": ALL,
+    "events:registration, for members": FOR_MEMBERS,
+    "events:answer": SIGNED_IN,
+    "events:answer, for members": {**FOR_MEMBERS, "stranger": 302},
     "events:link": OWNERS_LINK,
+    "events:link, of a call": OWNERS_LINK,
+    "events:link, of an outsider": dict.fromkeys(PEOPLE, 410),  # to what is for members only
     "events:link, of a guest": ALL,  # an address without an account is nobody else’s
     "events:link, of a draft": dict.fromkeys(PEOPLE, 410),
     "mail-leave": ALL,
@@ -365,7 +378,10 @@ def create_records() -> World:
 
     Post.objects.create(slug="naujiena", title_lt="Naujiena", body_lt="Tekstas", status="published")
     hidden, event = factories.event("juodrastis", status="draft"), factories.event()
-    register(event, Registrant(person["owner"].email), ["Ona"], "lt")
+    register(event, Respondent(person["owner"].email), ["Ona"], "lt")
+    call, inner_call = factories.call(), factories.call("nariams", members_only=True, body_lt=f"![a](/media/{PICTURE})")
+    inner_event = factories.event("susirinkimas", members_only=True, admits_guests=False)
+    default_storage.save(PICTURE, ContentFile(b"RIFF"))
     default_storage.save("logos/narys.png", ContentFile(b"\x89PNG\r\n\x1a\n"))
     owner, certificate = person["owner"], issue(member, person["coordinator"])
     Authenticator.objects.create(user=owner, type="totp", data={})
@@ -393,10 +409,20 @@ def create_records() -> World:
         "certificate": [certificate.token],
         "certificate-pdf": [certificate.token],
         "news:detail": ["naujiena"],
+        "news:detail, for members": [inner_call.slug],
+        "news:file": [factories.document(call).pk],
+        "news:file, for members": [factories.document(inner_call).pk],
+        "news:file, of a draft": [factories.document(hidden).pk],
+        "media, for members": [PICTURE],
         "events:registration": [event.slug],
-        "events:link": [Registrant(owner.email).token(event)],
-        "events:link, of a guest": [Registrant("a@example.org").token(event)],
-        "events:link, of a draft": [Registrant("a@example.org").token(hidden)],
+        "events:registration, for members": [inner_event.slug],
+        "events:answer": [call.slug],
+        "events:answer, for members": [inner_call.slug],
+        "events:link, of a call": [Respondent(owner.email).token(call)],
+        "events:link, of an outsider": [Respondent("a@example.org").token(inner_call)],
+        "events:link": [Respondent(owner.email).token(event)],
+        "events:link, of a guest": [Respondent("a@example.org").token(event)],
+        "events:link, of a draft": [Respondent("a@example.org").token(hidden)],
         "news:confirm": [signing.dumps(["a@example.org", "lt"], salt=SALT)],
         "stop-change": [stop_url(change).rstrip("/").rpartition("/")[2]],
         "reset-second-factor": [token_for(owner, person["superuser"])],

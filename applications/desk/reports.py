@@ -52,7 +52,7 @@ def evidence(year: int) -> list[ReportRow]:
     today, formed, of_year = timezone.localdate(), identity().formed_on, reverse("admin:report-year")
     year_ago = (timezone.now() - timedelta(days=365)).isoformat(timespec="minutes")
     members, people = Member.objects.public(), get_user_model()._default_manager.all()
-    posts = partial(listed, Post.objects.published(), "&state=published", published_at__gte=year_ago)
+    posts = partial(listed, Post.objects.live(), "&state=published", published_at__gte=year_ago)
     rows: list[tuple[str, Value, str]] = [
         (_("Years since the cluster was formed"), today.year - formed.year - (f"{today:%m%d}" < f"{formed:%m%d}") if formed else None, reverse("about")),
         (_("Committed members"), *listed(members, status__exact="active")),
@@ -67,7 +67,7 @@ def evidence(year: int) -> list[ReportRow]:
         (_("Statutes"), identity().statutes_url, identity().statutes_url),
         (_("Strategy and yearly plan"), None, ""),
         (_("Budget and sources of income"), None, ""),
-        (_("Joint projects of members"), None, ""),
+        (_("Joint projects of members"), *listed(Post.objects.joint_projects(), "state=projects")),
         (_("Survey of the members’ satisfaction"), None, ""),
         (_("Qualifications of the cluster’s manager"), None, ""),
     ]  # fmt: skip

@@ -15,7 +15,6 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.dossier import Event, history
-from applications.form.uploads import CheckedFileField, checked_files, size_limit
 from applications.models import Application, Ballot, ClosingReason, Colleague, DecisionRule, Section, Status, Vote
 from applications.models.application import TIME_TO_REOPEN
 from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
@@ -23,6 +22,7 @@ from applications.workflow import admission, balloting, closing, joining, voting
 from applications.workflow.transitions import Verb
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import required
+from cluster_portal.base.uploads.attachments import CheckedFileField, checked_files, size_limit
 from cluster_portal.desk.admin import key_of
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.kinds import KINDS

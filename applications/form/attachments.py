@@ -2,38 +2,27 @@
 
 from typing import Any
 
-from csp.constants import NONE, SELF, UNSAFE_INLINE
-from csp.decorators import csp
 from django import forms
 from django.conf import settings
 from django.contrib import messages
 from django.core.exceptions import ValidationError
 from django.db import transaction
-from django.http import FileResponse, Http404, HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from applications.form.filling import locked_application, moved_on, own_application
-from applications.form.uploads import SIGNED, CheckedFile, CheckedFileField, checked_files, size_limit
 from applications.models import Attachment, DraftEdit
-from applications.models.application import KeptFile
 from applications.permissions import may_edit, may_see_attachments
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed
+from cluster_portal.base.uploads.attachments import CheckedFile, CheckedFileField, checked_files, size_limit
+from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.entrance import asks_staff
 from members.permissions import signed_in
-
-# A browser's own PDF reader is an object of the page, in an inline style.
-POLICY = {
-    "default-src": [NONE],
-    "object-src": [SELF],
-    "style-src": [UNSAFE_INLINE],
-    "img-src": [SELF],
-    "frame-ancestors": [NONE],
-}
 
 
 class AttachmentForm(Prompts, forms.Form):
@@ -112,20 +101,3 @@ def attachment(request: HttpRequest, pk: int, attachment_pk: int) -> HttpRespons
     if not may_see_attachments(request.user, file.application):
         raise Http404
     return attachment_response(request, file)
-
-
-def attachment_response(request: HttpRequest, attachment: KeptFile) -> HttpResponseBase:
-    """The file inline, in a tab of its own where it may load and run nothing; browsers must not guess another kind. One that is
-    gone answers 404.
-    """
-    try:
-        content = attachment.file.open()
-    except FileNotFoundError:
-        raise Http404 from None
-    only_to_keep = attachment.content_type == SIGNED  # programs that check signatures open them, browsers do not
-    response = FileResponse(
-        content, as_attachment=only_to_keep, filename=attachment.name, content_type=attachment.content_type
-    )
-    response["Cache-Control"] = "private, no-store"
-    response["X-Content-Type-Options"] = "nosniff"
-    return csp(POLICY)(lambda _request: response)(request)

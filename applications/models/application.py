@@ -1,17 +1,12 @@
 """An organisation's application to join, and its attachments. Its state changes only through the verbs of `applications/workflow/`."""
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from datetime import date, datetime, time, timedelta
-from pathlib import PurePath
 from typing import Any
-from uuid import uuid4
 
 import pghistory
 from django.conf import settings
-from django.contrib.postgres.fields import ArrayField
-from django.core.files.base import ContentFile
-from django.core.files.storage import storages
 from django.db import models
 from django.db.models import Q
 from django.urls import reverse
@@ -22,7 +17,8 @@ from django.utils.translation import pgettext_lazy
 from cluster_portal.base.required import required
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.text.cleaning import LineField, LongTextField
-from cluster_portal.base.uploads.files import RowFileField
+from cluster_portal.base.uploads.kept import KeptFile
+from cluster_portal.base.uploads.kept import private_storage as private_storage  # the first migration finds it here
 from members.models import Member, Organisation
 
 REMINDERS_AT = time(9)
@@ -330,37 +326,6 @@ class Application(Organisation):
         if self.status == Status.REJECTED and not self.applicant_told_at:
             return Status.VOTING
         return self.status
-
-
-def private_storage():
-    """Where they are kept: never under a public address."""
-    return storages["private"]
-
-
-class KeptFile(models.Model):
-    """A file that was checked (`form/uploads.py`), in the private storage."""
-
-    file = RowFileField(_("file"), upload_to="attachments/%Y/%m/", storage=private_storage)
-    name = LineField(_("file name"), max_length=200)
-    content_type = models.CharField(_("kind"), max_length=40)
-    size = models.PositiveIntegerField(_("size in bytes"))
-    inner_files = ArrayField(  # of a container of signed documents
-        LineField(max_length=200), verbose_name=_("signed documents"), default=list, blank=True, db_default=[]
-    )
-    uploaded_at = models.DateTimeField(_("uploaded"), auto_now_add=True)
-
-    class Meta:
-        abstract = True
-
-    def __str__(self) -> str:
-        return self.name
-
-    def keep(self, name: str, content_type: str, content: ContentFile, inner_files: Sequence[str] = ()) -> None:
-        """Save the row with what `uploads.checked` gives."""
-        self.name, self.content_type, self.size = name, content_type, content.size
-        self.inner_files = list(inner_files)
-        # Storages differ in the names that they can hold; the person's own name for it is in the row.
-        self.file.save(f"{uuid4().hex}{PurePath(name).suffix}", content, save=True)
 
 
 class Attachment(KeptFile):

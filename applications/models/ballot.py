@@ -15,10 +15,11 @@ from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from applications.counting import Tally, count
-from applications.models.application import Application, KeptFile, reminder_due
+from applications.models.application import Application, reminder_due
 from applications.models.rule import DecisionRule
 from applications.models.vote import Recusal, Vote, only_by_workflow
 from cluster_portal.base.text.cleaning import LongTextField
+from cluster_portal.base.uploads.kept import KeptFile
 from members.models import Member, Representative
 
 

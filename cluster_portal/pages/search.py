@@ -20,9 +20,11 @@ def search(request: HttpRequest) -> HttpResponse:
     """The members and the news that the words find, the best first; the directory has all the members, pages all the news."""
     q, too_long = searched(request.GET.get("q", ""))
     typed = query_words(q)
-    members, posts = Member.objects.public(), Post.objects.published()
+    members, posts = Member.objects.public(), Post.objects.visible_to(request.user)
     for_members = members.corrected(typed) if typed else []
-    for_posts = posts.corrected(typed) if typed else []
+    # Corrections know the public posts alone, and would change a word that only a post for members has.
+    is_known = not typed or (request.user.is_authenticated and posts.search_words(typed).exists())
+    for_posts = typed if is_known else posts.corrected(typed)
     found_members = list(members.search_words(for_members).select_related("municipality")[:FOUND_SHOWN])
     page = Paginator(posts.search_words(for_posts), FOUND_SHOWN).get_page(request.GET.get("page"))
     found_posts = list(page)

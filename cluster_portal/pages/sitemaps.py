@@ -25,7 +25,7 @@ class PublicPages(Sitemap):
 
     def items(self) -> list[str | Post | Member]:
         shown = Post.objects.published(), Member.objects.public()
-        events = ["events:list"] if Post.objects.published().agenda().exists() else []
+        events = ["events:list"] if Post.objects.published().events_and_calls().exists() else []
         return [*STANDING, *events, *(record for records in shown for record in records.only("slug", "updated_at"))]
 
     def location(self, item: str | Post | Member) -> str:

@@ -30,8 +30,8 @@ POSTS_SHOWN = 3
 @login_not_required
 @public_page()
 def home(request: HttpRequest) -> HttpResponse:
-    """Who we are, what members offer, who they are (the newest where they are many), the next event, the news and the way to join."""
-    public = Member.objects.public()
+    """Who we are, what members offer, who they are (the newest where they are many), what is on, the news and the way to join."""
+    public, posts = Member.objects.public(), Post.objects.visible_to(request.user)
     members = list(public[: MEMBERS_SHOWN + 1])
     has_more = len(members) > MEMBERS_SHOWN
     if has_more:
@@ -40,8 +40,9 @@ def home(request: HttpRequest) -> HttpResponse:
         "members": members,
         "has_more": has_more,
         "offers": shown_tags(commonest(*(public.values_list(side, flat=True) for side in SIDES))[:OFFERS_SHOWN]),
-        "posts": Post.objects.published()[:POSTS_SHOWN],
-        "event": Post.objects.published().upcoming().first(),
+        "posts": posts[:POSTS_SHOWN],
+        "event": posts.upcoming().first(),
+        "call": posts.open_calls().first(),
     }
     return render(request, "pages/home.html", context)
 

@@ -45,6 +45,8 @@ LISTS = ("areas", "offers", "seeks")
 # What the apps above ask before a merge (see `contents.py`): given the member that stays and the one that goes, why they cannot be
 # merged now, or an empty string.
 OBSTACLES: list[Callable[[Member, Member], str]] = []
+# What they do first, given the same two, where a member has only one of something
+PREPARATIONS: list[Callable[[Member, Member], None]] = []
 
 
 def obstacles(kept: Member, other: Member) -> list[str]:
@@ -198,6 +200,8 @@ def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> None
         YearlyConfirmation.objects.open().filter(member=other).delete()
         for certificate in revoked(kept, other):
             revoke(certificate, by)
+        for prepare in PREPARATIONS:
+            prepare(kept, other)
         for relation in referring():
             name = relation.field.name
             relation.related_model._base_manager.filter(**{name: other}).update(**{name: kept})

@@ -65,6 +65,21 @@ class MemberQuerySet(SearchQuerySet):
         person = Q(person__contains=bare(Value(text))) | Q(contact_email__icontains=text)
         return self.named(text) | self.alias(person=bare("contact_name")).filter(person)
 
+    def represented_by(self, address: str) -> Self:
+        """The active members that the address is a representative's of, or whose own or contact address it is."""
+        if not address:
+            return self.none()
+        roles = Representative.objects.filter(user__email__iexact=address, user__is_active=True)
+        own = Q(contact_email__iexact=address) | Q(email__iexact=address)
+        return self.public().filter(own | Q(pk__in=roles.values("member")))
+
+    def email_addresses(self) -> set[str]:
+        """All by which active members are `represented_by`, in lower case."""
+        members = self.public().order_by()
+        people = Representative.objects.filter(member__in=members, user__is_active=True).values_list("user__email")
+        rows = [*people, *members.values_list("contact_email", "email")]
+        return {address.lower() for row in rows for address in row if address}
+
     def founders(self) -> Self:
         return self.public().filter(is_founder=True)
 

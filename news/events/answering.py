@@ -5,7 +5,6 @@ from typing import Any
 from django import forms
 from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
-from django.core import signing
 from django.core.exceptions import ValidationError
 from django.http import HttpRequest, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
@@ -15,16 +14,15 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, lead_on, only_for
 from cluster_portal.base.requests.rate_limits import client, may_write_to, within
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.admin import key_of
 from news.emails import may_ask
 from news.events import emails, registering
-from news.events.people import Registrant, read_token
 from news.events.registering import RegistrationRefused
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH
+from news.respondents import Respondent, logged_in
 
 PAGE = "news/events/registration.html"
 HOURLY = 30  # registrations of one address: each is an email
@@ -73,12 +71,7 @@ class RegistrationForm(Prompts, forms.Form):
         return clean_line(self.cleaned_data["organisation"])
 
 
-def visitor(request: HttpRequest) -> Registrant | None:
-    """Who is logged in."""
-    return Registrant(request.user.email.lower()) if request.user.is_authenticated else None
-
-
-def panel(post: Post, person: Registrant | None, data: Any = None) -> dict[str, Any]:
+def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, Any]:
     """What `news/events/panel.html` shows this person, or a stranger: their registrations, and the form or why there is none."""
     free = post.free_places() if post.is_ahead else None
     if person is None:
@@ -105,15 +98,15 @@ def panel(post: Post, person: Registrant | None, data: Any = None) -> dict[str, 
 @csrf_exempt  # the post's page sets no cookie, and a stranger's form only sends an email
 def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
     """Where the form of the post's page is sent."""
-    post = get_object_or_404(Post.objects.published(), slug=slug, is_event=True)
-    if person := visitor(request):
+    post = get_object_or_404(Post.objects.visible_to(request.user), slug=slug, is_event=True)
+    if person := logged_in(request.user):
         return csrf_protect(answer)(request, post, person, redirect(post))
     typed = request.POST.get("names", "")  # where the log-in has ended while the page was open
     context = {"post": post, "typed": typed, **panel(post, None, None if typed else request.POST or None)}
     form = context["form"]
     if request.method == "POST" and not context["obstacle"] and form.is_valid():
         # The same for every address, so that none can be probed; the link's page tells its owner who may come.
-        person = Registrant(form.cleaned_data["email"].lower(), clean_line(form.cleaned_data["name"]))
+        person = Respondent(form.cleaned_data["email"].lower(), clean_line(form.cleaned_data["name"]))
         if may_ask(client(request)) and may_write_to(person.email, request):
             emails.ask_to_confirm(post, person, get_language())
             return render(request, PAGE, {"post": post, "sent_to": person.email})
@@ -121,24 +114,7 @@ def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
     return render(request, PAGE, context, status=422 if form.errors or typed else 200)
 
 
-@by_emailed_link
-def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
-    """The invitation and every later email lead here. Only a button does anything, for mail programs look at links by themselves."""
-    typed = request.POST.get("names", "")
-    try:
-        key, person = read_token(token)
-    except signing.BadSignature:
-        return render(request, PAGE, {"why": NOT_VALID if token else OPEN_AGAIN, "typed": typed}, status=404)
-    post = Post.objects.published().filter(pk=key, is_event=True).first()
-    if post is None:
-        return render(request, PAGE, {"why": gettext("This event is no longer announced."), "typed": typed}, status=410)
-    if account := person.account():
-        only_for(account, request, typed)
-    without_name = Registrant(person.email).token(post)  # or the page would offer that name again
-    return answer(request, post, person, lead_on(request, "events:link", without_name))
-
-
-def answer(request: HttpRequest, post: Post, person: Registrant, afterwards: HttpResponseBase) -> HttpResponseBase:
+def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
     """GET shows the person's registrations; POST adds some, or cancels one."""
     is_sent = request.method == "POST"
     context = {"post": post, **panel(post, person, request.POST if is_sent and "cancel" not in request.POST else None)}
@@ -154,7 +130,7 @@ def answer(request: HttpRequest, post: Post, person: Registrant, afterwards: Htt
     return render(request, PAGE, context, status=422 if is_sent else 200)
 
 
-def take_cancellation(request: HttpRequest, post: Post, person: Registrant) -> None:
+def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> None:
     theirs = post.registrations.filter(email=person.email)
     if row := theirs.filter(pk=key_of(Registration, request.POST["cancel"])).first():
         registering.cancel(post, row.pk)
@@ -162,7 +138,7 @@ def take_cancellation(request: HttpRequest, post: Post, person: Registrant) -> N
 
 
 def take_registration(
-    request: HttpRequest, post: Post, person: Registrant, names: list[str], organisation: str = ""
+    request: HttpRequest, post: Post, person: Respondent, names: list[str], organisation: str = ""
 ) -> None:
     if not within("registrations", person.email, HOURLY, 3600):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))

@@ -1,4 +1,4 @@
-"""Events as entries for calendars (RFC 5545): one that is emailed, and all to subscribe to."""
+"""Events, and the last days of calls, as entries for calendars (RFC 5545): one that is emailed, and all to subscribe to."""
 
 from collections.abc import Sequence
 from datetime import date, timedelta
@@ -7,6 +7,7 @@ from uuid import NAMESPACE_URL, uuid5
 import icalendar
 from django.conf import settings
 from django.utils import timezone
+from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import ascii_address
 from cluster_portal.identity.current import identity
@@ -23,12 +24,29 @@ def for_attendee(post: Post, status: str) -> bytes:
 
 
 def for_everybody(posts: Sequence[Post]) -> bytes:
-    events = [entry(post, CANCELLED if post.cancelled_at else CONFIRMED) for post in posts]
+    events = [
+        last_day(post) if post.is_call else entry(post, CANCELLED if post.cancelled_at else CONFIRMED) for post in posts
+    ]
     return calendar_of(events, **{"name": identity().name, "x-wr-calname": identity().name})
 
 
 def entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
-    cluster, page = identity(), settings.SITE_URL + post.get_absolute_url()
+    start, end = timezone.localtime(post.starts_at), timezone.localtime(post.ends_at)
+    place = post.venue or online_url or post.where
+    return about(post, online_url, dtstart=start, dtend=end, status=status, summary=post.title, location=place)
+
+
+def last_day(post: Post) -> icalendar.Event:
+    """Of a call: a whole day, on which nobody is busy because of it."""
+    words = _("Last day to answer: %(title)s") if post.takes_answers else _("The call is closed: %(title)s")
+    day = post.answer_by
+    return about(
+        post, dtstart=day, dtend=day + timedelta(days=1), summary=words % {"title": post.title}, transp="TRANSPARENT"
+    )
+
+
+def about(post: Post, online_url: str = "", **properties: object) -> icalendar.Event:
+    cluster, page = identity(), post.emailed_link()
     organiser = icalendar.vCalAddress(f"mailto:{ascii_address(cluster.contact_email or cluster.sender_email)}")
     organiser.name = cluster.name
     event = icalendar.Event()
@@ -37,12 +55,8 @@ def entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
         "uid": uuid5(NAMESPACE_URL, f"post:{post.pk}:{post.created_at.timestamp():.0f}"),
         "sequence": post.sequence,
         "dtstamp": post.updated_at,
-        "dtstart": timezone.localtime(post.starts_at),
-        "dtend": timezone.localtime(post.ends_at),
-        "status": status,
-        "summary": post.title,
+        **properties,
         "description": "\n\n".join(filter(None, [post.summary, online_url, page])),
-        "location": post.venue or online_url or post.where,
         "url": page,
         "organizer": organiser,
     }.items():

@@ -32,6 +32,8 @@ def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
         faults["last_day"] = _("Registration cannot end after the event has started.")
     if not (typed["venue"] or typed["online_url"]):
         faults["venue"] = _("Enter the venue, or a link to join online.")
+    if typed["admits_guests"] and typed.get("members_only"):
+        faults["admits_guests"] = _("Guests cannot see a post that is for members only. Untick one of the two.")
     if places and places < (given := rows.coming().count()):
         words = _("Places given already: %(count)d. To have fewer, cancel some registrations first.")
         faults["places"] = words % {"count": given}

@@ -1,20 +1,18 @@
 """Who comes, at the desk: the list on the post's page with its ticks and files."""
 
-from http import HTTPStatus
 from typing import Any
 
 from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import URLPattern, path
-from django.utils import timezone, translation
+from django.utils import timezone
 from django.utils.http import content_disposition_header
 from django.utils.translation import gettext, gettext_noop, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.country.lt.sorting import sort_key
 from cluster_portal.desk.admin import DeskAdmin, key_of
-from cluster_portal.desk.steps import Step
 from cluster_portal.reports.documents import of_cluster
 from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
@@ -96,20 +94,6 @@ class EventPages(DeskAdmin):
             path("<int:pk>/attendance/", wrap(self.attendance_view), name="news_post_attendance"),
             *super().get_urls(),
         ]  # fmt: skip
-
-    def render_change_form(self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any) -> Any:
-        """As the event is stored: a form that was refused has written into its own copy."""
-        stored = context["original"] and Post.objects.get(pk=context["original"].pk)
-        context |= {"event": stored, "attendees": stored and attendees(stored)}
-        return super().render_change_form(request, context, *args, **kwargs)
-
-    def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
-        """The log says who took which step, and names nobody else: it is never erased."""
-        response = super().step_view(request, pk, step)
-        if response.status_code == HTTPStatus.FOUND:
-            with translation.override(None):
-                self.log_done(request, self.found(request, pk), str(step.title))
-        return response
 
     def tell_of_change(self, request: HttpRequest, post: Post, before: Post) -> None:
         """Email those whom the saved change concerns, and say so."""

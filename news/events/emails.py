@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Iterable
 from functools import partial
-from hashlib import sha256
 from typing import Any
 from uuid import uuid4
 
@@ -15,8 +14,8 @@ from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import AttachedFile, Recipient, discard_unsent, queue_mails
 from news.emails import UNCONFIRMED_REGISTRATION
 from news.events.calendar import CANCELLED, CONFIRMED, for_attendee
-from news.events.people import Registrant
 from news.models import Post, Registration
+from news.respondents import Respondent
 
 
 def key_of(post: Post) -> str:
@@ -29,7 +28,7 @@ def mails_to_registered(post: Post | None = None) -> OutgoingMailQuerySet:
     return OutgoingMail.objects.filter(key__startswith=f"{key_of(post)}:" if post else "event:")
 
 
-def ask_to_confirm(post: Post, person: Registrant, language: str) -> None:
+def ask_to_confirm(post: Post, person: Respondent, language: str) -> None:
     """To whoever owns the address. The name that was typed is in the link alone: strangers put no words into our emails."""
     queue_mails(
         key=f"{UNCONFIRMED_REGISTRATION}:{uuid4()}",
@@ -60,7 +59,7 @@ def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key
     queue_mails(
         key=key or f"{key_of(post)}:{kind}:{uuid4()}",
         recipients=[
-            Recipient(address, rows[-1].language, alone={"people": rows, "link": Registrant(address).link(post)})
+            Recipient(address, rows[-1].language, alone={"people": rows, "link": Respondent(address).link(post)})
             for address, rows in people.items()
         ],
         template=f"news/emails/{kind}",
@@ -132,16 +131,3 @@ def event_changed(post: Post, before: Post) -> None:
 
 def event_cancelled(post: Post, reason: str) -> None:
     tell_all(post, "event_cancelled", CANCELLED, reason=reason)
-
-
-def message(post: Post, recipients: list[Recipient], text: str) -> int:
-    """The coordinator's own words; the same ones go out once a day, however often the button is pressed. Returns to how many."""
-    before = mails_to_registered(post).count()
-    queue_mails(
-        key=f"{key_of(post)}:message:{timezone.localdate()}:{sha256(text.encode()).hexdigest()[:16]}",
-        recipients=recipients,
-        template="news/emails/event_message",
-        context={"post": post, "text": text},
-        topic=post.topic,
-    )
-    return mails_to_registered(post).count() - before

@@ -2,13 +2,12 @@
 
 from typing import Any
 
-from django.conf import settings
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from members.mail_kinds import given
-from news.mail_kinds import EXAMPLE, LINK, SUMMARY
+from news.mail_kinds import EXAMPLE, LINK, SUMMARY, page
 from news.models import Registration
 
 REGISTERED = _("You received this email because this address was used to register for the event.")
@@ -38,7 +37,7 @@ EVENT = (
         "post",
         _("link: the event’s page"),
         EXAMPLE,
-        lambda context: context.get("page") or settings.SITE_URL + context["post"].get_absolute_url(),
+        page,
         is_link=True,
     ),
 )

@@ -13,8 +13,8 @@ from django.utils.translation import gettext as _
 from cluster_portal.desk.steps import StepRefused
 from news.emails import recall, renew_invitations
 from news.events import emails
-from news.events.people import Registrant
 from news.models import Post, Registration
+from news.respondents import Respondent
 
 State = Registration.State
 NAMES_MAX = 10  # that one address registers for one event
@@ -38,7 +38,7 @@ def why_closed(post: Post) -> str:
     return "" if post.is_open else _("Registration has closed.")
 
 
-def obstacle(post: Post, person: Registrant) -> str:
+def obstacle(post: Post, person: Respondent) -> str:
     """Why this person may not register anybody now; empty where they may."""
     only_members = _(
         "This event is for members only, and %(address)s is not the address of a member’s representative. Ask your "
@@ -49,7 +49,7 @@ def obstacle(post: Post, person: Registrant) -> str:
 
 @transaction.atomic
 def register(
-    post: Post, person: Registrant, names: Sequence[str], language: str, organisation: str = ""
+    post: Post, person: Respondent, names: Sequence[str], language: str, organisation: str = ""
 ) -> list[Registration]:
     """Give these people places, or put them on the waiting list; returns those who are new. Raises RegistrationRefused."""
     post = locked(post.pk)
@@ -165,7 +165,7 @@ def call_off(post: Post, reason: str) -> None:
 def remind() -> None:
     """Remind those who have a place, from the morning of the day before; not those who were given it since that day began."""
     now = timezone.now()
-    for event in Post.objects.published().upcoming().filter(starts_at__range=(now, now + timedelta(days=2))):
+    for event in Post.objects.live().upcoming().filter(starts_at__range=(now, now + timedelta(days=2))):
         with transaction.atomic():
             post = locked(event.pk)
             morning = datetime.combine(

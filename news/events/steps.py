@@ -15,9 +15,10 @@ from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.outbox import Recipient, forget_mails, willing
 from members.models import Member, User
 from news.events import emails, registering
-from news.events.people import Registrant
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH, RegistrationQuerySet
+from news.respondents import Respondent
+from news.writing import WriteToRespondents
 
 
 def recipients(rows: Iterable[Registration]) -> list[Recipient]:
@@ -63,7 +64,7 @@ class AddAttendee(EventStep):
 
     def take(self, by: User) -> str:
         typed = self.cleaned_data
-        person = Registrant(typed["email"].lower())
+        person = Respondent(typed["email"].lower())
         member, account = typed["member"] or person.member(), person.account()
         row = Registration(
             name=clean_line(typed["name"]), email=person.email, language=account.language if account else settings.LANGUAGE_CODE,
@@ -152,14 +153,11 @@ class EraseRegistration(RegistrationStep):
         return gettext("The personal data have been erased.")
 
 
-class WriteToAttendees(Step):
+class WriteToAttendees(WriteToRespondents):
     """What to bring, or the slides afterwards; of a cancelled event, the new date."""
 
     title = _("Write to the participants")
-    button = _("Send the email")
-    prompts = {"text": _("Write the text.")}
 
-    text = forms.CharField(label=_("Text"), max_length=5000, widget=forms.Textarea(attrs={"rows": 8}))
     to_waiting = forms.BooleanField(label=_("To those on the waiting list as well"), required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -182,10 +180,7 @@ class WriteToAttendees(Step):
     def take(self, by: User) -> str:
         rows = self.record.registrations
         people = recipients(rows.listed() if self.cleaned_data.get("to_waiting") else rows.participants())
-        count = emails.message(self.record, people, self.cleaned_data["text"])
-        if not count:
-            return gettext("Nothing was sent: this text has no new recipients today.")
-        return gettext("Emails being sent: %(count)d.") % {"count": count}
+        return self.send(people, "news/emails/event_message", emails.key_of(self.record))
 
 
 class CancelEvent(EventStep):

@@ -1,14 +1,17 @@
-"""Addresses of the events; an event's own page is that of its post."""
+"""Addresses of events and calls; the own page of each is that of its post."""
 
 from django.urls import path
 from django.utils.translation import pgettext_lazy
 
+from news import links
+from news.calls import answering as calls
 from news.events import answering, views
 
 app_name = "events"
 urlpatterns = [
     path("", views.event_list, name="list"),
     path(pgettext_lazy("url", "calendar.ics"), views.calendar, name="calendar"),
-    path(pgettext_lazy("url", "link/<str:token>/"), answering.by_link, name="link"),
+    path(pgettext_lazy("url", "link/<str:token>/"), links.by_link, name="link"),
     path(pgettext_lazy("url", "<slug:slug>/registration/"), answering.registration, name="registration"),
+    path(pgettext_lazy("url", "<slug:slug>/answer/"), calls.from_page, name="answer"),
 ]

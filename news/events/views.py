@@ -1,4 +1,4 @@
-"""The public list of events, as a page and as a calendar."""
+"""The list of events and calls, as a page and as a calendar."""
 
 from typing import Any
 
@@ -17,6 +17,7 @@ from news.events.calendar import for_everybody
 from news.models import Post
 
 PAGE_SIZE = 20
+CLOSED_SHOWN = 3  # calls; the older ones stay in the news
 IN_CALENDAR = 200  # the latest: years of a cluster's events
 
 
@@ -24,10 +25,12 @@ IN_CALENDAR = 200  # the latest: years of a cluster's events
 @require_safe
 @public_page("page")
 def event_list(request: HttpRequest) -> HttpResponse:
-    """What comes, the nearest first; below it what was, the latest first."""
-    page = Paginator(Post.objects.published().agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
+    """The calls; then the events to come, the nearest first, and those that were, the latest first."""
+    posts = Post.objects.visible_to(request.user)
+    page = Paginator(posts.agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
+    calls = [*posts.open_calls(), *posts.closed_calls()[:CLOSED_SHOWN]] if page.number == 1 else []
     address = settings.SITE_URL + reverse("events:calendar")
-    context = {"page_obj": page, "subscription": f"webcal://{address.partition('://')[2]}"}
+    context = {"page_obj": page, "calls": calls, "subscription": f"webcal://{address.partition('://')[2]}"}
     return render(request, "news/events/list.html", context)
 
 
@@ -35,8 +38,9 @@ def event_list(request: HttpRequest) -> HttpResponse:
 @require_safe
 @public_page()
 def calendar(request: HttpRequest) -> HttpResponse:
-    events = Post.objects.published().filter(is_event=True).order_by("-starts_at", "-pk")[:IN_CALENDAR]
-    return HttpResponse(for_everybody(list(events)), content_type="text/calendar; charset=utf-8")
+    """Calendar programs do not log in, so it has the public ones alone."""
+    posts = Post.objects.published().events_and_calls()[:IN_CALENDAR]
+    return HttpResponse(for_everybody(list(posts)), content_type="text/calendar; charset=utf-8")
 
 
 def linked_data(post: Post) -> dict[str, Any]:

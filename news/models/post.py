@@ -3,6 +3,8 @@
 from typing import Any
 
 import pghistory
+from django.conf import settings
+from django.contrib.auth.models import AnonymousUser
 from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchVectorField
 from django.db import models
@@ -20,8 +22,10 @@ from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from cluster_portal.base.uploads.files import RowFileField
 from cluster_portal.country.lt.search import SearchQuerySet
+from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
 from members.models import Member, User
 from news import text
+from news.models.call import CallDetails
 from news.models.event import EventDetails
 
 TEXTS = [f"{part}_{language}" for part in ("title", "summary", "body") for language in ("lt", "en")]
@@ -35,12 +39,58 @@ class PostQuerySet(SearchQuerySet):
         """Posts that the public sees now: published, and their time has come."""
         return self.filter(status=Post.Status.PUBLISHED, published_at__lte=timezone.now())
 
+    def live(self) -> "PostQuerySet":
+        """Posts that have appeared, those for members only as well: never for a visitor."""
+        return self.exclude(status=Post.Status.DRAFT).filter(published_at__lte=timezone.now())
+
+    def visible_to(self, user: User | AnonymousUser) -> "PostQuerySet":
+        """The public ones; to the people of active members and the coordinator's staff all that have appeared."""
+        if not user.is_authenticated:
+            return self.published()
+        if is_coordinator(user):
+            return self.live()
+        return self.live().filter(models.Q(members_only=False) | Exists(Member.objects.represented_by(user.email)))
+
+    def with_files_for(self, user: User | AnonymousUser) -> "PostQuerySet":
+        """Those whose pictures and files the person may have: whoever writes posts needs those of drafts too."""
+        return self.all() if works_on(user, DeskArea.NEWS) else self.visible_to(user)
+
     def newest_about(self, member: Member) -> "PostQuerySet":
-        return self.published().filter(member=member).only("slug", "title_lt", "title_en", "published_at")[:5]
+        shown = (
+            "slug",
+            "title_lt",
+            "title_en",
+            "published_at",
+            "members_only",
+            "is_call",
+            "answer_by",
+            "is_closed_early",
+        )
+        return self.published().filter(member=member).only(*shown)[:5]
+
+    def open_calls(self) -> "PostQuerySet":
+        """The one that closes first comes first."""
+        calls = self.filter(is_call=True, is_closed_early=False, answer_by__gte=timezone.localdate())
+        return calls.order_by("answer_by", "pk")
+
+    def closed_calls(self) -> "PostQuerySet":
+        """The latest first."""
+        is_closed = models.Q(is_closed_early=True) | models.Q(answer_by__lt=timezone.localdate())
+        return self.filter(is_closed, is_call=True).order_by("-answer_by", "-pk")
+
+    def events_and_calls(self) -> "PostQuerySet":
+        return self.filter(models.Q(is_event=True) | models.Q(is_call=True))
+
+    def joint_projects(self) -> "PostQuerySet":
+        """The calls of which something came."""
+        return self.live().filter(is_call=True).exclude(outcome="")
 
     def hidden(self) -> "PostQuerySet":
         """Drafts, and posts whose time has not come."""
         return self.filter(models.Q(status=Post.Status.DRAFT) | models.Q(published_at__gt=timezone.now()))
+
+    def scheduled(self) -> "PostQuerySet":
+        return self.hidden().exclude(status=Post.Status.DRAFT)
 
     def agenda(self) -> "PostQuerySet":
         """The events: those that are not over, the nearest first; then the others, the latest first."""
@@ -53,7 +103,7 @@ class PostQuerySet(SearchQuerySet):
 
     def held(self) -> "PostQuerySet":
         """The published events that have taken place, or begun to."""
-        return self.published().filter(is_event=True, cancelled_at=None, starts_at__lte=timezone.now())
+        return self.live().filter(is_event=True, cancelled_at=None, starts_at__lte=timezone.now())
 
     def misnamed(self) -> "PostQuerySet":
         """Posts with a former name of their member, or of one merged into it; `renamed_at`: since when."""
@@ -82,12 +132,15 @@ class PostQuerySet(SearchQuerySet):
     exclude=["search_vector", "search_title", "to_members_by", "mailed_at", "sequence", "created_at", "updated_at"],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
-class Post(EventDetails):
+class Post(EventDetails, CallDetails):
     """One news post; its texts are Markdown, cleaned when shown."""
 
     class Status(models.TextChoices):
         DRAFT = "draft", _("draft")
         PUBLISHED = "published", _("published")
+        # `save` makes it of PUBLISHED and `members_only`. So nothing that asks for published posts is given these: no query
+        # that was forgotten, nor version 1.0.0 after a rollback.
+        FOR_MEMBERS = "members", _("published for members")
 
     slug = PageSlugField(_("address"), max_length=120, unique=True)
     title_lt = LineField(_("title (Lithuanian)"), max_length=200)
@@ -99,6 +152,7 @@ class Post(EventDetails):
     corrections_lt = LongTextField(_("corrections (Lithuanian)"), max_length=2000, blank=True)
     corrections_en = LongTextField(_("corrections (English)"), max_length=2000, blank=True)
     status = models.CharField(_("status"), max_length=10, choices=Status, default=Status.DRAFT)
+    members_only = models.BooleanField(_("for members only"), default=False, db_default=False)
     published_at = models.DateTimeField(_("published at"), default=timezone.now, validators=[day_or_moment_to_come])
     is_mailed = models.BooleanField(_("emailed when it appears"), default=True, db_default=True)
     mailed_at = models.DateTimeField(_("emailed to subscribers"), null=True, blank=True, editable=False)
@@ -143,17 +197,42 @@ class Post(EventDetails):
             ),
             GinIndex(fields=["search_vector"], name="post_search"),
             *EventDetails.Meta.indexes,
+            *CallDetails.Meta.indexes,
         ]
         constraints = [
-            models.CheckConstraint(condition=models.Q(status__in=["draft", "published"]), name="post_status_known"),
+            models.CheckConstraint(
+                condition=models.Q(status="draft")
+                | models.Q(status="published", members_only=False)
+                | models.Q(status="members", members_only=True),
+                name="post_status_known",
+            ),
             *EventDetails.Meta.constraints,
+            *CallDetails.Meta.constraints,
         ]
 
     def __str__(self) -> str:
         return self.title
 
+    def save(self, *args: Any, **kwargs: Any) -> None:
+        if self.status in (self.Status.PUBLISHED, self.Status.FOR_MEMBERS):
+            self.status = self.Status.FOR_MEMBERS if self.members_only else self.Status.PUBLISHED
+        super().save(*args, **kwargs)
+
     def get_absolute_url(self) -> str:
         return reverse("news:detail", args=[self.slug])
+
+    @property
+    def url_by_log_in(self) -> str:
+        """Its page by way of the log-in, which lets through whoever is logged in."""
+        return f"{reverse('account_login')}?next={self.get_absolute_url()}"
+
+    @property
+    def url_for_readers(self) -> str:
+        """To a stranger the page of a post for members is not there at all, so links from outside lead to the log-in."""
+        return self.url_by_log_in if self.members_only else self.get_absolute_url()
+
+    def emailed_link(self) -> str:
+        return settings.SITE_URL + self.url_for_readers
 
     @property
     def topic(self) -> str:
@@ -176,7 +255,7 @@ class Post(EventDetails):
 
     @property
     def is_hidden(self) -> bool:
-        """Whether the public does not see it: a draft, or its time has not come."""
+        """Whether nobody sees it outside the desk: a draft, or its time has not come."""
         return self.status == self.Status.DRAFT or self.published_at > timezone.now()
 
     @property
@@ -192,7 +271,7 @@ class Post(EventDetails):
     @property
     def state(self) -> str:
         """What the status means now: a published post whose time has not come is planned."""
-        if self.status == self.Status.PUBLISHED and self.published_at > timezone.now():
+        if self.status != self.Status.DRAFT and self.published_at > timezone.now():
             return str(_("scheduled"))
         return self.get_status_display()
 

@@ -20,8 +20,8 @@ from applications.workflow.transitions import guard_lifted
 from members.models import Member, MemberInvitation, RecordChange, User, YearlyConfirmation
 from members.organisation.confirming import link
 from members.people.invitations import ask_for_access, invite, token_of
-from news.events.people import Registrant
 from news.models import Post, Registration
+from news.respondents import Respondent
 from tests import factories
 from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
 
@@ -79,7 +79,7 @@ def beginnings() -> dict[str, list[str]]:
     invitation = reverse("invitation", args=[token_of(MemberInvitation.objects.get())])
     owner = User.objects.get(email="member@example.org")
     training, visit = Post.objects.agenda()
-    attendee = Registrant(f"info@{ADDRESS}").token(training)
+    attendee = Respondent(f"info@{ADDRESS}").token(training)
     return {
         "": [
             reverse("home"), members, f"{members}?q={WORD * 2}", f"{members}?q=marijanpole&kind=company",

@@ -1,4 +1,4 @@
-"""Demo accounts, example members with their news and events (`seed_demo.toml`), and an example application at each stage, made through the
+"""Demo accounts, example members with their news, events and calls (`seed_demo.toml`), and an example application at each stage, made through the
 workflow. They are created once: later, what people have made of them stays.
 """
 
@@ -32,12 +32,11 @@ from members.models import Area, Member, Representative, Tag, User
 from members.organisation.logo import LOGO_SIDE
 from members.people.voters import create_voter
 from members.permissions import founder_of
-from news.models import Post, Registration
+from news.demo import example_news
 
 PASSWORD = "klasteris-2020"
 VOTERS_MIN = 3  # for the example whose founders recuse themselves, object and still approve
 ENGLISH = 4  # the number of the founder whose voter reads English
-ATTENDEES = ("Rūta", "Jonas", "Eglė", "Tomas", "Ieva", "Šarūnas", "Austėja", "Mantas")
 # Stage → the example's name and a company code from a range that the register does not give out (first digit 9).
 EXAMPLES = {
     "draft": ("Šilo baldai (pavyzdys)", "900000011"),
@@ -126,7 +125,7 @@ def example_members(owner: User) -> None:
     """Members that show what each page is for, and a year of news about them, which nobody is emailed; `owner` acts for the first."""
     examples = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     Tag.introduce(examples["tags"])
-    now, areas, members = timezone.now(), list(Area.objects.all()), {}
+    areas, members = list(Area.objects.all()), {}
     for place, (slug, entry) in enumerate(examples["members"].items()):
         members[slug] = member = Member.objects.create(
             slug=slug,
@@ -139,37 +138,7 @@ def example_members(owner: User) -> None:
         )
         member.areas.set(areas[place % len(areas) :][:2])
     Representative.objects.create(member=next(iter(members.values())), user=owner, role=Representative.Role.OWNER)
-    Post.objects.bulk_create(
-        Post(
-            slug=slug,
-            status=Post.Status.PUBLISHED,
-            published_at=now - timedelta(days=entry.pop("days_ago")),
-            is_mailed=False,
-            member=members.get(entry.pop("member", "")),
-            **entry,
-        )
-        for slug, entry in examples["posts"].items()
-    )
-    for slug, entry in examples["events"].items():
-        example_event(slug, entry, list(members.values()))
-
-
-def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> None:
-    """People of the members, and a guest; whoever finds no place waits, and all but one came to what is over."""
-    start = timezone.localtime().replace(hour=10, minute=0, second=0, microsecond=0) + timedelta(entry.pop("in_days"))
-    post = Post.objects.create(
-        slug=slug, status=Post.Status.PUBLISHED, published_at=timezone.now() - timedelta(entry.pop("days_ago")),
-        is_mailed=False, is_event=True, starts_at=start, ends_at=start + timedelta(hours=3), **entry,
-    )  # fmt: skip
-    Registration.objects.bulk_create(
-        Registration(
-            post=post, name=f"{name} (pavyzdys)", email=f"dalyvis{place}@example.org", language="lt",
-            member=members[place % len(members)] if place else None, organisation="" if place else "Pavyzdinė kolegija",
-            status=Registration.State.WAITING if post.places and place >= post.places else Registration.State.COMING,
-            attended=post.is_over and place != 1, created_at=post.published_at, changed_at=post.published_at,
-        )
-        for place, name in enumerate(ATTENDEES)
-    )  # fmt: skip
+    example_news(examples, members)
 
 
 def example(applicant: User, name: str, code: str) -> Application:

@@ -4,13 +4,13 @@ from icalendar import Calendar
 
 from cluster_portal.mail.models import OutgoingMail
 from news.events import registering
-from news.events.people import Registrant
+from news.respondents import Respondent
 from tests.forms import filled_in
 
 
 def register(event, who: str, *names: str, language: str = "lt"):
     """`who`@example.org registers these people, or else one of that name."""
-    return registering.register(event, Registrant(f"{who}@example.org"), names or [who.title()], language)
+    return registering.register(event, Respondent(f"{who}@example.org"), names or [who.title()], language)
 
 
 def statuses(event) -> dict[str, str]:

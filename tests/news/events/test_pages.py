@@ -10,8 +10,8 @@ from icalendar import Calendar
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
 from news import emails
-from news.events.people import Registrant
 from news.models import Post
+from news.respondents import Respondent
 from tests import factories
 from tests.news.events.moments import at
 from tests.news.events.people import mails, register, statuses
@@ -21,7 +21,7 @@ PAGE, FORM = "/naujienos/mokymai/", "/renginiai/mokymai/registracija/"
 
 
 def own_page(client, event, who: str = "ona", name: str = "") -> str:
-    return client.get(f"/renginiai/nuoroda/{Registrant(f'{who}@example.org', name).token(event)}/").url
+    return client.get(f"/renginiai/nuoroda/{Respondent(f'{who}@example.org', name).token(event)}/").url
 
 
 def test_a_cluster_without_events_shows_nothing_of_them(client):

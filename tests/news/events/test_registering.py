@@ -16,9 +16,9 @@ from cluster_portal.mail.wire import message_bytes
 from members.models import Representative
 from members.people.addresses import move_along
 from news.events import registering
-from news.events.people import Registrant
 from news.events.registering import RegistrationRefused
 from news.models import Post, Registration
+from news.respondents import Respondent
 from news.tasks import mail_new_posts, remind_of_events
 from tests import factories
 from tests.news.events.moments import at
@@ -120,7 +120,7 @@ def test_members_are_known_by_their_peoples_addresses_and_never_by_what_a_guest_
     event = factories.event()
     for who in ("ona", "jonas", "buves"):
         register(event, who)
-    registering.register(event, Registrant("svecias@example.org"), ["Rūta"], "lt", "Alfa")
+    registering.register(event, Respondent("svecias@example.org"), ["Rūta"], "lt", "Alfa")
     assert [(row.member, row.organisation) for row in event.registrations.all()] == [
         (alfa, ""), (beta, ""), (None, ""), (None, "Alfa"),
     ]  # fmt: skip
@@ -186,12 +186,12 @@ def test_whoever_may_come_is_invited_once_by_a_link_of_their_own(coordinator, ad
     mail_new_posts()
     (of_member,), (of_subscriber,) = mails("ona"), mails("jonas")
     assert (of_member.subject, of_member.announcement) == ("Kvietimas: Mokymai", "mailings")
-    assert Registrant("ona@example.org").token(event) in of_member.text
+    assert Respondent("ona@example.org").token(event) in of_member.text
     assert (
         "tik narių atstovai" in of_member.text,
         Content.objects.filter(text__contains="nuoroda/", mails=None).count(),
     ) == (not admits_guests, 0)
-    assert (Registrant("jonas@example.org").token(event) in of_subscriber.text) == admits_guests
+    assert (Respondent("jonas@example.org").token(event) in of_subscriber.text) == admits_guests
     assert of_subscriber.announcement == "news"
 
 

@@ -1,4 +1,4 @@
-"""Which files an application takes, known by their content and not by their names."""
+"""Which files applications and posts take, known by their content and not by their names."""
 
 import json
 import re
@@ -15,8 +15,8 @@ from django.template.defaultfilters import floatformat
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from applications.form import inspection
 from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.base.uploads import inspection
 from cluster_portal.base.uploads.confined import read_by
 from cluster_portal.base.uploads.pictures import HEIC_PHOTO, is_heic, is_picture, redrawn
 
@@ -59,10 +59,14 @@ REFUSED = {
     ),
     inspection.ARCHIVE: gettext_lazy("“%(name)s” is an archive. Attach the files themselves, one at a time."),
 }
+NO_DOCUMENT = gettext_lazy("“%(name)s” is a kind of file that is not accepted. Save it as PDF, DOCX, XLSX or PPTX.")
 
 
-def checked(upload: UploadedFile) -> CheckedFile:
-    """How `upload` is kept; pictures are redrawn. Raises ValidationError in words for the applicant."""
+def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
+    """How `upload` is kept; pictures are redrawn. Raises ValidationError in words for the person.
+
+    What is voted on must not change, so applications take no office documents.
+    """
     name = upload.name or ""
     inner_files: list[str] = []
     if not upload.size:
@@ -75,6 +79,8 @@ def checked(upload: UploadedFile) -> CheckedFile:
         kind, ending = next(kept for mark, kept in PICTURES.items() if content.startswith(mark))
     elif content.startswith((b"PK", inspection.OLD_OFFICE)):
         ended = read_by(inspection.__file__, content)
+        if takes_office and ended.returncode == inspection.OFFICE:
+            return office_document(name, content, json.loads(ended.stdout))
         if ended.returncode:
             words = REFUSED.get(ended.returncode, REFUSED[inspection.ARCHIVE])
             raise ValidationError(words % {"name": clean_line(name)})
@@ -96,8 +102,18 @@ def checked(upload: UploadedFile) -> CheckedFile:
             "“%(name)s” is a kind of file that is not accepted. Attach a PDF, a picture (PNG, JPEG, WebP) or a signed document "
             "(ASiC-E, ADOC)."
         )
-        raise ValidationError(unknown % {"name": clean_line(name)})
+        raise ValidationError((NO_DOCUMENT if takes_office else unknown) % {"name": clean_line(name)})
     return CheckedFile(f"{stem_of(name)}.{ending}", kind, ContentFile(content), inner_files)
+
+
+def office_document(name: str, content: bytes, endings: list[str]) -> CheckedFile:
+    """`endings` is what its inspection has found. Raises ValidationError."""
+    if not endings:
+        words = _(
+            "“%(name)s” has macros, a password or an old format. Save it as PDF, or as DOCX, XLSX or PPTX without a password."
+        )
+        raise ValidationError(words % {"name": clean_line(name)})
+    return CheckedFile(f"{stem_of(name)}.{endings[0]}", inspection.OFFICE_KINDS[endings[0]], ContentFile(content), [])
 
 
 def checked_files(files: Mapping[str, Any]) -> dict[str, Any]:

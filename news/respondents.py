@@ -1,11 +1,11 @@
-"""Who answers for an event: an address, whose owner has proved it by a log-in or by a link that was emailed there."""
+"""Who answers an event or a call: an address, whose owner has proved it by a log-in or by a link that was emailed there."""
 
 from collections.abc import Callable
 from typing import NamedTuple
 
 from django.conf import settings
+from django.contrib.auth.models import AnonymousUser
 from django.core import signing
-from django.db.models import Q
 from django.urls import reverse
 
 from members.models import Member, User
@@ -14,7 +14,7 @@ from news.models import Post
 SALT = "news.events"
 
 
-class Registrant(NamedTuple):
+class Respondent(NamedTuple):
     """`email` is in lower case. `name` is what a guest has typed before asking for the link."""
 
     email: str
@@ -25,11 +25,8 @@ class Registrant(NamedTuple):
 
     def member(self) -> Member | None:
         """The active member that the address is a representative's of, else the one whose own or contact address it is."""
-        if not self.email:
-            return None
-        members, account = Member.objects.public(), self.account()
-        represented = members.filter(representatives__user=account).first() if account else None
-        return represented or members.filter(Q(contact_email__iexact=self.email) | Q(email__iexact=self.email)).first()
+        members = Member.objects.represented_by(self.email)
+        return members.filter(representatives__user__email__iexact=self.email).first() or members.first()
 
     def known_name(self) -> str:
         """What the form begins with, so that one press will do."""
@@ -42,7 +39,7 @@ class Registrant(NamedTuple):
         return post.admits_guests or self.member() is not None
 
     def token(self, post: Post) -> str:
-        """It does not expire: it opens nothing but this address's registrations for this event."""
+        """It does not expire: it opens nothing but what this address has answered to this post."""
         return signing.Signer(salt=SALT).sign_object([post.pk, *self])
 
     def link(self, post: Post) -> Callable[[], str]:
@@ -50,7 +47,11 @@ class Registrant(NamedTuple):
         return lambda: settings.SITE_URL + reverse("events:link", args=[self.token(post)])
 
 
-def read_token(token: str) -> tuple[int, Registrant]:
+def logged_in(user: User | AnonymousUser) -> Respondent | None:
+    return Respondent(user.email.lower()) if user.is_authenticated else None
+
+
+def read_token(token: str) -> tuple[int, Respondent]:
     """The key of the post, and whose link it is. Raises BadSignature."""
     key, *person = signing.Signer(salt=SALT).unsign_object(token)
-    return key, Registrant(*person)
+    return key, Respondent(*person)

@@ -1,0 +1,41 @@
+"""Which members are interested in a call."""
+
+from django.db import models
+from django.db.models import UniqueConstraint
+from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField
+from members.models import Member
+
+ANSWER_LENGTH = 500
+
+
+class CallAnswerQuerySet(models.QuerySet["CallAnswer"]):
+    def standing(self) -> "CallAnswerQuerySet":
+        return self.filter(is_withdrawn=False)
+
+
+class CallAnswer(models.Model):
+    """A member's one answer; `name` and `email` are of whoever wrote it last, and empty where the coordinator did."""
+
+    post = models.ForeignKey("news.Post", models.CASCADE, related_name="answers", verbose_name=_("call for partners"))
+    member = models.ForeignKey(Member, models.CASCADE, related_name="call_answers", verbose_name=_("member"))
+    name = LineField(_("first and last name"), max_length=320, blank=True)
+    email = AddressField(_("email address"), blank=True)  # in lower case
+    text = LongTextField(_("answer"), blank=True)
+    # Whether the call said so when this was written: changing the call later gives no earlier answer away.
+    is_shared = models.BooleanField(_("other members may see it"), default=False)
+    is_withdrawn = models.BooleanField(_("answer withdrawn"), default=False)
+    changed_at = models.DateTimeField(_("changed"), default=timezone.now)
+
+    objects = CallAnswerQuerySet.as_manager()
+
+    class Meta:
+        verbose_name = _("answer to a call")
+        verbose_name_plural = _("answers to calls")
+        ordering = ["pk"]
+        constraints = [UniqueConstraint(fields=["post", "member"], name="member_answers_once")]
+
+    def __str__(self) -> str:
+        return self.member.name
