@@ -70,8 +70,8 @@ class MemberQuerySet(SearchQuerySet):
         if not address:
             return self.none()
         roles = Representative.objects.filter(user__email__iexact=address, user__is_active=True)
-        own = Q(contact_email__iexact=address) | Q(email__iexact=address)
-        return self.public().filter(own | Q(pk__in=roles.values("member")))
+        is_listed = Q(contact_email__iexact=address) | Q(email__iexact=address)
+        return self.public().filter(is_listed | Q(pk__in=roles.values("member")))
 
     def email_addresses(self) -> set[str]:
         """All by which active members are `represented_by`, in lower case."""
