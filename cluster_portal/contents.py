@@ -181,7 +181,7 @@ log.TRAILS += [
 ]
 members.desk.renaming.TITLED += news.start_page.SEARCHED
 members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
-members.desk.merging.PREPARATIONS += [news.calls.upkeep.join_answers]
+members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer]
 
 # Reports, and the month's email
 

@@ -192,6 +192,9 @@ class PostAdmin(EventPages, CallPages):
         else:
             words = gettext("Everyone sees the post now, with its pictures and files.")
         messages.warning(request, words)
+        if post.members_only and post.is_ahead and (guests := post.registrations.active().filter(member=None)):
+            words = gettext("These guests stay registered, and are still emailed about the event: %(names)s.")
+            messages.warning(request, words % {"names": ", ".join(map(str, guests))})
 
     def get_deleted_objects(self, objs: Any, request: HttpRequest) -> Any:
         """A draft's registrations go with it, though nobody may delete them by themselves."""

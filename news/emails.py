@@ -29,7 +29,7 @@ from cluster_portal.mail.models import (
 )
 from cluster_portal.mail.outbox import Recipient, queue_mails, willing, without_repeats
 from cluster_portal.mail.words import Words, filled, sendable
-from members.mailings import MailingRefused, new_mailing, reach, send
+from members.mailings import MailingRefused, Reach, new_mailing, reach, send
 from members.models import Mailing, Member, User
 from news.models import Post
 from news.respondents import Respondent
@@ -80,7 +80,7 @@ def news_post(post: Post, put: Callable[..., None] = queue_mails) -> None:
     """
     put(
         key=post.topic,
-        recipients=subscribers(post),
+        recipients=not_yet_told(post.topic, subscribers(post)),
         template=NEWS_POST,
         context={"post": post, "link": post.emailed_link},
         topic=post.topic,
@@ -105,21 +105,21 @@ def of_members(people: list[Recipient]) -> list[Recipient]:
     return [to for to in people if to.email.lower() in inside]
 
 
-def one_of_each(members: QuerySet[Member]) -> list[Recipient]:
-    """Those of the members' people who get the coordinator's emails, each in their own language."""
-    return reach(Mailing(text_lt="–", text_en="–"), members).recipients
+def one_of_each(members: QuerySet[Member]) -> Reach:
+    """Who of the members' people get an invitation, each in their own language."""
+    return reach(Mailing(text_lt="–", text_en="–"), members)
 
 
 def to_matching(post: Post) -> None:
     """An open call, to the members that offer what it concerns."""
     if post.takes_answers:
-        invite(post, one_of_each(post.matching_members()), Announcement.MAILINGS)
+        invite(post, one_of_each(post.matching_members()).recipients, Announcement.MAILINGS)
 
 
 def to_members(post: Post, by: User) -> None:
     """To one person of each member, in the words of the email to the subscribers and the post's languages."""
     if invitation_to(post):
-        return invite(post, one_of_each(Member.objects.public()), Announcement.MAILINGS)
+        return invite(post, one_of_each(Member.objects.public()).recipients, Announcement.MAILINGS)
     kind = KINDS[NEWS_POST]
     typed: dict[str, str] = {}
     for language, words in sendable(kind, dict(settings.LANGUAGES)).items():
@@ -138,10 +138,10 @@ def to_members(post: Post, by: User) -> None:
 
 def invite(post: Post, people: list[Recipient], announcement: str = Announcement.NEWS) -> None:
     """To an event or a call, each by a link of their own that answers without a log-in; as subscribers, or as members' people."""
-    people = not_yet_told(post, people)  # no link is written that nobody gets
+    people = not_yet_told(invitation_key(post), people)  # no link is written that nobody gets
     reason = KINDS[INVITATION if announcement == Announcement.NEWS else "members/emails/mailing"].reason
     queue_mails(
-        key=post.topic,
+        key=invitation_key(post),
         recipients=[to._replace(alone={"link": Respondent(to.email.lower()).link(post)}) for to in people],
         template=CALL if post.is_call else INVITATION,
         context={"post": post, "got_because": reason},
@@ -170,8 +170,13 @@ def subscribers(post: Post) -> list[Recipient]:
     return of_members(people) if post.members_only else people
 
 
-def not_yet_told(post: Post, people: list[Recipient]) -> list[Recipient]:
-    mailed = {*mails_about(post).values_list(Lower("to"), flat=True)}
+def invitation_key(post: Post) -> str:
+    """A call has its own, so that it can still be sent to those who were told of its post before it took answers."""
+    return f"{post.topic}:call" if post.is_call else post.topic
+
+
+def not_yet_told(key: str, people: list[Recipient]) -> list[Recipient]:
+    mailed = {*OutgoingMail.objects.filter(key__startswith=f"{key}:").values_list(Lower("to"), flat=True)}
     return [to for to in without_repeats(people) if to.email.lower() not in mailed]
 
 
@@ -181,8 +186,8 @@ def to_be_mailed(post: Post, *, is_mailed: bool, to_members: bool, to_matching: 
     if to_members:
         people += reach(Mailing(text_lt=post.title_lt), Member.objects.public()).recipients
     if to_matching and post.takes_answers:
-        people += one_of_each(post.matching_members())
-    return len(not_yet_told(post, people))
+        people += one_of_each(post.matching_members()).recipients
+    return len(not_yet_told(invitation_key(post) if post.takes_answers else post.topic, people))
 
 
 def mails_about(post: Post) -> OutgoingMailQuerySet:

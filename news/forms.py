@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from django import forms
+from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.utils import timezone
@@ -55,9 +56,9 @@ class PostForm(EditForm):
         help_text=_("Needed with a picture: it is read out to those who cannot see it."),
     )
     picture_alt_en = forms.CharField(label=_("What the picture shows (English)"), max_length=200, required=False)
-    new_files = DocumentsField(label=_("Files"), required=False)
+    new_files = DocumentsField(label=_("Add files"), required=False)
     removed_files = forms.TypedMultipleChoiceField(
-        label=_("Attached files"),
+        label=_("Remove files"),
         help_text=_("Tick a file to remove it when you save."),
         required=False,
         coerce=int,
@@ -127,12 +128,27 @@ class PostForm(EditForm):
         self.fields["new_files"].help_text = gettext(
             "PDF, documents, workbooks or slides, up to %(size)s each. Whoever sees the post can open them."
         ) % {"size": size_limit()}
+        self.fields["new_files"].widget.attrs |= {  # see `post.js`
+            "data-bytes-max": settings.PICTURE_MAX_BYTES,
+            "data-too-much": gettext(
+                "At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after saving."
+            )
+            % {"max": settings.PICTURE_MAX_BYTES // 1024**2},
+        }
         self.documents = list(self.instance.documents.all()) if self.instance.pk else []
         removed: Any = self.fields["removed_files"]
         removed.choices = [
             (one.pk, format_html('<a href="{}">{}</a>', one.get_absolute_url(), one.name)) for one in self.documents
         ]
         removed.valid_value = str.isdecimal  # what a colleague has removed meanwhile is no fault
+
+    def show_as_seen(self, stored: dict[str, Any]) -> None:
+        """Saving a stale page again replaces the texts, but does not open what a colleague has closed meanwhile."""
+        is_closed_meanwhile = stored["members_only"] and "members_only" in self.changed_meanwhile()
+        super().show_as_seen(stored)
+        if is_closed_meanwhile:
+            data: Any = self.data
+            data["members_only"] = "on"
 
     def clean_offers(self) -> list[str]:
         """Under the names that the directory has for them."""
@@ -240,6 +256,7 @@ class PublishForm(SeenForm):
     def __init__(self, posts: Iterable[Post], readers: int, members: int, *args: Any, **kwargs: Any) -> None:
         state = json.dumps(digests({str(post.pk): values(post, [*TEXTS, "members_only", "offers"]) for post in posts}))
         super().__init__(*args, state=state, **kwargs)
+        self.calls = [post for post in posts if post.takes_answers]
         words = ngettext("Email it to %(count)d subscriber", "Email it to %(count)d subscribers", readers)
         self.fields["is_mailed"].label = words % {"count": readers}
         words = gettext("Email it to the members too, one person of each (recipients: %(count)d)")
@@ -254,5 +271,9 @@ class PublishForm(SeenForm):
         if at and at <= timezone.now():
             raise ValidationError(
                 gettext("This time has passed. Choose a later one, or leave it empty to publish now.")
+            )
+        if at and any(at >= post.closes_at for post in self.calls):
+            raise ValidationError(
+                gettext("The call would be closed by then. Choose an earlier time, or change its last day.")
             )
         return at

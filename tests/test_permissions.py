@@ -540,6 +540,7 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
         "news:confirm",
         "events:link",
         "events:link, of a guest",
+        "events:link, of a call",
         "invitation",
         "members:write",
         *own_account,

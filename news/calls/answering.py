@@ -25,7 +25,7 @@ from news.respondents import Respondent, logged_in
 PAGE = "news/calls/answer.html"
 
 
-class AnswerForm(SeenForm):
+class CallAnswerForm(SeenForm):
     """Of one member. Nobody writes over a colleague's answer, or shares their own, without having seen that they do."""
 
     stale = _(
@@ -54,12 +54,14 @@ class AnswerForm(SeenForm):
         return said == (person.email, self.cleaned_data.get("text"))
 
 
-def panel(post: Post, user: Any, person: Respondent | None, sent: AnswerForm | None = None) -> dict[str, Any]:
+def panel(post: Post, user: Any, person: Respondent | None, sent: CallAnswerForm | None = None) -> dict[str, Any]:
     """What `news/calls/panel.html` shows: a form for each member that the person acts for, and what members may read. A link can
     be forwarded, so the others' answers take a log-in.
     """
     members = list(Member.objects.represented_by(person.email)) if person and post.pk else []
-    is_inside = post.pk and user.is_authenticated and (members or is_coordinator(user))
+    is_inside = (
+        post.pk and user.is_authenticated and (is_coordinator(user) or Member.objects.represented_by(user.email))
+    )
     others: Any = []
     if is_inside and post.shares_answers:
         shared = post.answers.standing().filter(is_shared=True, member__status=Member.Status.ACTIVE)
@@ -67,7 +69,7 @@ def panel(post: Post, user: Any, person: Respondent | None, sent: AnswerForm | N
     return {
         "tags": post.tags(),
         "person": person,
-        "answer_forms": [sent if sent and sent.member == one else AnswerForm(post, one) for one in members],
+        "answer_forms": [sent if sent and sent.member == one else CallAnswerForm(post, one) for one in members],
         "others": others,
         "outcome": post.outcome if is_inside else "",
     }
@@ -92,7 +94,7 @@ def answer(
     if is_sent and member:  # the member first, as a merge has it
         member = member if lock_for_share(theirs.filter(pk=member.pk)) else None
         post = get_object_or_404(Post.objects.select_for_update(), pk=post.pk)
-    form = AnswerForm(post, member, data) if member else None
+    form = CallAnswerForm(post, member, data) if member else None
     if is_sent and form and post.takes_answers and not post.is_hidden:
         if "withdraw" in data:
             post.answers.standing().filter(member=member).update(is_withdrawn=True, changed_at=timezone.now())

@@ -1,5 +1,6 @@
 """Who is interested, at the desk: the list on the post's page, and its workbook."""
 
+from collections.abc import Iterable
 from typing import Any
 
 from django.http import Http404, HttpRequest, HttpResponse
@@ -14,6 +15,7 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
+from members.models import Member
 from news import emails
 from news.calls.steps import STEPS
 from news.models import CallAnswer, Post
@@ -38,11 +40,16 @@ def as_called(post: Post) -> list[str]:
     if not post.takes_answers:
         return [gettext("The call is closed, so nobody can answer. Check its last day.")]
     day = gettext("Members can answer until %(day)s.") % {"day": date_format(post.answer_by, "DATE_FORMAT")}
-    names = [member.name for member in post.matching_members()]
-    if not names:
+    matching = post.matching_members()
+    if not matching:
         return [day, gettext("It matches no member’s offers.")]
     words = gettext("It is emailed to the members whose offers match (%(count)d): %(names)s")
-    return [day, words % {"count": len(names), "names": Truncator(", ".join(names)).chars(600)}]
+    left_out = [f"{why} {names(members)}" for why, members in emails.one_of_each(matching).left_out.items()]
+    return [day, words % {"count": len(matching), "names": names(matching)}, *left_out]
+
+
+def names(members: Iterable[Member]) -> str:
+    return Truncator(", ".join(member.name for member in members)).chars(600)
 
 
 def keep_emails_true(post: Post, before: Post) -> None:

@@ -2,6 +2,7 @@
 
 from datetime import datetime, time, timedelta
 
+from django.db import transaction
 from django.utils import timezone
 
 from cluster_portal.desk.permissions import DeskArea, staff
@@ -9,7 +10,7 @@ from cluster_portal.mail.outbox import Recipient, queue_mails, willing
 from members.emails import to_people
 from members.mailings import people_of
 from members.models import Member
-from news.emails import absolute
+from news.emails import absolute, not_yet_told
 from news.models import Post
 
 NOTICE = timedelta(days=7)
@@ -32,14 +33,16 @@ def interested(post: Post) -> list[Recipient]:
     return willing("", chosen)
 
 
+@transaction.atomic
 def remind() -> None:
     """Tell those who work on the news a week before each last day that a call has; not of one that appeared since."""
     for post in Post.objects.live().open_calls().filter(answer_by__lte=timezone.localdate() + NOTICE):
         morning = datetime.combine(post.answer_by - NOTICE, MORNING, timezone.get_default_timezone())
         if post.published_at < morning <= timezone.now():
+            key = f"{key_of(post)}:closes:{post.answer_by}"
             queue_mails(
-                key=f"{key_of(post)}:closes:{post.answer_by}",
-                recipients=to_people(staff(DeskArea.NEWS)),
+                key=key,
+                recipients=not_yet_told(key, to_people(staff(DeskArea.NEWS))),
                 template="news/emails/call_closes",
                 context={
                     "post": post,

@@ -7,13 +7,14 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import key_of
+from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.outbox import Recipient
 from members.models import Member, User
 from news.calls import emails
 from news.calls.answering import give
-from news.emails import invite, not_yet_told, one_of_each
+from news.emails import invitation_key, invite, not_yet_told, one_of_each
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.writing import WriteToRespondents
@@ -50,7 +51,7 @@ class SendCall(CallStep):
     @staticmethod
     def recipients(post: Post, to: str) -> list[Recipient]:
         members = post.matching_members() if to == "matching" else Member.objects.public()
-        return not_yet_told(post, one_of_each(members.exclude(call_answers__post=post)))
+        return not_yet_told(invitation_key(post), one_of_each(members.exclude(call_answers__post=post)).recipients)
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
@@ -62,10 +63,12 @@ class SendCall(CallStep):
 
     def preview(self) -> Preview:
         return Preview(
-            [_("One person of each member gets the call. Nobody gets it twice, nor a member that has answered.")]
+            [_("One person of each member gets the call. Those who have it already, or have answered, are left out.")]
         )
 
     def take(self, by: User) -> str:
+        if self.cleaned_data["to"] == "all" and not works_on(by, DeskArea.MEMBERS):
+            raise StepRefused(gettext("Only a colleague who works on the members can email all of them."))
         people = self.recipients(self.record, self.cleaned_data["to"])
         invite(self.record, people, Announcement.MAILINGS)
         return gettext("Emails being sent: %(count)d.") % {"count": len(people)}
@@ -84,7 +87,7 @@ class AddAnswer(CallStep):
         error_messages={"invalid_choice": _("This member has answered in the meantime, or has left.")},
     )
     text = forms.CharField(
-        label=_("What it said (optional)"),
+        label=_("Their answer (optional)"),
         max_length=ANSWER_LENGTH,
         required=False,
         widget=forms.Textarea(attrs={"rows": 3}),

@@ -15,15 +15,8 @@ def change_address(old: str, new: str) -> None:
     CallAnswer.objects.filter(email=old.lower()).update(email=new.lower())
 
 
-def join_answers(kept: Member, other: Member) -> None:
-    """Before a merge: where both have answered a call, one answer stays, with both texts."""
-    for second in other.call_answers.filter(post__answers__member=kept):
-        first = kept.call_answers.get(post=second.post_id)
-        if first.is_withdrawn:
-            first.delete()
-            continue
-        if not second.is_withdrawn and second.text not in first.text:
-            first.text = f"{first.text}\n{second.text}".strip()
-            first.is_shared &= second.is_shared
-            first.save()
-        second.delete()
+def keep_one_answer(kept: Member, other: Member) -> None:
+    """Before a merge: where both have answered a call, the later answer that was not withdrawn stays."""
+    for post in other.call_answers.filter(post__answers__member=kept).values_list("post", flat=True):
+        both = CallAnswer.objects.filter(post=post, member__in=[kept, other])
+        both.order_by("is_withdrawn", "-changed_at", "-pk")[1].delete()

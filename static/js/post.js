@@ -68,3 +68,12 @@ start?.addEventListener("change", () => {
   const isTypedFirst = end.value && !(length > 0);
   if (start.value && !isTypedFirst) end.valueAsNumber = start.valueAsNumber + (length ||= 2 * 3600_000);
 });
+
+// The web server refuses a request that is too large before the portal sees it, and what was typed would be lost.
+const files = document.getElementById("id_new_files");
+files?.form.addEventListener("submit", (event) => {
+  const chosen = [...files.files, ...files.form.elements.picture.files];
+  const isTooMuch = files.files.length && chosen.reduce((sum, { size }) => sum + size, 0) > files.dataset.bytesMax;
+  files.setCustomValidity(isTooMuch ? files.dataset.tooMuch : "");
+  if (!files.reportValidity()) event.preventDefault();
+});

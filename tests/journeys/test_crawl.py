@@ -20,7 +20,7 @@ from applications.workflow.transitions import guard_lifted
 from members.models import Member, MemberInvitation, RecordChange, User, YearlyConfirmation
 from members.organisation.confirming import link
 from members.people.invitations import ask_for_access, invite, token_of
-from news.models import Post, Registration
+from news.models import CallAnswer, Document, Post, Registration
 from news.respondents import Respondent
 from tests import factories
 from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
@@ -58,6 +58,8 @@ def create_records() -> None:
     Post.objects.update(title_lt=WORD * 3, summary_lt=WORD * 4, body_lt=WORD * 5, venue=WORD * 4)
     Registration.objects.update(name=WORD * 2, organisation=WORD * 3)
     Registration.objects.filter(pk__in=Registration.objects.values("pk")[:1]).update(email=f"info@{ADDRESS}")
+    CallAnswer.objects.update(name=WORD * 2, text=WORD * 4)
+    Document.objects.update(name=f"{WORD * 3}.xlsx")
     User.objects.update(first_name=WORD)
 
     member = Member.objects.get(representatives__user=owner)
@@ -80,23 +82,28 @@ def beginnings() -> dict[str, list[str]]:
     owner = User.objects.get(email="member@example.org")
     training, visit = Post.objects.agenda()
     attendee = Respondent(f"info@{ADDRESS}").token(training)
+    call, for_members = Post.objects.open_calls().get(), Post.objects.get(members_only=True)
     return {
         "": [
             reverse("home"), members, f"{members}?q={WORD * 2}", f"{members}?q=marijanpole&kind=company",
             f"{members}?offers={WORD.lower()}&seeks={WORD.lower()}", f"{members}?view=map", f"{members}?view=matches",
             f"{reverse('search')}?q={WORD}", reverse("embed-wall"), f"{reverse('home')}nera-tokio/", invitation,
             training.get_absolute_url(), reverse("events:link", args=[attendee]), reverse("events:registration", args=[visit.slug]),
+            call.get_absolute_url(),
         ],
         "applicant@example.org": [
             reverse("home"), invitation, reverse("account_logout"),
             *(reverse("applications:detail", args=[one.pk]) for one in applications.filter(status__in=APPLICANTS)),
         ],
-        "member@example.org": [reverse("my-organisation"), invitation, link(YearlyConfirmation.objects.get(), owner)],
+        "member@example.org": [
+            reverse("my-organisation"), invitation, link(YearlyConfirmation.objects.get(), owner),
+            call.get_absolute_url(), reverse("events:answer", args=[call.slug]), for_members.get_absolute_url(),
+        ],
         "aedilis@example.org": [reverse("ballots:list")],
         "coordinator@example.org": [
             reverse("admin:index"), reverse("admin:members_member_changelist"), reverse("admin:password_change"),
             f"{reverse('admin:members_member_changelist')}?q=niekaip", reverse("admin:news_registration_changelist"),
-            *(reverse("admin:news_post_change", args=[event.pk]) for event in (training, visit)),
+            *(reverse("admin:news_post_change", args=[post.pk]) for post in (training, visit, call, for_members)),
             *(
                 reverse("admin:applications_application_change", args=[one.pk])
                 for one in applications.filter(status__in=COORDINATORS)

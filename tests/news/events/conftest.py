@@ -12,12 +12,3 @@ def clock(monkeypatch):
 
     set_to(NOW)
     return set_to
-
-
-@pytest.fixture
-def desk(coordinator):
-    from django.test import Client
-
-    client = Client()
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client

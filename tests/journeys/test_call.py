@@ -1,0 +1,84 @@
+"""A call for partners from its email to what came of it, with a real worker and mail server."""
+
+import re
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+from playwright.sync_api import expect
+
+from members.models import Representative
+from news.tasks import mail_new_posts
+from tests import factories
+from tests.journeys.hand import Hand
+from tests.processes import eventually
+
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+
+
+def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinator, live_server, settings):
+    settings.SITE_URL = live_server.url
+    for name, offer in (("alfa", "lazerinis pjovimas"), ("beta", "dažymas")):
+        member = factories.member(name.title(), offers=[offer])
+        Representative.objects.create(member=member, user=factories.person(f"{name}@example.org"), role="owner")
+
+    def email(who: str, subject: str) -> str:
+        found = eventually(lambda: [one for one in inbox.to(f"{who}@example.org") if subject in one["Subject"]])
+        return found[0].get_body(["plain"]).get_content()
+
+    desk = person(coordinator.email)
+    hand = Hand(desk)
+    hand.begin()
+    hand.press("link", "Nauja naujiena")
+    desk.locator("[name=title_lt]").fill("Bendras stendas")
+    desk.locator("[name=body_lt]").fill("Važiuojame į parodą.")
+    terms = {"name": "Sąlygos.pdf", "mimeType": "application/pdf", "buffer": b"%PDF-1.4 %%EOF"}
+    files = desk.locator("[name=new_files]")
+    files.set_input_files([{**terms, "buffer": bytes(9 * 1024**2)}] * 3)  # more than a web server lets through
+    hand.press("button", "Paskelbti…")
+    assert "25" in files.evaluate("field => field.validationMessage")
+    files.set_input_files(terms)
+    hand.press("checkbox", "Tik nariams")
+    expect(desk.locator("[name=answer_by]")).to_be_hidden()
+    desk.locator("[name=is_call]").check()
+    desk.locator("[name=answer_by]").fill(f"{timezone.localdate() + timedelta(days=10)}")
+    desk.locator("[name=shares_answers]").check()
+    desk.locator("[name=offers]").focus()
+    hand.press("button", "+ lazerinis pjovimas")
+    hand.press("button", "Paskelbti…")
+    hand.press("button", "Paskelbti")
+    hand.said("Siunčiama laiškų: 1.")
+    mail_new_posts()
+
+    phone = person(width=360, java_script_enabled=False)
+    phone.goto(re.search(r"/renginiai/nuoroda/\S+", email("alfa", "Ieškome partnerių"))[0])
+    phone.get_by_label("Kuo galėtumėte prisidėti?").fill("Išpjausime stendą.")
+    Hand(phone).press("button", "Mus domina")
+    expect(phone.get_by_role("status")).to_contain_text("perduotas koordinatoriui")
+
+    member = person("beta@example.org")  # got no email, and finds it in the portal
+    member.goto("/")
+    Hand(member).press("link", "Bendras stendas")
+    expect(member.get_by_role("link", name="Sąlygos.pdf")).to_be_visible()
+    expect(member.get_by_text("Išpjausime stendą.")).to_be_visible()
+    Hand(member).press("button", "Mus domina")
+    expect(member.get_by_role("status")).to_contain_text("perduotas koordinatoriui")
+
+    hand.begin()
+    hand.press("link", "Bendras stendas")
+    expect(desk.locator(".desk-attendees li")).to_contain_text(["Išpjausime stendą.", "Beta"])
+    hand.press("link", "Rašyti atsakiusiesiems")
+    desk.locator("[name=text]").fill("Susitinkame pirmadienį.")
+    desk.locator("#content [type=submit]").click()
+    hand.said("Siunčiama laiškų: 2.")
+    assert all("Susitinkame pirmadienį." in email(who, "Dėl kvietimo") for who in ("alfa", "beta"))
+
+    desk.wait_for_load_state()
+    desk.locator("[name=is_closed_early]").check()
+    desk.locator("[name=outcome]").fill("Stende dalyvavo du nariai.")
+    hand.press("button", "Išsaugoti")
+    expect(desk.locator(".desk-attendees")).to_contain_text("Kvietimas baigėsi")
+    member.reload()
+    expect(member.locator(".call")).to_contain_text("Stende dalyvavo du nariai.")
+    desk.goto("/admin/reports/readiness/")
+    expect(desk.get_by_role("row", name="Bendri narių projektai 1", exact=True)).to_be_visible()

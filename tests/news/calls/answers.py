@@ -1,0 +1,28 @@
+"""Members' people who answer."""
+
+from django.test import Client
+
+from members.models import Member, User
+from news.respondents import Respondent
+
+
+def link(call, who: str) -> str:
+    return f"/renginiai/nuoroda/{Respondent(f'{who}@example.org').token(call)}/"
+
+
+def answer(call, who: str, text: str = "", **more):
+    """`who`@example.org sends the form of their link, for the member of that name."""
+    member = Member.objects.get(name__iexact=who)
+    return Client().post(link(call, who), {"member": member.pk, "text": text, **more})
+
+
+def said(call) -> dict[str, str]:
+    return dict(call.answers.standing().values_list("member__name", "text"))
+
+
+def logged_in(who: str) -> Client:
+    client = Client()
+    client.force_login(
+        User.objects.get(email=f"{who}@example.org"), backend="django.contrib.auth.backends.ModelBackend"
+    )
+    return client

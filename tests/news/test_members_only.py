@@ -1,0 +1,187 @@
+"""A post for members only: members' people read it, and nobody else finds anything of it."""
+
+import re
+from datetime import timedelta
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import IntegrityError
+from django.test import Client
+from django.urls import NoReverseMatch, reverse
+from django.utils import timezone, translation
+
+from cluster_portal.mail.models import Subscription
+from members.models import Member, Representative
+from news.events.registering import register
+from news.models import Picture, Post
+from news.respondents import Respondent
+from news.tasks import mail_new_posts
+from tests import factories
+from tests.forms import filled_in
+from tests.news.calls.answers import link, logged_in
+from tests.news.events.people import edit, mails
+from tests.news.test_pictures import upload
+from tests.page_cache.conftest import keeping  # noqa: F401
+from tests.test_permissions import TABLE
+
+pytestmark = pytest.mark.django_db
+SECRET = "Paslaptingas"
+
+
+@pytest.fixture
+def alfa(db):
+    member = factories.member("Alfa", contact_email="Kontaktas@example.org")
+    Representative.objects.create(member=member, user=factories.person("alfa@example.org"), role="editor")
+    return member
+
+
+def secret(**fields) -> Post:
+    usual = {"slug": "slaptas", "title_lt": SECRET, "body_lt": "Tekstas", "status": "published", "members_only": True}
+    return Post.objects.create(**{**usual, **fields})
+
+
+def public_addresses(post: Post) -> list[str]:
+    """All that strangers may open and that name no record, so that a new page is searched too; and those about this post."""
+    found = []
+    for language in ("lt", "en"):
+        with translation.override(language):
+            for name in (name for name, answers in TABLE.items() if answers["stranger"] == 200 and name != "demo-mail"):
+                try:
+                    found.append(reverse(name))
+                except NoReverseMatch:
+                    continue
+            found += [
+                reverse("members:detail", args=["alfa"]),
+                *(reverse("news:detail", args=[one]) for one in ("sena", "nauja")),
+            ]
+            found += [f"{reverse('search')}?q={word}" for word in ("paslaptingas", "paslaptinkas")]
+            found += [post.get_absolute_url(), reverse("events:registration", args=[post.slug])]
+            found += [reverse("events:link", args=[Respondent("svecias@example.org").token(post)])]
+            found += [file.get_absolute_url() for file in post.documents.all()]
+    pictures = [file.url for picture in Picture.objects.all() for file in (picture.file, picture.small)]
+    return [*dict.fromkeys(found), *pictures, "/api/v1/news", "/api/v1/events", "/api/v1/members/alfa"]
+
+
+def traces(post: Post, client: Client | None = None) -> set[str]:
+    """The addresses that give the post, its picture or its file, or name it. A page may repeat what was asked for."""
+    found = set()
+    for address in public_addresses(post):
+        answer = (client or Client()).get(address, follow=True)
+        content = answer.getvalue().decode(errors="ignore")
+        names = SECRET in content or (post.slug in content and post.slug not in address)
+        if (
+            names
+            or ("paslaptinkas" in address and SECRET.lower() in content)
+            or (answer.streaming and answer.status_code == 200 and re.search("media|failai|files", address))
+        ):
+            found.add(address)
+    return found
+
+
+@pytest.mark.usefixtures("keeping")
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("make", [factories.event, factories.call])
+def test_a_stranger_finds_nothing_of_it_before_or_after_it_was_public(desk, alfa, applicant, make):
+    for slug, days in (("sena", 2), ("nauja", 0)):
+        secret(slug=slug, title_lt=slug, members_only=False, published_at=timezone.now() - timedelta(days))
+    post = make("slaptas", title_lt=SECRET, summary_lt=SECRET, member=alfa, members_only=True, admits_guests=False)
+    file = SimpleUploadedFile(f"{SECRET}.pdf", b"%PDF-1.4 %%EOF")
+    edit(desk, post, picture=upload(), picture_alt_lt=SECRET, new_files=file)
+    assert traces(post) == set()
+
+    edit(desk, post, members_only=None)
+    picture = Picture.objects.get()
+    assert traces(post) >= {
+        "/", "/en/news/", "/naujienos/slaptas/", "/naujienos/sena/", "/naujienos/nauja/", "/naujienos/atom.xml", "/sitemap.xml",
+        "/renginiai/", "/renginiai/kalendorius.ics", "/nariai/alfa/", "/paieska/?q=paslaptinkas", "/api/v1/news", picture.file.url,
+        picture.small.url, post.documents.get().get_absolute_url(),
+    }  # fmt: skip
+    held = Client().get(picture.file.url)
+    again = {"If-None-Match": held["ETag"]}
+    assert (held["Cache-Control"], Client().get(picture.file.url, headers=again).status_code) == (
+        "private, no-cache",
+        304,
+    )
+    held.close()
+
+    edit(desk, post, members_only="on")
+    assert traces(post, logged_in("alfa")) >= {
+        "/",
+        "/naujienos/",
+        "/renginiai/",
+        "/paieska/?q=paslaptingas",
+        picture.small.url,
+    }
+    assert traces(post) == traces(post, logged_in(applicant.email.split("@")[0])) == set()
+    assert Client().get(picture.file.url, headers=again).status_code == 404
+
+
+def test_its_readers_are_the_people_of_active_members_contact_persons_too(alfa):
+    page = secret().get_absolute_url()
+    factories.person("kontaktas@example.org")
+    readers = [logged_in("alfa"), logged_in("kontaktas")]
+    assert [reader.get(page).status_code for reader in readers] == [200, 200]
+    Member.objects.update(status="suspended")
+    assert [reader.get(page).status_code for reader in readers] == [404, 404]
+
+
+def test_a_representative_who_was_removed_is_out_though_still_the_contact_person(alfa):
+    Member.objects.update(contact_email="Alfa@example.org", email="info@example.org")
+    assert Member.objects.email_addresses() == {"alfa@example.org", "info@example.org"}
+    alfa.representatives.all().delete()
+    assert logged_in("alfa").get(secret().get_absolute_url()).status_code == 404
+    assert Member.objects.email_addresses() == {"info@example.org"}
+
+
+def test_saving_a_stale_page_again_does_not_make_it_public(desk):
+    post = secret(members_only=False)
+    page = f"/admin/news/post/{post.pk}/change/"
+    typed = {**filled_in(desk.get(page), "title_lt"), "title_lt": "Naujas"}
+    edit(desk, post, members_only="on")
+    desk.post(page, filled_in(desk.post(page, typed), "title_lt"))
+    assert list(Post.objects.values_list("title_lt", "members_only")) == [("Naujas", True)]
+
+
+def test_whatever_asks_for_published_posts_is_not_given_it():
+    """Version 1.0.0 does, after a rollback."""
+    secret()
+    assert not Post.objects.filter(status="published").exists()
+    with pytest.raises(IntegrityError):
+        Post.objects.update(status="published")
+
+
+def subscribe(*people: str) -> None:
+    for who in people:
+        Subscription.objects.create(address=f"{who}@example.org", announcement="news", wanted=True, language="lt")
+
+
+def test_only_members_are_emailed_and_their_link_leads_through_the_log_in(alfa, coordinator):
+    subscribe("kontaktas", "svecias")
+    secret(to_members_by=coordinator)
+    mail_new_posts()
+    assert mails("svecias") == []
+    [address] = {re.search(r"/paskyra/\S+slaptas/", mails(who)[0].content.text)[0] for who in ("alfa", "kontaktas")}
+    assert logged_in("alfa").get(address).url == "/naujienos/slaptas/"
+
+
+def test_emails_to_outsiders_that_have_not_left_stay_once_it_is_for_members(desk, alfa):
+    subscribe("alfa", "svecias")
+    post = secret(members_only=False)
+    mail_new_posts()
+    edit(desk, post, members_only="on")
+    assert (len(mails("alfa")), mails("svecias")) == (1, [])
+
+
+def test_a_scheduled_one_is_not_there_yet_and_is_unpublished_like_any_other(desk, alfa):
+    post = secret(published_at=timezone.now() + timedelta(days=1))
+    assert (logged_in("alfa").get(post.get_absolute_url()).status_code, list(Post.objects.scheduled())) == (404, [post])
+    desk.post(f"/admin/news/post/take-back/?post={post.pk}")
+    assert list(Post.objects.values_list("status", "members_only")) == [("draft", True)]
+
+
+def test_an_event_for_members_takes_no_new_guests_and_those_who_have_a_place_can_still_cancel(desk):
+    event = factories.event()
+    register(event, Respondent("svecias@example.org"), ["Ona"], "lt")
+    assert list(edit(desk, event, members_only="on").context["adminform"].form.errors) == ["admits_guests"]
+    assert "renginį: Ona." in edit(desk, event, members_only="on", admits_guests=None).text
+    assert [Client().get(link(event, who), follow=True).status_code for who in ("svecias", "kitas")] == [200, 410]
