@@ -186,7 +186,12 @@ members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer]
 # Reports, and the month's email
 
 month.COUNTED += [*applications.desk.reports.COUNTED, *members.desk.reports.COUNTED]
-tables.YEAR += [*members.desk.reports.YEAR, tables.IN_FIGURES, *applications.desk.reports.YEAR]
+tables.YEAR += [
+    *members.desk.reports.YEAR,
+    tables.IN_FIGURES,
+    *news.calls.reports.YEAR,
+    *applications.desk.reports.YEAR,
+]
 tables.FIGURES += [members.desk.reports.figures, news.events.reports.figures, news.calls.reports.figures]
 tables.READINESS += [*members.desk.reports.READINESS, *applications.desk.reports.READINESS]
 

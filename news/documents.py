@@ -5,10 +5,15 @@ from typing import Any
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
+from django.utils import timezone
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
-from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, checked, size_limit
+from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, checked
+from news.models import Document
 
 
 class DocumentsInput(forms.FileInput):
@@ -25,14 +30,25 @@ class DocumentsField(forms.FileField):
     def clean(self, data: Any, initial: Any = None) -> list[CheckedFile]:
         uploads = data or []
         refuse_too_many(len(uploads))  # before any is read
-        for upload in uploads:  # of several, the person must know which
-            if not 0 < upload.size <= settings.ATTACHMENT_MAX_BYTES:
-                words = _("“%(name)s” is empty, or larger than %(size)s.")
-                raise ValidationError(words % {"name": upload.name, "size": size_limit()})
-        return [checked(upload, takes_office=True) for upload in uploads]
+        files, faults = [], []
+        for upload in uploads:
+            try:
+                files.append(checked(upload, takes_office=True))
+            except ValidationError as refusal:  # of several files, the person must know which
+                name = clean_line(upload.name)
+                faults += [why if name in why else f"{name}: {why}" for why in refusal.messages]
+        if faults:
+            raise ValidationError(faults)
+        return files
 
     def has_changed(self, initial: Any, data: Any) -> bool:
         return bool(data)
+
+
+def as_choice(file: Document) -> SafeString:
+    """With its time, which tells a corrected file from the old one of that name."""
+    moment = f"{timezone.localtime(file.uploaded_at):%Y-%m-%d %H:%M}"
+    return format_html('<span><a href="{}">{}</a> <small>{}</small></span>', file.get_absolute_url(), file.name, moment)
 
 
 def refuse_too_many(count: int) -> None:

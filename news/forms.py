@@ -11,7 +11,6 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.utils import timezone
-from django.utils.html import format_html
 from django.utils.translation import gettext, ngettext
 from django.utils.translation import gettext_lazy as _
 
@@ -20,10 +19,9 @@ from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.editing import EditForm, SeenForm, digests
 from cluster_portal.base.uploads.attachments import size_limit
 from cluster_portal.base.uploads.pictures import KeepsPicture
-from members.models import Tag
 from members.organisation.forms import TagsField
-from news.calls.checks import call_faults
-from news.documents import DocumentsField, refuse_too_many
+from news.calls.checks import call_faults, is_closed_early
+from news.documents import DocumentsField, as_choice, refuse_too_many
 from news.events.checks import event_faults
 from news.models import TEXTS, Document, Post
 from news.pictures import fitting, keep_picture, put_into, refuse_missing
@@ -92,10 +90,11 @@ class PostForm(EditForm):
             "members_only": _(
                 "Only members’ representatives see the post, its pictures and its files, after logging in."
             ),
+            "is_closed_early": _("Another last day opens it again."),
             "shares_answers": _("They are told so before they answer. Answers that were given earlier stay private."),
             "outcome": _(
-                "The joint project, bid or stand. Members read it on the call’s page, and the reports count it. Leave it empty "
-                "if nothing came of it."
+                "The joint project, bid or stand. Writing it closes the call; members read it there, and the reports list it. "
+                "Leave it empty if nothing came of it."
             ),
             "venue": _("The address and the room. Leave it empty if the event is online only."),
             "online_url": _("Shown only to those who have a place."),
@@ -135,12 +134,12 @@ class PostForm(EditForm):
             )
             % {"max": settings.PICTURE_MAX_BYTES // 1024**2},
         }
-        self.documents = list(self.instance.documents.all()) if self.instance.pk else []
+        self.documents = self.instance.files()
         removed: Any = self.fields["removed_files"]
-        removed.choices = [
-            (one.pk, format_html('<a href="{}">{}</a>', one.get_absolute_url(), one.name)) for one in self.documents
-        ]
+        removed.choices = [(one.pk, as_choice(one)) for one in self.documents]
         removed.valid_value = str.isdecimal  # what a colleague has removed meanwhile is no fault
+        if not self.documents:
+            del self.fields["removed_files"]
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
         """Saving a stale page again replaces the texts, but does not open what a colleague has closed meanwhile."""
@@ -149,12 +148,6 @@ class PostForm(EditForm):
         if is_closed_meanwhile:
             data: Any = self.data
             data["members_only"] = "on"
-
-    def clean_offers(self) -> list[str]:
-        """Under the names that the directory has for them."""
-        typed = self.cleaned_data["offers"]
-        known = Tag.meant_by(typed)
-        return list(dict.fromkeys(known[name].name_lt if name in known else name for name in typed))
 
     def clean_picture(self) -> ContentFile | None:
         if not self.cleaned_data["picture"]:
@@ -172,25 +165,44 @@ class PostForm(EditForm):
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean()
         self.check_picture(cleaned)
-        typed = dict(cleaned)  # a fault takes its field out
-        for names, faults in ((EVENT_FIELDS, event_faults), (CALL_FIELDS, call_faults)):
-            if self.errors.keys().isdisjoint(names):
-                for name, fault in faults(typed, self.instance).items():
-                    self.add_error(name, fault)
+        self.check_kind(dict(cleaned))  # a fault takes its field out
         self.check_files(cleaned)
+        if "is_closed_early" in cleaned:
+            cleaned["is_closed_early"] = is_closed_early(cleaned, self.instance)
         cleaned |= {name: dated(cleaned[name]) for name in ("corrections_lt", "corrections_en") if name in cleaned}
         if not cleaned.get("slug") and "slug" not in self.errors:
             lock_table(Post)
             cleaned["slug"] = Post.free_slug(cleaned.get("title_lt", ""))
         if cleaned.get("body_en") and cleaned.get("corrections_lt") and not cleaned.get("corrections_en"):
             self.add_error("corrections_en", gettext("Write it in English as well: the post has an English text."))
+        if self.instance.members_only and not (cleaned["members_only"] or self.instance.is_hidden or self.errors):
+            self.ask_before_opening()
         return cleaned
+
+    def check_kind(self, typed: dict[str, Any]) -> None:
+        """What it says of its event or its call."""
+        if typed["is_event"] and typed["is_call"]:
+            return self.add_error("is_call", gettext("A post is either an event or a call. Untick one of the two."))
+        for names, faults in ((EVENT_FIELDS, event_faults), (CALL_FIELDS, call_faults)):
+            if self.errors.keys().isdisjoint(names):
+                for name, fault in faults(typed, self.instance).items():
+                    self.add_error(name, fault)
+
+    def ask_before_opening(self) -> None:
+        """What was public for a minute may have been copied, so the form comes back once; `seen` remembers that it did."""
+        if "asked" not in self.fingerprints() and "_preview" not in self.data:
+            self.show_as_seen({**self.stored, "asked": True})
+            words = gettext(
+                "Not saved yet: “For members only” is unticked, so everyone would see this post and its files. If that is what "
+                "you want, save again."
+            )
+            self.add_error(None, words)
 
     def full_clean(self) -> None:
         """No page can fill in a file's input, so whoever has chosen files is told that they are gone."""
         super().full_clean()
-        if self.errors and self.cleaned_data.get("new_files"):
-            self.add_error("new_files", gettext("Choose the files again: they were not saved."))
+        if self.errors and self.files.get("new_files"):
+            self.add_error("new_files", gettext("Choose the files again: none of them was saved."))
 
     def check_files(self, typed: dict[str, Any]) -> None:
         kept = [one for one in self.documents if one.pk not in typed.get("removed_files", [])]
@@ -202,7 +214,7 @@ class PostForm(EditForm):
     def save_files(self) -> bool:
         """Once the post is saved; returns whether any came or went."""
         post, typed = self.instance, self.cleaned_data
-        removed = [one for one in self.documents if one.pk in typed["removed_files"]]
+        removed = [one for one in self.documents if one.pk in typed.get("removed_files", [])]
         for one in removed:
             one.delete()
         for file in typed["new_files"]:

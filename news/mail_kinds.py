@@ -1,6 +1,7 @@
 """The emails about the news: what each is called at the desk, and what its words may name."""
 
 from django.template import Variable
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
@@ -10,11 +11,20 @@ from news.models import Post
 
 EXAMPLE = "https://example.org/"
 LINK = Variable("link").resolve
+
+
+def summary(context: Context) -> str:
+    """Of a post for members it says why its link asks for a log-in."""
+    post = context["post"]
+    note = [gettext("For members only. To read it all, log in with this email address.")] if post.members_only else []
+    return "\n\n".join([post.summary or post.beginning, *note])
+
+
 SUMMARY = Placeholder(
     "summary",
     _("the news post’s summary, or how its text begins"),
     _("Makes precision metal parts."),
-    lambda context: context["post"].summary or context["post"].beginning,
+    summary,
 )
 
 

@@ -1,7 +1,9 @@
 """What the start page of the desk shows of posts: what waits, what appears when, and what a search finds."""
 
-from django.db.models import Case, DateTimeField, Q, QuerySet, TextField, Value, When
-from django.db.models.functions import Cast, Concat, Least
+from datetime import timedelta
+
+from django.db.models import Case, DateTimeField, Exists, F, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
+from django.db.models.functions import Cast, Concat, Greatest
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -29,16 +31,20 @@ def unticked() -> QuerySet:
     return over.filter(pk__in=expected.values("post")).exclude(pk__in=present.values("post"))
 
 
-def without_outcome() -> QuerySet:
-    """Closed calls in which somebody was interested."""
-    return Post.objects.live().closed_calls().filter(outcome="", pk__in=CallAnswer.objects.standing().values("post"))
+def answered() -> QuerySet:
+    """Calls with answers and no outcome. One that was marked as seen comes back with each answer, and after its last day."""
+    answers = CallAnswer.objects.filter(post=OuterRef("pk")).order_by("-changed_at")
+    ended = Case(
+        When(answer_by__lt=timezone.localdate(), then=Cast(F("answer_by") + timedelta(days=1), DateTimeField()))
+    )
+    calls = Post.objects.live().filter(Exists(answers.standing()), is_call=True, outcome="")
+    return calls.annotate(moved_at=Greatest(Subquery(answers.values("changed_at")[:1]), ended))
 
 
 WAITING = [
     Source(
-        "calls-closed", _("Closed calls"), lambda person: without_outcome(), PAGE, label="title_lt",
-        moment=Least(Cast("answer_by", DateTimeField()), Case(When(is_closed_early=True, then="updated_at"))),
-        hint=_("Write what came of it, or mark it as seen if nothing did"),
+        "calls-answered", _("Calls with answers"), lambda person: answered(), PAGE, label="title_lt", moment="moved_at",
+        hint=_("Read the answers. In the end write what came of it, or mark it as seen if nothing did"),
     ),
     Source(
         "events-unticked", _("Events without attendance"), lambda person: unticked(), PAGE, label="title_lt",

@@ -68,7 +68,6 @@ def post_context(post: Post, user: User | AnonymousUser) -> dict[str, Any]:
         **({"shared_picture": (f"/media/{pictures[0]}", *pictures.groups())} if pictures else {}),
         **(answering.panel(post, person) if post.is_event else {}),
         **(calls.panel(post, user, person) if post.is_call else {}),
-        "documents": list(post.documents.all()) if post.pk else [],
         "post": post,
         "linked_data": linked_data(post, member),
         "member": member,

@@ -546,7 +546,10 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
         *own_account,
     }
     passing = {"no page", "no member", "log out"}  # "log out" leads a stranger home
-    assert stored(found) == (public - private) | passing
+    passing |= {
+        name for name, row in TABLE.items() if name.endswith(("for members", "of a draft")) and row["stranger"] == 404
+    }
+    assert stored(found) == (public - private - {"news:file"}) | passing  # a post may be closed at any time
     # What a link from an email opens is no page for strangers: a cookie holds its token.
     assert {name for name in public if found[name].cookies} == private - {"healthz"}
 

@@ -41,11 +41,18 @@ def as_called(post: Post) -> list[str]:
         return [gettext("The call is closed, so nobody can answer. Check its last day.")]
     day = gettext("Members can answer until %(day)s.") % {"day": date_format(post.answer_by, "DATE_FORMAT")}
     matching = post.matching_members()
+    offered = {name for member in matching for name in member.offers}
+    lacking = ", ".join(str(tag) for tag in post.tags() if tag.name_lt not in offered)
+    unknown = (
+        [gettext("No member offers this, at least not in these words: %(names)s") % {"names": lacking}]
+        if lacking
+        else []
+    )
     if not matching:
-        return [day, gettext("It matches no member’s offers.")]
+        return [day, *unknown]
     words = gettext("It is emailed to the members whose offers match (%(count)d): %(names)s")
     left_out = [f"{why} {names(members)}" for why, members in emails.one_of_each(matching).left_out.items()]
-    return [day, words % {"count": len(matching), "names": names(matching)}, *left_out]
+    return [day, words % {"count": len(matching), "names": names(matching)}, *left_out, *unknown]
 
 
 def names(members: Iterable[Member]) -> str:

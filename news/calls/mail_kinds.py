@@ -1,5 +1,7 @@
 """The emails about calls: what each is called at the desk, and what its words may name."""
 
+from dataclasses import replace
+
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -13,7 +15,12 @@ ANSWERED = _("You received this email because your organisation answered this ca
 
 def offers(context: Context) -> str:
     names = ", ".join(map(str, context["post"].tags()))
-    return names and f"{gettext('Wanted:')} {names}"
+    return names and " ".join([gettext("Wanted:"), names])
+
+
+def whole_call(context: Context) -> str:
+    """The person's own page has the text of a public call, so whoever reads first can still answer without a log-in."""
+    return page(context) if context["post"].members_only else LINK(context)
 
 
 TITLE = given("title", _("the call’s title"), _("A joint stand at the fair"), "post.title")
@@ -24,7 +31,7 @@ KINDS = [
     EmailKind(
         "news/emails/call", _("Call for partners: who is interested?"),
         (
-            TITLE, SUMMARY, DAY, PAGE,
+            TITLE, SUMMARY, DAY, replace(PAGE, value=whole_call),
             Placeholder("offers", _("the offers that it concerns, where it names any"), _("Wanted: laser cutting"), offers),
             given("readers", _("who sees the answers"), _("The coordinator and the other members will see your answer."), "post.who_reads"),
             Placeholder("link", _("link: to answer"), EXAMPLE, LINK, is_link=True, required=True),

@@ -1,18 +1,28 @@
-"""What the year's report tells of calls."""
+"""What the year's report tells of the calls that appeared in the year."""
 
+from django.urls import reverse
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
-from cluster_portal.reports.tables import ReportRow, listed
+from cluster_portal.reports.tables import ReportRow, ReportTable, listed
 from news.models import Post
 
 
 def figures(year: int) -> list[ReportRow]:
-    """The calls whose last day was in the year, and those of which something came."""
-    rows = []
-    for label, posts in (
-        (_("Calls for partners"), Post.objects.live().filter(is_call=True)),
-        (_("Joint projects of members"), Post.objects.joint_projects()),
-    ):
-        count, address = listed(posts, id__in=list(posts.filter(answer_by__year=year).values_list("pk", flat=True)))
-        rows.append(ReportRow(label, [count], address))
-    return rows
+    calls = Post.objects.live().filter(is_call=True, published_at__year=year)
+    count, address = listed(calls, id__in=list(calls.values_list("pk", flat=True)))
+    return [ReportRow(_("Calls for partners published"), [count], address)]
+
+
+def joint_projects(year: int) -> list[ReportRow]:
+    return [
+        ReportRow(post.title, [post.outcome], reverse("admin:news_post_change", args=[post.pk]))
+        for post in Post.objects.joint_projects().filter(published_at__year=year).reverse()
+    ]
+
+
+YEAR = [
+    ReportTable(
+        "projects", gettext_lazy("Joint projects of members"), [gettext_lazy("What came of it")], joint_projects
+    )
+]

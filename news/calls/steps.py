@@ -139,7 +139,11 @@ class WriteToInterested(WriteToRespondents):
         words = _(
             "The subject is the call’s title. Everybody gets an email of their own, with the text as you write it."
         )
-        return Preview([words], emails.interested(self.record))
+        people = emails.interested(self.record)
+        members = self.record.answers.standing().values_list("member__name", flat=True)
+        left_out = ", ".join(name for name in members if name not in {to.name for to in people})
+        nobody = [gettext("These get no email of their own: %(names)s") % {"names": left_out}] if left_out else []
+        return Preview([words, *nobody], people)
 
     def take(self, by: User) -> str:
         return self.send(emails.interested(self.record), "news/emails/call_message", emails.key_of(self.record))

@@ -55,12 +55,13 @@ class CallDetails(models.Model):
         """What a member is told before it answers."""
         if self.shares_answers:
             return gettext("The coordinator and the other members will see your answer.")
-        return gettext("Only the coordinator and your colleagues will see your answer.")
+        return gettext("Only the coordinator and your organisation’s representatives will see your answer.")
 
     def tags(self) -> list[Tag]:
-        """Its offers, as they are called now."""
+        """Its offers, as they are called now; one that the directory does not know as it was typed."""
         known = Tag.meant_by(self.offers)
-        return list(dict.fromkeys(known[name] for name in self.offers if name in known))
+        tags = (known.get(name, Tag(name_lt=name)) for name in self.offers)
+        return list({tag.name_lt: tag for tag in tags}.values())
 
     def matching_members(self) -> models.QuerySet[Member]:
         return Member.objects.public().filter(offers__overlap=[tag.name_lt for tag in self.tags()])

@@ -275,6 +275,10 @@ class Post(EventDetails, CallDetails):
             return str(_("scheduled"))
         return self.get_status_display()
 
+    def files(self) -> list[Any]:
+        """A post that is only previewed has none yet."""
+        return list(self.documents.all()) if self.pk else []
+
     def free_places(self) -> int | None:
         """Of its event; None where there is no limit."""
         in_use = self.registrations.coming().count() if self.places and self.pk else 0

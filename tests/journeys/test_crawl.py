@@ -145,7 +145,7 @@ def test_no_page_has_a_fault(person):
     create_records()
     found: list[Fault] = []
     for language in ("lt", "en"):
-        seen = {"", "my-data", "applications:attachment"}  # downloads
+        seen = {"", "my-data", "applications:attachment", "news:file"}  # downloads
         with translation.override(language):
             everybody, members = beginnings(), reverse("members:list")
         for email, paths in everybody.items():

@@ -67,7 +67,7 @@ def test_files_are_named_by_their_content_and_only_a_pdf_opens_in_the_browser(de
     ids=range(7),
 )
 def test_an_unfit_file_is_named_and_nothing_is_saved(desk, post, content, why):
-    [fault] = attach(desk, post, PDF, content).context["adminform"].form.errors["new_files"]
+    fault, _again = attach(desk, post, PDF, content).context["adminform"].form.errors["new_files"]
     assert (why in fault, "Planas.exe" in fault, Document.objects.count()) == (True, True, 0)
 
 

@@ -89,7 +89,9 @@ def test_a_stranger_finds_nothing_of_it_before_or_after_it_was_public(desk, alfa
     edit(desk, post, picture=upload(), picture_alt_lt=SECRET, new_files=file)
     assert traces(post) == set()
 
-    edit(desk, post, members_only=None)
+    asked = edit(desk, post, members_only=None)
+    assert Post.objects.get(pk=post.pk).members_only
+    desk.post(asked.request["PATH_INFO"], filled_in(asked, "title_lt"))
     picture = Picture.objects.get()
     assert traces(post) >= {
         "/", "/en/news/", "/naujienos/slaptas/", "/naujienos/sena/", "/naujienos/nauja/", "/naujienos/atom.xml", "/sitemap.xml",
@@ -140,6 +142,13 @@ def test_saving_a_stale_page_again_does_not_make_it_public(desk):
     edit(desk, post, members_only="on")
     desk.post(page, filled_in(desk.post(page, typed), "title_lt"))
     assert list(Post.objects.values_list("title_lt", "members_only")) == [("Naujas", True)]
+
+
+def test_the_link_to_answer_shows_the_text_and_the_files_of_a_public_call_alone(client, alfa):
+    for members_only in (False, True):
+        call = factories.call(f"kvietimas-{members_only:d}", body_lt=SECRET, members_only=members_only)
+        file, page = factories.document(call), client.get(link(call, "alfa"), follow=True).text
+        assert [SECRET in page, file.name in page, "Mus domina" in page] == [not members_only, not members_only, True]
 
 
 def test_whatever_asks_for_published_posts_is_not_given_it():

@@ -6,6 +6,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
+from cluster_portal.desk.models import Snooze
 from cluster_portal.mail.models import Content, Subscription
 from members.desk.merging import merge
 from members.models import Representative, Tag, User
@@ -38,7 +39,6 @@ def emailed() -> list[str]:
     [
         ({"answer_by": ""}, "answer_by"),
         ({"answer_by": "9999-12-31"}, "answer_by"),
-        ({"offers": "pjovimas, pjovimaz"}, "offers"),
         ({"is_event": "on"}, "is_call"),
         ({"is_call": None}, "is_call"),
     ],
@@ -99,10 +99,12 @@ def test_whoever_was_told_of_it_while_it_was_closed_can_be_sent_the_link(desk, c
 
 def test_publishing_names_whom_it_will_not_reach_and_is_not_put_off_past_the_last_day(desk):
     factories.member("Tyli", offers=["pjovimas"])
-    call = factories.call(status="draft", offers=["pjovimas"])
+    call = factories.call(status="draft", offers=["pjovimas", "pjovimaz"])
     refused = desk.post(f"/admin/news/post/publish/?post={call.pk}", {"at": "2027-05-15T00:00"})
     assert list(refused.context["step"].errors) == ["at"]
-    assert [line for line in refused.context["preview"].sentences if line.endswith(": Tyli")]
+    assert {"Alfa, Tyli", "Tyli", "pjovimaz"} <= {
+        line.rpartition(": ")[2] for line in refused.context["preview"].sentences
+    }
 
 
 def test_emails_that_have_not_left_get_the_new_day_or_stay_when_it_closes(desk):
@@ -115,15 +117,15 @@ def test_emails_that_have_not_left_get_the_new_day_or_stay_when_it_closes(desk):
 
 
 def test_the_coordinator_is_told_once_a_week_before_each_last_day(clock, coordinator):
-    call, told = factories.call(), []
+    call, counts = factories.call(), []
     factories.call("skubus", answer_by=at(6, 0).date())  # it never had a week
     answer(call, "alfa")
     for moment, last_day in ((at(5, 9), 14), (at(7, 8), 14), (at(7, 9), 14), (at(8, 9), 14), (at(13, 9), 20)):
         clock(moment)
         Post.objects.filter(pk=call.pk).update(answer_by=at(last_day, 0).date())
         remind_of_calls()
-        told.append(len(mails(coordinator.email.split("@")[0])))
-    assert (told, Content.objects.count()) == ([0, 0, 1, 1, 2], 2)
+        counts.append(len(mails(coordinator.email.split("@")[0])))
+    assert (counts, Content.objects.count()) == ([0, 0, 1, 1, 2], 2)
 
 
 def test_answers_are_added_downloaded_as_text_and_removed(desk, members):
@@ -152,23 +154,37 @@ def test_the_coordinator_writes_to_whoever_answered_or_has_taken_their_place(des
     assert [subjects("kolega"), subjects("naujas"), emailed()] == [["Dėl kvietimo „Stendas“"]] * 2 + [[]]
 
 
-def test_a_closed_call_waits_for_its_outcome_which_the_reports_count(desk, clock):
+def test_it_waits_at_the_desk_after_each_answer_and_its_last_day_until_it_has_an_outcome(desk, clock):
+    call = factories.call()
+
+    def waits(day: int) -> bool:
+        """And is then marked as seen."""
+        clock(at(day, 12))
+        groups = desk.get("/admin/").context["groups"]
+        desk.post("/admin/snooze/", {"source": "calls-answered", "record": call.pk})
+        Snooze.objects.update(snoozed_at=at(day, 12))
+        return "calls-answered" in [group.source.name for group in groups]
+
+    assert not waits(4)
+    clock(at(5, 9))
+    answer(call, "alfa")
+    assert [waits(5), waits(14), waits(15), waits(16)] == [True, False, True, False]
+    Snooze.objects.all().delete()
+    edit(desk, call, outcome="Laimėjome")
+    assert not waits(17)
+
+
+def test_what_came_of_it_closes_it_and_is_in_both_reports_and_another_day_opens_it(desk):
     call = factories.call(members_only=True)
     factories.call("tuscias")
-    answer(call, "alfa")
-    clock(at(15, 9))
-
-    def waiting() -> list[int]:
-        groups = desk.get("/admin/").context["groups"]
-        return [row.key for group in groups if group.source.name == "calls-closed" for row in group.rows]
-
-    assert waiting() == [call.pk]
     edit(desk, call, outcome="Laimėjome")
-    assert waiting() == []
-    for report in ("readiness/", "year/?year=2027"):
-        rows = [row for table in desk.get(f"/admin/reports/{report}").context["tables"] for row in table.rows]
-        [row] = [row for row in rows if row.label == "Bendri narių projektai"]
-        assert (row.values, list(desk.get(row.address).context["cl"].result_list)) == ([1], [call])
+    assert list(Post.objects.closed_calls()) == [call]
+    rows = [row for table in desk.get("/admin/reports/readiness/").context["tables"] for row in table.rows]
+    [row] = [row for row in rows if row.label == "Bendri narių projektai"]
+    assert (row.values, list(desk.get(row.address).context["cl"].result_list)) == ([1], [call])
+    assert "Laimėjome" in desk.get("/admin/reports/year/?year=2027").text
+    edit(desk, call, answer_by="2027-06-01")
+    assert not Post.objects.closed_calls()
 
 
 @pytest.mark.parametrize(("withdrawn", "text"), [("", "Antras"), ("beta", "Pirmas")])
@@ -185,6 +201,7 @@ def test_merged_members_have_one_answer(members, coordinator, withdrawn, text):
 @pytest.mark.parametrize("how", ["account", "address", "age"])
 def test_an_answer_is_in_its_writers_download_and_is_erased_but_for_the_member(clock, how):
     call, user = factories.call(), User.objects.get(email="alfa@example.org")
+    Representative.objects.update(role="editor")  # the only main representative is not erased
     answer(call, "alfa", "Pjausime.")
     assert [row["text"] for row in downloaded(logged_in("alfa"))[0]["person"]["call_answers"]] == ["Pjausime."]
     if how == "age":
