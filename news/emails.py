@@ -31,6 +31,7 @@ from cluster_portal.mail.outbox import Recipient, queue_mails, willing, without_
 from cluster_portal.mail.words import Words, filled, sendable
 from members.mailings import MailingRefused, Reach, new_mailing, reach, send
 from members.models import Mailing, Member, User
+from members.people.represented import members_addresses
 from news.models import Post
 from news.respondents import Respondent
 
@@ -101,7 +102,7 @@ def to_subscribers(post: Post) -> None:
 
 
 def of_members(people: list[Recipient]) -> list[Recipient]:
-    inside = Member.objects.email_addresses()
+    inside = members_addresses()
     return [to for to in people if to.email.lower() in inside]
 
 
@@ -203,7 +204,7 @@ def recall(post: Post) -> int:
 def recall_from_outsiders(post: Post) -> int:
     """The same for those who may read it no longer, now that it is for members only."""
     mails = mails_about(post).filter(announcement=Announcement.NEWS).alias(address=Lower("to"))
-    return give_up(mails.exclude(address__in=Member.objects.email_addresses()))
+    return give_up(mails.exclude(address__in=members_addresses()))
 
 
 def give_up(mails: OutgoingMailQuerySet) -> int:

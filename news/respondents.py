@@ -9,6 +9,7 @@ from django.core import signing
 from django.urls import reverse
 
 from members.models import Member, User
+from members.people.represented import represented_by
 from news.models import Post
 
 SALT = "news.events"
@@ -25,7 +26,7 @@ class Respondent(NamedTuple):
 
     def member(self) -> Member | None:
         """The active member that the address is a representative's of, else the one whose own or contact address it is."""
-        members = Member.objects.represented_by(self.email)
+        members = represented_by(self.email)
         return members.filter(representatives__user__email__iexact=self.email).first() or members.first()
 
     def known_name(self) -> str:

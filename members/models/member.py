@@ -12,7 +12,6 @@ from django.contrib.postgres.search import SearchVectorField
 from django.db import models
 from django.db.models import CheckConstraint, Exists, OuterRef, Q, UniqueConstraint, Value
 from django.db.models.expressions import Combinable
-from django.db.models.functions import Lower
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from phonenumber_field.modelfields import PhoneNumberField
@@ -37,10 +36,6 @@ LACKS = {
     "voter": _("a voter (founders)"),
     "confirmation": _("a yearly confirmation"),
 }
-
-
-def roles_ever_held() -> models.QuerySet:
-    return apps.get_model("members.RepresentativeEvent").objects.all()
 
 
 class MemberQuerySet(SearchQuerySet):
@@ -69,25 +64,6 @@ class MemberQuerySet(SearchQuerySet):
         """At the desk: those `named` so, and those whose contact person has the text in the name or the email address."""
         person = Q(person__contains=bare(Value(text))) | Q(contact_email__icontains=text)
         return self.named(text) | self.alias(person=bare("contact_name")).filter(person)
-
-    def represented_by(self, address: str) -> Self:
-        """The active members that the address is a representative's of, or whose own or contact address it is. Whoever was removed
-        as a representative is out, though the record may still name them as the contact.
-        """
-        if not address:
-            return self.none()
-        roles = Representative.objects.filter(user__email__iexact=address, user__is_active=True)
-        ever = roles_ever_held().filter(user__email__iexact=address, member=OuterRef("pk"))
-        is_listed = Q(contact_email__iexact=address) | Q(email__iexact=address)
-        return self.public().filter(Q(pk__in=roles.values("member")) | is_listed & ~Exists(ever))
-
-    def email_addresses(self) -> set[str]:
-        """All by which active members are `represented_by`, in lower case."""
-        members = self.public().order_by()
-        people = Representative.objects.filter(member__in=members, user__is_active=True)
-        listed = {*members.values_list("pk", Lower("contact_email")), *members.values_list("pk", Lower("email"))}
-        listed -= {*roles_ever_held().values_list("member", Lower("user__email"))}
-        return {*people.values_list(Lower("user__email"), flat=True), *(address for _key, address in listed if address)}
 
     def founders(self) -> Self:
         return self.public().filter(is_founder=True)

@@ -18,6 +18,7 @@ from cluster_portal.base.forms.editing import SeenForm, digests
 from cluster_portal.base.required import required
 from cluster_portal.desk.permissions import is_coordinator
 from members.models import Member
+from members.people.represented import represented_by
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.respondents import Respondent, logged_in
@@ -58,10 +59,8 @@ def panel(post: Post, user: Any, person: Respondent | None, sent: CallAnswerForm
     """What `news/calls/panel.html` shows: a form for each member that the person acts for, and what members may read. A link can
     be forwarded, so the others' answers take a log-in.
     """
-    members = list(Member.objects.represented_by(person.email)) if person and post.pk else []
-    is_inside = (
-        post.pk and user.is_authenticated and (is_coordinator(user) or Member.objects.represented_by(user.email))
-    )
+    members = list(represented_by(person.email)) if person and post.pk else []
+    is_inside = post.pk and user.is_authenticated and (is_coordinator(user) or represented_by(user.email))
     others: Any = []
     if is_inside and post.shares_answers:
         shared = post.answers.standing().filter(is_shared=True, member__status=Member.Status.ACTIVE)
@@ -89,7 +88,7 @@ def answer(
     """GET shows the person's form, with what was `waiting` for their log-in; POST gives the answer, changes or withdraws it."""
     is_sent = request.method == "POST"
     data = request.POST if is_sent else waiting or {}
-    theirs = Member.objects.represented_by(person.email)
+    theirs = represented_by(person.email)
     member = next((one for one in theirs if str(one.pk) == data.get("member")), None)
     if is_sent and member:  # the member first, as a merge has it
         member = member if lock_for_share(theirs.filter(pk=member.pk)) else None

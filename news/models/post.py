@@ -24,6 +24,7 @@ from cluster_portal.base.uploads.files import RowFileField
 from cluster_portal.country.lt.search import SearchQuerySet
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
 from members.models import Member, User
+from members.people.represented import represented_by
 from news import text
 from news.models.call import CallDetails
 from news.models.event import EventDetails
@@ -49,7 +50,7 @@ class PostQuerySet(SearchQuerySet):
             return self.published()
         if is_coordinator(user):
             return self.live()
-        return self.live().filter(models.Q(members_only=False) | Exists(Member.objects.represented_by(user.email)))
+        return self.live().filter(models.Q(members_only=False) | Exists(represented_by(user.email)))
 
     def with_files_for(self, user: User | AnonymousUser) -> "PostQuerySet":
         """Those whose pictures and files the person may have: whoever writes posts needs those of drafts too."""

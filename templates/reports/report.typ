@@ -28,9 +28,11 @@
 #for (table-data, links) in data.tables.zip(data.links) {
   heading(level: 2, table-data.title)
   if table-data.hint != "" { text(fill: muted, table-data.hint) }
+  // A column of sentences would take the whole line, and leave the first none.
+  let has-sentences = table-data.columns.len() == 1 and table-data.rows.any(row => str(row.last()).clusters().len() > 50)
   table(
-    columns: (1fr,) + (auto,) * table-data.columns.len(),
-    align: (x, _) => if x == 0 { left } else { right },
+    columns: if has-sentences { (1fr, 2fr) } else { (1fr,) + (auto,) * table-data.columns.len() },
+    align: (x, _) => if x == 0 or has-sentences { left } else { right },
     stroke: (_, y) => (bottom: hairline),
     inset: (x: 4pt, y: 4.5pt),
     table.header([], ..table-data.columns.map(column => text(size: 9pt, weight: 600, column))),

@@ -28,6 +28,7 @@ from hypothesis import strategies as st
 
 from applications.workflow.transitions import guard_lifted
 from cluster_portal.base.text.cleaning import LineField, LongTextField
+from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from cluster_portal.mail.models import OutgoingMail
 from members.models import User
 from tests import factories
@@ -52,8 +53,8 @@ STAGES = {"applications:detail": 8, "ballots:detail": 8, "admin:applications_app
 PARAMETERS = {"q", "p", "o", "e", "all", "page", "next", "lang", "_popup", "_to_field", "_changelist_filters", "x[]"}
 URLENCODED = "application/x-www-form-urlencoded"
 # Where uploaded files are handed out, and as what
-HANDED_OUT = {"media", "applications:attachment"}
-HARMLESS = {"application/pdf", "image/png", "image/jpeg", "image/webp"}
+HANDED_OUT = {"media", "news:file", "applications:attachment"}
+HARMLESS = {"application/pdf", "image/png", "image/jpeg", "image/webp", *OFFICE_KINDS.values()}
 SAID = 'invalid-feedback|errorlist|role="status">[^<]'
 RUNS = re.compile(r"<q-fuzz|\b(href|action|formaction)\s*=\s*[\"']?\s*(javascript|data|vbscript):", re.IGNORECASE)
 

@@ -12,6 +12,7 @@ from django.utils import timezone, translation
 
 from cluster_portal.mail.models import Subscription
 from members.models import Member, Representative
+from members.people.represented import members_addresses
 from news.events.registering import register
 from news.models import Picture, Post
 from news.respondents import Respondent
@@ -129,10 +130,10 @@ def test_its_readers_are_the_people_of_active_members_contact_persons_too(alfa):
 
 def test_a_representative_who_was_removed_is_out_though_still_the_contact_person(alfa):
     Member.objects.update(contact_email="Alfa@example.org", email="info@example.org")
-    assert Member.objects.email_addresses() == {"alfa@example.org", "info@example.org"}
+    assert members_addresses() == {"alfa@example.org", "info@example.org"}
     alfa.representatives.all().delete()
     assert logged_in("alfa").get(secret().get_absolute_url()).status_code == 404
-    assert Member.objects.email_addresses() == {"info@example.org"}
+    assert members_addresses() == {"info@example.org"}
 
 
 def test_saving_a_stale_page_again_does_not_make_it_public(desk):

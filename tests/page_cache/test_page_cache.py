@@ -436,3 +436,11 @@ def test_no_charset_changes_what_an_address_means(alfa, charset):
     for said in ("charset", 'Charset ="', "charset*=utf-8''"):
         through_the_server("/nariai/", query, CONTENT_TYPE=f"text/plain; {said}={charset}")
     assert "Alfa" in text(f"/nariai/?{query}")
+
+
+def test_a_kept_call_closes_with_its_last_day(monkeypatch):
+    call = factories.call()
+    for moment, is_closed in ((call.closes_at - timedelta(milliseconds=1), False), (call.closes_at, True)):
+        monkeypatch.setattr("django.utils.timezone.now", lambda now=moment: now)
+        generation.latest.doubt()
+        assert ("Kvietimas baigėsi" in text("/naujienos/stendas/")) == is_closed
