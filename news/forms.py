@@ -175,7 +175,7 @@ class PostForm(EditForm):
             cleaned["slug"] = Post.free_slug(cleaned.get("title_lt", ""))
         if cleaned.get("body_en") and cleaned.get("corrections_lt") and not cleaned.get("corrections_en"):
             self.add_error("corrections_en", gettext("Write it in English as well: the post has an English text."))
-        if self.instance.members_only and not (cleaned["members_only"] or self.instance.is_hidden or self.errors):
+        if self.instance.status == Post.Status.FOR_MEMBERS and not (cleaned["members_only"] or self.errors):
             self.ask_before_opening()
         return cleaned
 

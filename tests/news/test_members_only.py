@@ -185,6 +185,7 @@ def test_emails_to_outsiders_that_have_not_left_stay_once_it_is_for_members(desk
 def test_a_scheduled_one_is_not_there_yet_and_is_unpublished_like_any_other(desk, alfa):
     post = secret(published_at=timezone.now() + timedelta(days=1))
     assert (logged_in("alfa").get(post.get_absolute_url()).status_code, list(Post.objects.scheduled())) == (404, [post])
+    assert "Dar neišsaugota" in edit(desk, post, members_only=None).text
     desk.post(f"/admin/news/post/take-back/?post={post.pk}")
     assert list(Post.objects.values_list("status", "members_only")) == [("draft", True)]
 
