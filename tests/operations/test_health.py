@@ -10,6 +10,7 @@ from django.db.models.functions import Now
 from prometheus_client import REGISTRY
 
 from applications.models import Ballot
+from cluster_portal import __version__
 from cluster_portal.local_services.folder import ROOT
 from cluster_portal.operations import heartbeats
 from cluster_portal.operations.models import Heartbeat
@@ -64,7 +65,7 @@ def test_more_is_told_on_the_machine_itself_and_for_the_token(
 @pytest.mark.parametrize("process", heartbeats.PROCESSES)
 def test_it_is_named_which_process_stands_still(client, at_work, process):
     answer = client.get("/healthz/full")
-    assert (answer.status_code, answer.json()["version"], answer.json()["release"]) == (200, "1.0.0", ROOT.name)
+    assert (answer.status_code, answer.json()["version"], answer.json()["release"]) == (200, __version__, ROOT.name)
     Heartbeat.objects.filter(process=process).update(seen_at=Now() - timedelta(minutes=3))
     answer = client.get("/healthz/full")
     faults = {name: check["found"] for name, check in answer.json()["checks"].items() if check["state"] == "fault"}
