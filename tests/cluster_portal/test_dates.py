@@ -7,6 +7,7 @@ from django import forms
 from django.apps import apps
 from django.core.exceptions import ValidationError
 from django.db import models
+from django.template import Context, Template
 from django.utils import timezone
 
 from applications.desk.steps import STEPS
@@ -64,3 +65,11 @@ def test_the_days_of_a_member_the_cluster_and_a_vote_are_among_those_asked():
 
 def test_no_line_of_a_sentence_ends_within_a_moment():
     assert unbroken_days("Iki 2027-01-05 23:59 <b>") == "Iki <time>2027-01-05 23:59</time> &lt;b&gt;"
+
+
+@pytest.mark.parametrize(
+    ("moment", "written"),
+    [(datetime(2027, 7, 1, 9, 30, 5, 123456, UTC), "2027-07-01T12:30:05+03:00"), (date(2027, 7, 1), "2027-07-01")],
+)
+def test_a_time_element_gets_a_value_that_html_allows(moment, written):
+    assert Template("{% load days %}{{ moment|iso_time }}").render(Context({"moment": moment})) == written

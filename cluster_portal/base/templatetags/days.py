@@ -1,6 +1,7 @@
-"""`{{ sentence|unbroken_days }}`: no line of the text ends within a day or a moment."""
+"""Template filters for the <time> element."""
 
 import re
+from datetime import date, datetime
 
 from django import template
 from django.utils.html import conditional_escape
@@ -14,3 +15,11 @@ DAY = re.compile(r"\d{4}-\d\d-\d\d(?: \d\d:\d\d)?")
 def unbroken_days(text: str) -> SafeString:
     """The text with each day as a <time>, which the style sheets keep on one line."""
     return mark_safe(DAY.sub(r"<time>\g<0></time>", conditional_escape(text)))
+
+
+@register.filter(expects_localtime=True)
+def iso_time(moment: date | None) -> str:
+    """The value of a `datetime` attribute. Django's `date:"c"` writes six decimals, and HTML allows three."""
+    if isinstance(moment, datetime):
+        return moment.isoformat(timespec="seconds")
+    return moment.isoformat() if moment else ""
