@@ -443,4 +443,4 @@ def test_a_kept_call_closes_with_its_last_day(monkeypatch):
     for moment, is_closed in ((call.closes_at - timedelta(milliseconds=1), False), (call.closes_at, True)):
         monkeypatch.setattr("django.utils.timezone.now", lambda now=moment: now)
         generation.latest.doubt()
-        assert ("Kvietimas baigėsi" in text("/naujienos/stendas/")) == is_closed
+        assert ("Partnerių paieška baigėsi" in text("/naujienos/stendas/")) == is_closed

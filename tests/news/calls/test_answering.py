@@ -110,13 +110,13 @@ def test_a_closed_call_is_marked_wherever_it_is_shown(client, clock, members, ho
     def marks() -> tuple:
         entry = Calendar.from_ical(client.get("/renginiai/kalendorius.ics").content).events[0]
         texts = [client.get(page).text for page in pages]
-        marked = {("Atsakymų laukiame" in text, "Kvietimas baigėsi" in text) for text in texts}
+        marked = {("Atsakymų laukiame" in text, "Partnerių paieška baigėsi" in text) for text in texts}
         return marked, str(entry["summary"]), client.get("/api/v1/news").json()["results"][0]["call"]["is_open"]
 
     clock(at(14, 23, 59))
     assert marks() == ({(True, False)}, "Atsakymų terminas: Stendas", True)
     Post.objects.update(is_closed_early=True) if how == "early" else clock(at(15, 0))
-    assert marks() == ({(False, True)}, "Kvietimas baigėsi: Stendas", False)
+    assert marks() == ({(False, True)}, "Partnerių paieška baigėsi: Stendas", False)
 
 
 @pytest.mark.django_db(transaction=True)

@@ -151,7 +151,8 @@ def test_the_coordinator_writes_to_whoever_answered_or_has_taken_their_place(des
     upkeep.change_address("alfa@example.org", "kolega@example.org")
     Representative.objects.filter(user__email="beta@example.org").delete()
     desk.post(step(call, "write-to-interested/"), {"text": "Susitinkame."})
-    assert [subjects("kolega"), subjects("naujas"), emailed()] == [["Dėl kvietimo „Stendas“"]] * 2 + [[]]
+    assert subjects("kolega") == subjects("naujas") == ["Dėl partnerių paieškos „Stendas“"]
+    assert emailed() == []
 
 
 def test_it_waits_at_the_desk_after_each_answer_and_its_last_day_until_it_has_an_outcome(desk, clock):

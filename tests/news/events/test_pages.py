@@ -28,7 +28,7 @@ def test_a_cluster_without_events_shows_nothing_of_them(client):
     factories.event(status="draft")
     Post.objects.create(slug="a", title_lt="A", body_lt="A", status="published", published_at=at(1, 9))
     assert [path for path in ("/", "/naujienos/", "/sitemap.xml") if "/renginiai/" in client.get(path).text] == []
-    assert "Renginių ir kvietimų dar nėra" in client.get("/renginiai/").text
+    assert "Renginių ir partnerių paieškų dar nėra" in client.get("/renginiai/").text
     assert Calendar.from_ical(client.get("/en/events/calendar.ics").content).events == []
     assert client.get(FORM).status_code == client.get("/renginiai/a/registracija/").status_code == 404
 
