@@ -17,8 +17,8 @@ from applications.models import Application, Colleague, DecisionRule
 from applications.vote_links import VoteLink
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.permissions import staff as people_of_the_desk
-from cluster_portal.mail.models import Announcement
-from cluster_portal.mail.outbox import Recipient, discard_unsent, queue_mails, willing, without_repeats
+from cluster_portal.mail.models import Announcement, OutgoingMail
+from cluster_portal.mail.outbox import Recipient, queue_mails, willing, without_repeats
 from cluster_portal.mail.words import Words
 from members.models import Member, Representative, User
 from members.people.invitations import owner_of
@@ -37,6 +37,7 @@ def queue(
     about: Mapping[str, Any] | None = None,
     *,
     key: str = "",
+    series: str = "",
     put: Callable[..., None] = queue_mails,
     **options: Any,
 ) -> None:
@@ -47,13 +48,14 @@ def queue(
         template=f"applications/emails/{mail}",
         context={"application": application, **(about or {})},
         topic=application.topic,
+        series=series or application.topic,
         **options,
     )
 
 
 def discard(application: Application, *mails: str) -> None:
     """Recall the unsent emails of these names about the application."""
-    discard_unsent(*(f"{application.topic}:{mail}" for mail in mails))
+    OutgoingMail.objects.filter(series=application.topic, kind__in=mails).recall()
 
 
 def tell_staff(application: Application, mail: str, **about: Any) -> None:

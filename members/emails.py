@@ -29,7 +29,7 @@ from members.models import (
     YearlyConfirmation,
 )
 
-ERASED = "erased:"  # how the keys begin of the emails that say so
+ERASED = "erased"  # the kind of the email that says so
 
 
 def tell(
@@ -130,6 +130,8 @@ def membership_step(step: MembershipStep, put: Callable[..., None] = queue_mails
             template=f"members/emails/membership_{'ending' if lies_ahead else step.kind}",
             context={"member": step.member, "day": step.day, "reason": step.reason, "is_closed": people is voters},
             topic=topic_of(step.member),
+            series=topic_of(step.member),
+            kind="step",
         )
 
 
@@ -160,7 +162,8 @@ def erased(number: int, address: str, language: str) -> None:
     sent.
     """
     queue_mails(
-        key=f"{ERASED}{number}",
+        key=f"{ERASED}:{number}",
+        series=f"{ERASED}:{number}",
         recipients=[Recipient(address, language)],
         template="members/emails/erased",
         topic="account",
@@ -211,6 +214,7 @@ def topic_of(organisation: Organisation) -> str:
 
 
 def invitation_key(invitation: Invitation) -> str:
+    """The series of an invitation's emails, with which their keys begin too."""
     return f"{invitation._meta.model_name}:{invitation.pk}"
 
 
@@ -222,6 +226,7 @@ def invited(invitation: Invitation, person: User | None, token: str) -> None:
         template=f"{invitation._meta.app_label}/emails/invitation",
         context={"invitation": invitation, "page": ("invitation", token)},
         topic=topic_of(invitation.organisation),
+        series=invitation_key(invitation),
         confidential=True,
     )
 

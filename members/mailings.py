@@ -12,7 +12,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.mail.kinds import KINDS
-from cluster_portal.mail.models import BadAddress, Subscription
+from cluster_portal.mail.models import TEST, BadAddress, Subscription
 from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, closed_addresses, queue_mails, without_repeats
 from cluster_portal.mail.words import Words, sendable
 from members.emails import to_people
@@ -95,7 +95,7 @@ def reach(mailing: Mailing, members: QuerySet[Member] | None = None) -> Reach:
     )
 
 
-def put_into(put: Callable[..., None], mailing: Mailing, to: list[Recipient], key: str = "") -> None:
+def put_into(put: Callable[..., None], mailing: Mailing, to: list[Recipient], key: str = "", kind: str = "") -> None:
     """Hand the email to `put`, the outbox or a `MailPreview`; whoever has got one with this `key` gets no other."""
     template = "members/emails/notice" if mailing.duty else "members/emails/mailing"
     frames = sendable(KINDS[template], mailing.languages)  # as the kind's words are at the desk
@@ -112,6 +112,7 @@ def put_into(put: Callable[..., None], mailing: Mailing, to: list[Recipient], ke
         template=template,
         context={"mailing": mailing},
         topic=mailing.topic,
+        kind=kind,
         words=words,
     )
 
@@ -158,7 +159,7 @@ def send_test(mailing: Mailing, to: User) -> None:
     """Send it to one of the staff alone, in every language that it has."""
     for language in mailing.languages:
         one = Recipient(to.email, language, str(to))
-        put_into(queue_mails, mailing, [one], f"{mailing.topic}:test:{language}:{timezone.now().isoformat()}")
+        put_into(queue_mails, mailing, [one], f"{mailing.topic}:test:{language}:{timezone.now().isoformat()}", TEST)
 
 
 def new_mailing(members: QuerySet[Member], author: User, **fields: str) -> Mailing:

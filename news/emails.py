@@ -10,8 +10,8 @@ from uuid import uuid4
 from django.conf import settings
 from django.core import signing
 from django.db import transaction
-from django.db.models import CharField, QuerySet, Value
-from django.db.models.functions import Cast, Concat, Lower
+from django.db.models import QuerySet
+from django.db.models.functions import Lower
 from django.urls import reverse
 from django.utils import timezone, translation
 from django.utils.translation import gettext as _
@@ -85,6 +85,7 @@ def news_post(post: Post, put: Callable[..., None] = queue_mails) -> None:
         template=NEWS_POST,
         context={"post": post, "link": post.emailed_link},
         topic=post.topic,
+        series=post.topic,
     )
 
 
@@ -147,6 +148,7 @@ def invite(post: Post, people: list[Recipient], announcement: str = Announcement
         template=CALL if post.is_call else INVITATION,
         context={"post": post, "got_because": reason},
         topic=post.topic,
+        series=post.topic,
         confidential=True,
         announcement=announcement,
     )
@@ -176,8 +178,13 @@ def invitation_key(post: Post) -> str:
     return f"{post.topic}:call" if post.is_call else post.topic
 
 
+def _queued_with(key: str) -> OutgoingMailQuerySet:
+    """The emails of this occasion. Whoever was sent a post as a call has been told of the post as well."""
+    return OutgoingMail.objects.filter(occasion__in=[key, f"{key}:call"])
+
+
 def not_yet_told(key: str, people: list[Recipient]) -> list[Recipient]:
-    mailed = {*OutgoingMail.objects.filter(key__startswith=f"{key}:").values_list(Lower("to"), flat=True)}
+    mailed = {*_queued_with(key).values_list(Lower("to"), flat=True)}
     return [to for to in without_repeats(people) if to.email.lower() not in mailed]
 
 
@@ -193,7 +200,7 @@ def to_be_mailed(post: Post, *, is_mailed: bool, to_members: bool, to_matching: 
 
 def mails_about(post: Post) -> OutgoingMailQuerySet:
     """The emails that told of the post, also those of an admission (see `news_post`)."""
-    return OutgoingMail.objects.filter(key__startswith=f"{post.topic}:")
+    return _queued_with(post.topic)
 
 
 def recall(post: Post) -> int:
@@ -210,7 +217,7 @@ def recall_from_outsiders(post: Post) -> int:
 def give_up(mails: OutgoingMailQuerySet) -> int:
     """Those that have not left are discarded and free their keys, since they may be written again; returns how many."""
     count = mails.recall()
-    mails.filter(status=OutgoingMail.Status.DISCARDED).update(key=Concat(Value("taken back:"), Cast("pk", CharField())))
+    mails.filter(status=OutgoingMail.Status.DISCARDED).free_keys()
     return count
 
 

@@ -12,7 +12,6 @@ from cluster_portal.mail.outbox import forget_mails
 from cluster_portal.operations.retention import Rule
 from members.privacy.tables import Excerpt, Kept, addressed
 from news.calls import upkeep
-from news.events import emails
 from news.events.registering import erase
 from news.models import CallAnswer, Registration
 
@@ -33,7 +32,7 @@ def old_answers(kept: timedelta) -> QuerySet[CallAnswer]:
 
 def erase_old(kept: timedelta) -> int:
     """The outbox forgets to whom it wrote so long ago as well, also about posts that have been deleted."""
-    mails = emails.mails_to_registered() | OutgoingMail.objects.filter(key__startswith="call:")
+    mails = OutgoingMail.objects.filter(Q(series__startswith="event:") | Q(series__startswith="call:"))
     forget_mails(mails.filter(created_at__lt=timezone.now() - kept), FORGOTTEN)
     return erase(old_registrations(kept)) + upkeep.erase(old_answers(kept))
 

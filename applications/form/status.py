@@ -31,7 +31,7 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed
 from cluster_portal.base.requests.rate_limits import within
-from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.models import LETTER, OutgoingMail
 from members.directory import member_page
 from members.models import User
 from members.permissions import signed_in
@@ -56,8 +56,16 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
             with transaction.atomic():
                 question = form.cleaned_data["question"]
                 once = sha256(question.encode()).hexdigest()[:20]  # however often it is sent
-                about, key = {"person": person, "question": question}, f"{key_of_questions(application, person)}{once}"
-                emails.queue(application, "applicant_asks", emails.staff(), about, key=key, reply_to=person.email)
+                emails.queue(
+                    application,
+                    "applicant_asks",
+                    emails.staff(),
+                    {"person": person, "question": question},
+                    key=f"{application.topic}:applicant_asks:{person.pk}-{once}",
+                    series=_series_of_questions(application, person),
+                    kind=LETTER,
+                    reply_to=person.email,
+                )
             messages.success(
                 request,
                 gettext("The question is sent. The answer will come to %(address)s.") % {"address": person.email},
@@ -69,14 +77,13 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
     return render(request, "applications/ask.html", context, status=422 if form.errors else 200)
 
 
-def key_of_questions(application: Application, person: User) -> str:
-    """How the keys of the emails with this person's questions begin."""
-    return f"{application.topic}:applicant_asks:{person.pk}-"
+def _series_of_questions(application: Application, person: User) -> str:
+    return f"questions:{application.pk}:{person.pk}"
 
 
 def asked_at(application: Application, person: User) -> datetime | None:
     """When this person last asked, as long as the record of the email is kept."""
-    asked = OutgoingMail.objects.filter(topic=application.topic, key__startswith=key_of_questions(application, person))
+    asked = OutgoingMail.objects.filter(series=_series_of_questions(application, person))
     return asked.aggregate(last=Max("created_at"))["last"]
 
 

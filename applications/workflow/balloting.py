@@ -70,9 +70,11 @@ def record_outcome(application: Application, ballot: Ballot) -> None:
     about = {"ballot": ballot, "minutes": minutes, "tally": tally}
     emails.discard(application, *emails.CALLS_TO_VOTE)
     to_staff, to_voters = EMAILS["all_recused" if tally.all_recused else result]
-    staff_key, voters_key = (f"{application.topic}:{kind}:{minutes.number}" for kind in emails.RESULTS)
-    emails.queue(application, to_staff, emails.staff(), about, key=staff_key)
-    emails.queue(application, to_voters, emails.people_of(ballot.entitled.all()), about, key=voters_key)
+    for kind, mail, people in (
+        ("voting_closed", to_staff, emails.staff()),
+        ("ballot_result", to_voters, emails.people_of(ballot.entitled.all())),
+    ):
+        emails.queue(application, mail, people, about, key=f"{application.topic}:{kind}:{minutes.number}", kind=kind)
 
 
 REMINDER_PAUSE = timedelta(minutes=10)  # a second click on "remind" emails nobody twice

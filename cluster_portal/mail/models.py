@@ -8,7 +8,7 @@ import pghistory
 from django.conf import settings
 from django.core import signing
 from django.db import models, transaction
-from django.db.models.functions import Lower
+from django.db.models.functions import Cast, Concat, Lower
 from django.urls import reverse
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -20,6 +20,11 @@ from cluster_portal.mail.kinds import KINDS
 # Stands in a content for the link that takes its recipient off the list; each email puts its own in.
 LEAVE_MARK = "https://leave.invalid/"
 LEAVE_SALT = "cluster_portal.mail.leave"
+
+# Kinds that several apps use: what a person wrote, a reminder of what was said before, and a test for the staff.
+LETTER = "message"
+REMINDER = "reminder"
+TEST = "test"
 
 
 class Announcement(models.TextChoices):
@@ -72,6 +77,14 @@ class OutgoingMailQuerySet(models.QuerySet):
             recalled=True, status=models.Case(waiting, default=models.F("status"))
         )
 
+    def take_back(self) -> int:
+        """The name that `recall` had in version 1.0.0."""
+        return self.recall()
+
+    def free_keys(self) -> None:
+        """Let these emails be queued anew: their rows no longer count as the email of their occasion."""
+        self.update(key=Concat(models.Value("taken back:"), Cast("pk", models.CharField())), occasion="")
+
 
 class OutgoingMail(models.Model):
     """One email to one recipient. `delivery.py` alone moves it on from `queued`; people resend or discard by `outbox.py`."""
@@ -85,7 +98,11 @@ class OutgoingMail(models.Model):
         DISCARDED = "discarded", _("discarded")
 
     key = models.CharField(_("deduplication key"), max_length=400)
+    # Queries find emails by the next four columns, never by the text of the key. `queue_mails` explains them.
     topic = models.CharField(_("concerns"), max_length=100, blank=True)
+    occasion = models.CharField(_("occasion"), max_length=400, blank=True, default="", db_default="")
+    series = models.CharField(_("series of emails"), max_length=100, blank=True, default="", db_default="")
+    kind = models.CharField(_("kind of email"), max_length=100, blank=True, default="", db_default="")
     to = AddressField(_("recipient"))
     language = models.CharField(_("language"), max_length=2, choices=settings.LANGUAGES)
     subject = models.CharField(_("subject"), max_length=250)
@@ -112,6 +129,12 @@ class OutgoingMail(models.Model):
         ordering = ["-id"]
         indexes = [
             models.Index(fields=["topic"], name="mail_topic"),
+            models.Index(fields=["occasion"], name="mail_occasion"),
+            models.Index(fields=["series"], name="mail_series"),
+            models.Index(fields=["kind"], name="mail_kind"),
+            models.Index(
+                "topic", Lower("to"), condition=models.Q(status__in=["queued", "sending"]), name="mail_unsent_to"
+            ),
             models.Index(fields=["-urgent", "due_at", "id"], condition=models.Q(status="queued"), name="mail_due"),
             models.Index(fields=["claimed_at"], condition=models.Q(status="sending"), name="mail_in_flight"),
             models.Index(
@@ -119,7 +142,7 @@ class OutgoingMail(models.Model):
             ),
         ]
         constraints = [
-            # Of the class that finds a key by its beginning as well: one index for both.
+            # The operator class serves earlier versions, which find a key by its beginning.
             models.UniqueConstraint(fields=["key"], name="mail_once", opclasses=["varchar_pattern_ops"]),
             models.CheckConstraint(
                 condition=models.Q(status__in=["queued", "sending", "sent", "failed", "uncertain", "discarded"]),

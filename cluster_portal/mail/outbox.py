@@ -12,7 +12,7 @@ from allauth.account.models import EmailAddress
 from celery import current_app
 from django.contrib.auth import get_user_model
 from django.db import connection, transaction
-from django.db.models import CharField, Q, QuerySet, Value
+from django.db.models import CharField, QuerySet, Value
 from django.db.models.functions import Cast, Concat, Lower, Now
 from django.utils import timezone
 
@@ -32,6 +32,9 @@ class AttachedFile(NamedTuple):
 
     name: str
     content: bytes
+
+
+AttachedPdf = AttachedFile  # its name in version 1.0.0
 
 
 class Recipient(NamedTuple):
@@ -93,6 +96,9 @@ def queue_mails(
     reply_to: str = "",
     attach: Callable[[str], AttachedFile] | None = None,
     announcement: str = "",
+    series: str = "",
+    kind: str = "",
+    pdf: Callable[[str], AttachedFile] | None = None,
 ) -> None:
     """Queue one email to each recipient in the current transaction, rendered once in each recipient's
     language, and for each who has a context `alone`.
@@ -103,15 +109,21 @@ def queue_mails(
     What somebody has just asked for (a test) comes whatever they have chosen. `about` is what a person wrote as the subject:
     it follows that of the words, and is kept no longer than the text. Answers go to `reply_to`, else to the cluster;
     `attach` makes in a language what is attached. `announcement`: what unsubscribing from it stops, where that is not the kind's own.
+    `pdf` is the name that `attach` had in version 1.0.0.
+
+    To find the emails later, filter by `topic` or by these columns. `occasion` is the `key` as it is given here.
+    `series` names emails that follow one another, such as those to the participants of an event ("event:12").
+    `kind` tells the emails of a series apart; by default it is the last part of `template`.
     """
-    kind, now = replace(KINDS[template], announcement=announcement or KINDS[template].announcement), timezone.now()
-    addressed = willing("" if is_asked_for else kind.announcement, recipients)
+    described = replace(KINDS[template], announcement=announcement or KINDS[template].announcement)
+    now = timezone.now()
+    addressed = willing("" if is_asked_for else described.announcement, recipients)
     if not addressed:
         return
     with read_once():
         domain = ascii_address(identity().sender_email).rpartition("@")[2] or "localhost"
-        letters = composed(kind, addressed, context, words)
-        attached = cache(attach or (lambda _language: AttachedFile("", b"")))
+        letters = composed(described, addressed, context, words)
+        attached = cache(attach or pdf or (lambda _language: AttachedFile("", b"")))
         contents = Content.objects.bulk_create(
             Content(
                 subject=" ".join(f"{letter.subject}: {about}".split())[:SUBJECT_LENGTH] if about else "",
@@ -128,13 +140,16 @@ def queue_mails(
             OutgoingMail(
                 key=f"{key}:{recipient.email.lower()}",
                 topic=topic,
+                occasion=key,
+                series=series,
+                kind=kind or template.rpartition("/")[2],
                 to=recipient.email,
                 language=recipient.language,
                 subject=letter.subject,
                 content=content,
-                announcement=kind.announcement,
+                announcement=described.announcement,
                 confidential=confidential,
-                urgent=kind.urgent,
+                urgent=described.urgent,
                 message_id=f"<{uuid4().hex}@{domain}>",  # the same however often the email is tried
                 due_at=now,
             )
@@ -204,12 +219,6 @@ def wake_up(after: timedelta = timedelta()) -> None:
         logger.warning("broker not reached, the sweep will deliver: %s", error)
 
 
-def discard_unsent(key: str, *more: str) -> int:
-    """Recall the emails whose key begins with one of these, because they no longer hold; returns how many."""
-    begins = Q(*(("key__startswith", f"{key}:") for key in (key, *more)), _connector=Q.OR)
-    return OutgoingMail.objects.filter(begins).recall()
-
-
 def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
     """Those that a person may send again: failed, uncertain, or waiting for their next try; with their words still here."""
     return mails.filter(status__in=[Status.FAILED, Status.UNCERTAIN, Status.QUEUED], content__isnull=False)
@@ -254,7 +263,8 @@ def forget_mails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
     mails = OutgoingMail.objects.filter(pk__in=numbers)
     contents = list(mails.exclude(content=None).values_list("content", flat=True))
     mails.recall()
-    mails.update(key=Concat(Value("forgotten:"), Cast("pk", CharField())), to=stand_in, content=None, error="")
+    key = Concat(Value("forgotten:"), Cast("pk", CharField()))
+    mails.update(key=key, occasion="", series="", kind="", to=stand_in, content=None, error="")
     Content.objects.filter(pk__in=contents, mails=None).delete()
 
 

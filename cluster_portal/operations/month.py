@@ -34,7 +34,7 @@ def tell() -> None:
     today = timezone.localdate()
     last = today.replace(day=1) - timedelta(days=1)
     key, seal = f"month:{last:%Y-%m}", Seal.objects.last()
-    if today.day > FIRST_DAYS or seal is None or OutgoingMail.objects.filter(key__startswith=f"{key}:").exists():
+    if today.day > FIRST_DAYS or seal is None or OutgoingMail.objects.filter(occasion=key).exists():
         return
     first = last.replace(day=1)
     queue_mails(

@@ -19,7 +19,7 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.filters import filter_of
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.kinds import EmailKind
-from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.models import TEST, OutgoingMail
 from cluster_portal.mail.views import framed
 from cluster_portal.mail.words import faults
 from members.mailings import MailingRefused, letters_to, obstacle, reach, seen, send, send_test
@@ -210,7 +210,7 @@ class MailingAdmin(DeskAdmin):
 
     def outcome(self, mailing: Mailing) -> list[tuple[Any, str, int]]:
         """What became of its emails: status in words, its value, how many."""
-        mails = OutgoingMail.objects.filter(topic=mailing.topic).exclude(key__contains=":test:")
+        mails = OutgoingMail.objects.filter(topic=mailing.topic).exclude(kind=TEST)
         counts = dict(mails.order_by().values_list("status").annotate(models.Count("pk")))
         return [(label, value, counts[value]) for value, label in OutgoingMail.Status.choices if value in counts]
 

@@ -17,7 +17,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.requests.rate_limits import within
 from cluster_portal.base.text.cleaning import ascii_address, mailbox
 from cluster_portal.desk.permissions import keeps_rights, works_on
-from cluster_portal.mail.outbox import discard_unsent
+from cluster_portal.mail.models import OutgoingMail
 from members import emails
 from members.models import Access, AccessRequest, Invitation, Member, MemberAccessRequest, User
 from members.people.addresses import people_with
@@ -88,7 +88,7 @@ def revoke(invitation: Invitation, by: User) -> bool:
     if invitation.revoked_at is None:
         invitation.revoked_by, invitation.revoked_at = by, timezone.now()
         invitation.save(update_fields=["revoked_by", "revoked_at"])
-        discard_unsent(emails.invitation_key(invitation))
+        OutgoingMail.objects.filter(series=emails.invitation_key(invitation)).recall()
         if person:
             emails.people_changed(invitation, [(person, [])], by)
     return True

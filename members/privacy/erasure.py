@@ -103,11 +103,9 @@ def anonymise(user: User, by: User | None = None) -> User:
 def forget_told() -> None:
     """Forget the addresses to which it was said that all is erased, once those emails are sent or have failed."""
     status = OutgoingMail.Status
-    notices = OutgoingMail.objects.filter(key__startswith=emails.ERASED).exclude(
-        status__in=[status.QUEUED, status.SENDING]
-    )
+    notices = OutgoingMail.objects.filter(kind=emails.ERASED).exclude(status__in=[status.QUEUED, status.SENDING])
     for mail in notices:
-        outbox.forget_mails(notices.filter(pk=mail.pk), stand_in(int(mail.key.split(":")[1])))
+        outbox.forget_mails(notices.filter(pk=mail.pk), stand_in(int(mail.series.partition(":")[2])))
         BadAddress.objects.filter(address=mail.to.lower()).delete()
 
 

@@ -18,7 +18,7 @@ MORNING = time(9)
 
 
 def key_of(post: Post) -> str:
-    """How the keys of these emails begin; those that begin with the post's own topic have announced it."""
+    """The series of these emails, with which their keys begin too. Announcements have the post's topic as theirs."""
     return f"call:{post.pk}"
 
 
@@ -50,4 +50,6 @@ def remind() -> None:
                     "link": absolute("admin:news_post_change", post.pk),
                 },
                 topic=post.topic,
+                series=key_of(post),
+                kind="closes",
             )

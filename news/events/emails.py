@@ -10,8 +10,8 @@ from django.utils.functional import lazy
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
-from cluster_portal.mail.outbox import AttachedFile, Recipient, discard_unsent, queue_mails
+from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
+from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails
 from news.emails import UNCONFIRMED_REGISTRATION
 from news.events.calendar import CANCELLED, CONFIRMED, for_attendee
 from news.models import Post, Registration
@@ -19,13 +19,12 @@ from news.respondents import Respondent
 
 
 def key_of(post: Post) -> str:
-    """How the keys of these emails begin; those that begin with the post's own topic have announced it."""
+    """The series of these emails, with which their keys begin too. Announcements have the post's topic as theirs."""
     return f"event:{post.pk}"
 
 
-def mails_to_registered(post: Post | None = None) -> OutgoingMailQuerySet:
-    """About this event, or about any."""
-    return OutgoingMail.objects.filter(key__startswith=f"{key_of(post)}:" if post else "event:")
+def mails_to_registered(post: Post) -> OutgoingMailQuerySet:
+    return OutgoingMail.objects.filter(series=key_of(post))
 
 
 def ask_to_confirm(post: Post, person: Respondent, language: str) -> None:
@@ -65,6 +64,8 @@ def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key
         template=f"news/emails/{kind}",
         context={"post": post, "has_entry": bool(entry), **context},
         topic=post.topic,
+        series=key_of(post),
+        kind=REMINDER if kind == "event_reminder" else kind,
         confidential=True,
         attach=partial(attached, post, entry) if entry else None,
     )
@@ -81,7 +82,7 @@ def with_a_place(post: Post) -> set[str]:
 
 def tell_all(post: Post, kind: str, entry: str, **context: Any) -> None:
     """Those who have a place get the entry, those who wait the words alone."""
-    discard_unsent(f"{key_of(post)}:reminder")
+    mails_to_registered(post).filter(kind=REMINDER).recall()
     holders, everybody = with_a_place(post), {*post.registrations.active().values_list("email", flat=True)}
     tell(post, kind, holders, entry, **context)
     tell(post, kind, everybody - holders, **context)
@@ -108,7 +109,7 @@ def registration_cancelled(post: Post, row: Registration) -> None:
 def reminder(post: Post, addresses: set[str]) -> None:
     """Once for each day on which the event was to begin."""
     key = f"{key_of(post)}:reminder:{timezone.localdate(post.starts_at)}"
-    reminded = OutgoingMail.objects.filter(key__startswith=f"{key}:").values_list("to", flat=True)
+    reminded = OutgoingMail.objects.filter(occasion=key).values_list("to", flat=True)
     tell(post, "event_reminder", addresses.difference(reminded), key=key)
 
 

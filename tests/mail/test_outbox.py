@@ -9,7 +9,7 @@ from django.db import transaction
 
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.mail.outbox import Recipient, discard_unsent, queue_mails
+from cluster_portal.mail.outbox import AttachedPdf, Recipient, queue_mails
 from tests import factories
 from tests.processes import broker_at
 
@@ -19,7 +19,7 @@ def application(applicant):
     return factories.application(applicant, name="Alfa & Ko")
 
 
-def welcome(application, *recipients, key="test"):
+def welcome(application, *recipients, key="test", **options):
     from applications.models import DecisionRule
 
     queue_mails(
@@ -27,6 +27,7 @@ def welcome(application, *recipients, key="test"):
         recipients=recipients,
         template="applications/emails/application_submitted",
         context={"application": application, "rule": DecisionRule(voting_days=14)},
+        **options,
     )
 
 
@@ -65,8 +66,14 @@ def test_an_address_is_the_same_however_its_letters_are_written(application):
 def test_what_no_longer_holds_is_discarded(application):
     welcome(application, Recipient("a@example.org", "lt"), key="test")
     welcome(application, Recipient("a@example.org", "lt"), key="test2")
-    assert discard_unsent("test") == 1
+    assert OutgoingMail.objects.filter(occasion="test").take_back() == 1
     assert sorted(OutgoingMail.objects.values_list("status", flat=True)) == ["discarded", "queued"]
+
+
+def test_a_pdf_is_attached_as_in_the_first_release(application):
+    welcome(application, Recipient("a@example.org", "en"), pdf=lambda language: AttachedPdf(f"{language}.pdf", b"%PDF"))
+    content = OutgoingMail.objects.get().content
+    assert (content.file_name, bytes(content.file)) == ("en.pdf", b"%PDF")
 
 
 def test_many_recipients_cost_few_queries(application, django_assert_max_num_queries):
