@@ -1,9 +1,6 @@
-"""What is filled in at the desk for a post: its texts, and how it is published."""
+"""What is filled in at the desk for a post: its texts, its picture and its files."""
 
-import json
 import re
-from collections.abc import Iterable
-from datetime import datetime
 from typing import Any
 
 from django import forms
@@ -11,19 +8,18 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.utils import timezone
-from django.utils.translation import gettext, ngettext
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.forms.changes import values
-from cluster_portal.base.forms.editing import EditForm, SeenForm, digests
+from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.uploads.attachments import size_limit
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.organisation.forms import TagsField
 from news.calls.checks import call_faults, is_closed_early
 from news.documents import DocumentsField, as_choice, refuse_too_many
 from news.events.checks import event_faults
-from news.models import TEXTS, Document, Post
+from news.models import Document, Post
 from news.pictures import fitting, keep_picture, put_into, refuse_missing
 from news.text import refuse_foreign_pictures
 
@@ -248,44 +244,3 @@ def dated(text: str) -> str:
     today = f"{timezone.localdate():%Y-%m-%d}: "
     lines = (line.strip() for line in text.splitlines())
     return "\n".join(line if DATED.match(line) else today + line for line in lines if line)
-
-
-class PublishForm(SeenForm):
-    """When posts appear, and who is emailed then. What another has written since the page was opened is looked at first."""
-
-    stale = _("The text has been changed since you opened this page. Look at it before you publish it.")
-
-    at = forms.DateTimeField(
-        label=_("When to publish"),
-        required=False,
-        widget=forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
-        help_text=_("Leave empty to publish now."),
-    )
-    is_mailed = forms.BooleanField(required=False, initial=True)
-    to_members = forms.BooleanField(required=False)
-    prompts = {"at": DAY_AND_TIME}
-
-    def __init__(self, posts: Iterable[Post], readers: int, members: int, *args: Any, **kwargs: Any) -> None:
-        state = json.dumps(digests({str(post.pk): values(post, [*TEXTS, "members_only", "offers"]) for post in posts}))
-        super().__init__(*args, state=state, **kwargs)
-        self.calls = [post for post in posts if post.takes_answers]
-        words = ngettext("Email it to %(count)d subscriber", "Email it to %(count)d subscribers", readers)
-        self.fields["is_mailed"].label = words % {"count": readers}
-        words = gettext("Email it to the members too, one person of each (recipients: %(count)d)")
-        if any(post.offers and post.takes_answers for post in posts):
-            words = gettext("Email it to all members, whatever they offer (recipients: %(count)d)")
-        self.fields["to_members"].label = words % {"count": members}
-        if not readers:
-            del self.fields["is_mailed"]
-
-    def clean_at(self) -> datetime | None:
-        at = self.cleaned_data["at"]
-        if at and at <= timezone.now():
-            raise ValidationError(
-                gettext("This time has passed. Choose a later one, or leave it empty to publish now.")
-            )
-        if at and any(at >= post.closes_at for post in self.calls):
-            raise ValidationError(
-                gettext("The call would be closed by then. Choose an earlier time, or change its last day.")
-            )
-        return at

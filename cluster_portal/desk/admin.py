@@ -281,7 +281,15 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         if key is not None:  # Django answers for what is no key
             list(self.model._default_manager.select_for_update().filter(pk=key).values_list("pk"))
 
-    def confirm(self, request: HttpRequest, record: models.Model, title: Any, sentences: Iterable[str], **context: Any):
+    def confirm(
+        self,
+        request: HttpRequest,
+        record: models.Model,
+        title: Any,
+        sentences: Iterable[str],
+        template: str = "admin/step.html",
+        **context: Any,
+    ) -> TemplateResponse:
         """The page before a step that is no `Step`: its button posts to the same address."""
         usual = {
             "record": record,
@@ -289,7 +297,7 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
             "preview": None if context.get("obstacles") else Preview([*sentences]),
             "back": Subject(self.model, record.pk).address,
         }
-        return self.show(request, "admin/step.html", title, **{**usual, **context})
+        return self.show(request, template, title, **{**usual, **context})
 
     def show(self, request: HttpRequest, template: str, title: Any, **context: Any) -> TemplateResponse:
         """A page of the desk beside Django's own."""

@@ -46,7 +46,7 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     desk.locator("[name=offers]").focus()
     hand.press("button", "+ lazerinis pjovimas")
     hand.press("button", "Paskelbti…")
-    hand.press("button", "Paskelbti")
+    hand.press("button", "Paskelbti dabar")
     hand.said("Siunčiama laiškų: 1.")
     mail_new_posts()
 

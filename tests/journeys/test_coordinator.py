@@ -65,7 +65,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     desk.locator("[name=picture]").set_input_files(PHOTOGRAPH)
     desk.locator("[name=picture_alt_lt]").fill("Nariai prie stendo")
     hand.press("button", "Paskelbti…")
-    hand.press("button", "Paskelbti")
+    hand.press("button", "Paskelbti dabar")
     hand.said("Paskelbta 1 naujiena.")
     assert hand.presses == 3
 

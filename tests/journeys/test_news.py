@@ -44,7 +44,7 @@ def test_a_post_is_written_with_the_tools_and_read_on_a_phone(person, coordinato
     desk.locator("[name=picture_alt_lt]").fill("Nariai prie stendo")
     desk.get_by_role("button", name="Paskelbti…").click()
     expect(desk.get_by_role("heading", name="Paskelbti")).to_be_visible()
-    desk.get_by_role("button", name="Paskelbti", exact=True).click()
+    desk.get_by_role("button", name="Paskelbti dabar").click()
     expect(desk.locator(".messagelist")).to_contain_text("Paskelbta 1 naujiena.")
     assert refused == []
 

@@ -3,11 +3,14 @@
 from datetime import timedelta
 
 import pytest
+from django.core.exceptions import ValidationError
 from django.utils import timezone
+from lxml import html
 
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription, Wording
 from members.models import Mailing, Representative
-from news.models import Post
+from news import publishing
+from news.models import Post, Registration
 from news.tasks import mail_new_posts
 from tests import factories
 from tests.forms import filled_in
@@ -213,3 +216,62 @@ def test_a_post_that_is_taken_back_and_published_again_goes_to_the_members_only_
     desk.force_login(factories.person(is_staff=True, desk_areas=["news"]), backend=BACKEND)
     desk.post(f"{PUBLISH}?post={planned.pk}")
     assert mailed() == []
+
+
+def in_days(days: int):
+    return timezone.localtime().replace(hour=12, minute=0, second=0, microsecond=0) + timedelta(days=days)
+
+
+@pytest.mark.parametrize(("members_only", "status"), [(False, "published"), (True, "members")])
+def test_a_script_publishes_a_post_and_takes_it_back(readers, members_only, status):
+    factories.member(contact_email=readers[0])
+    draft = post(members_only=members_only)
+    assert publishing.publish(posts=Post.objects.all(), at=None, is_mailed=True) == [draft]
+    assert publishing.publish(Post.objects.all()) == []
+    assert Post.objects.live().get().status == status
+    emailed = readers[:1] if members_only else readers
+    assert mailed() == emailed
+    assert publishing.take_back(posts=Post.objects.all()) == ([draft], len(emailed))
+    assert (Post.objects.get().status, mailed()) == ("draft", [])
+
+
+def test_a_script_neither_hides_an_event_that_people_expect_nor_schedules_one_too_late():
+    event = factories.event(starts_at=in_days(5), ends_at=in_days(6))
+    Registration.objects.create(post=event, name="Ona", email="ona@example.org", status="coming")
+    assert publishing.take_back(Post.objects.all()) == ([], 0)
+    Registration.objects.all().delete()
+    assert publishing.take_back(Post.objects.all()) == ([event], 0)
+    with pytest.raises(ValidationError):
+        publishing.publish(Post.objects.all(), at=in_days(7))
+
+
+def test_enter_presses_schedule_which_needs_a_time(desk):
+    page = f"{PUBLISH}?post={post().pk}"
+    buttons = html.fromstring(desk.get(page).text).xpath("//form[.//input[@name='at']]//button")
+    assert [button.text for button in buttons] == ["Suplanuoti", "Paskelbti dabar", "Atsiųsti man bandomąjį laišką"]
+    schedule = {buttons[0].get("name"): ""}
+    assert list(desk.post(page, {**schedule, "at": ""}).context["form"].errors) == ["at"]
+    assert Post.objects.get().status == "draft"
+    desk.post(page, {**schedule, "at": typed(in_days(3))})
+    assert Post.objects.scheduled().get().published_at == in_days(3)
+
+
+@pytest.mark.parametrize(("days", "is_published"), [(None, True), (-1, True), (3, True), (4, False)])
+def test_publish_now_stops_only_at_a_later_time_that_was_typed(desk, days, is_published):
+    planned = post(status="published", published_at=in_days(3) + timedelta(seconds=5))
+    desk.post(f"{PUBLISH}?post={planned.pk}", {"_now": "", "at": typed(in_days(days)) if days else ""})
+    assert Post.objects.published().exists() == is_published
+    assert Post.objects.filter(published_at=planned.published_at).exists() != is_published
+
+
+@pytest.mark.parametrize(
+    ("last_day", "days", "fault"),
+    [(None, 4, ""), (None, 5, "prasidėjęs"), (None, 7, "prasidėjęs"), (2, 2, ""), (2, 3, "registracija")],
+)
+def test_an_event_is_not_scheduled_for_when_nobody_can_register(desk, last_day, days, fault):
+    dates = {"starts_at": in_days(5), "ends_at": in_days(6), "last_day": last_day and in_days(last_day).date()}
+    event = factories.event(status="draft", **dates)
+    answer = desk.post(f"{PUBLISH}?post={event.pk}", {"_schedule": "", "at": typed(in_days(days))})
+    assert Post.objects.scheduled().exists() == (not fault)
+    if fault:
+        assert fault in answer.context["form"].errors["at"][0]
