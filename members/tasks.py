@@ -9,6 +9,7 @@ from django.core.management import call_command
 from django.utils import timezone
 
 from members.desk import steps
+from members.files import left_waiting
 from members.models import AccountChange, LogIn, Upload, User
 from members.organisation import confirming
 from members.people import voters
@@ -68,3 +69,13 @@ def forget_told_of_erasure() -> None:
 @shared_task
 def forget_uploads() -> None:
     Upload.objects.filter(changed_at__lt=timezone.now() - UPLOADS_KEPT).delete()
+
+
+@shared_task
+def take_up_uploads() -> int:
+    """Delete old uploads, check or import those that wait for a worker, and return how many waited.
+
+    Only version 1.0.0 leaves uploads to a worker and queues this task, so it is not scheduled.
+    """
+    forget_uploads()
+    return left_waiting.take_up()

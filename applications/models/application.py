@@ -8,7 +8,7 @@ from typing import Any
 import pghistory
 from django.conf import settings
 from django.db import models
-from django.db.models import Q
+from django.db.models import Exists, F, FilteredRelation, OuterRef, Q
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
@@ -139,6 +139,43 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
         """Other applications with one of its codes."""
         return self.with_code_of(application).exclude(pk=application.pk)
 
+    def with_founders(self) -> "ApplicationQuerySet":
+        """Return the open applications on which founders are voting or have voted."""
+        return self.open().filter(ballot__isnull=False)
+
+    def awaiting_vote_of(self, founder: Member) -> "ApplicationQuerySet":
+        """Return the applications on which this founder may still vote and has not voted itself.
+
+        A vote that the coordinator recorded does not end the wait, because the founder may still object to it.
+        """
+        applications = self.model.objects
+        voted = applications.filter(ballot__votes__founder=founder, ballot__votes__manner__in=["page", "mail_link"])
+        recused = applications.filter(ballot__recusals__founder=founder)
+        entitled = self.filter(status=Status.VOTING, ballot__entitled=founder)
+        return entitled.exclude(pk__in=voted.values("pk")).exclude(pk__in=recused.values("pk"))
+
+    def with_vote_of(self, founder: Member) -> "ApplicationQuerySet":
+        """Return the applications on which this founder has voted, recused itself or missed the vote.
+
+        Each has `my_choice` and `my_manner` (None without a vote that counts), `my_recusal` (None without a recusal)
+        and `has_minutes`.
+        """
+        applications = self.model.objects
+        vote_counts = Q(ballot__votes__founder=founder, ballot__votes__objected_at=None)
+        return (
+            self.filter(ballot__entitled=founder)
+            .exclude(pk__in=applications.awaiting_vote_of(founder).values("pk"))
+            .select_related("ballot")
+            .annotate(
+                my_vote=FilteredRelation("ballot__votes", condition=vote_counts),
+                my_step=FilteredRelation("ballot__recusals", condition=Q(ballot__recusals__founder=founder)),
+                my_choice=F("my_vote__choice"),
+                my_manner=F("my_vote__manner"),
+                my_recusal=F("my_step__interest"),
+                has_minutes=Exists(applications.filter(pk=OuterRef("pk"), minutes__isnull=False)),
+            )
+        )
+
     def with_ballot(self) -> "ApplicationQuerySet":
         """With all that counting and showing the ballots reads, in a fixed number of queries."""
         return self.select_related("ballot__rule").prefetch_related(
@@ -170,6 +207,7 @@ class Application(Organisation):
     """An organisation's request to join."""
 
     COPIED = (*Organisation.COPIED, "summary_en", "description_en")
+    STATUS = Status  # Version 1.0.0 released this name.
 
     applicant = models.ForeignKey(
         settings.AUTH_USER_MODEL, models.PROTECT, related_name="applications", verbose_name=_("applicant")

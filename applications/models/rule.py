@@ -36,6 +36,8 @@ def default_reminder_days() -> list[int]:
 class DecisionRule(models.Model):
     """How founders decide. Never edited: a change makes a new version, and a ballot keeps the one it was opened under."""
 
+    Threshold = Majority  # Version 1.0.0 released this name.
+
     quorum_numerator = models.PositiveSmallIntegerField(_("quorum, numerator"), default=1)
     quorum_denominator = models.PositiveSmallIntegerField(
         _("quorum, denominator"), default=2, validators=[MinValueValidator(1), MaxValueValidator(1000)]

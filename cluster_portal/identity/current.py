@@ -9,6 +9,7 @@ from contextvars import ContextVar
 from typing import Any
 
 from django.db import connection
+from django.db.models import Func, TextField
 from django.db.models.signals import post_save
 from django.dispatch import receiver
 
@@ -24,12 +25,18 @@ def identity() -> Identity:
     shown = _shown.get()
     if shown:
         return shown[0]
-    found = Identity.objects.first() or Identity.unnamed()
+    found = _read()
     if not connection.in_atomic_block:  # what a transaction sees may never be committed
         _last[:] = [found]
     if shown is not None:
         shown.append(found)
     return found
+
+
+def _read() -> Identity:
+    # PostgreSQL stores an updated row in another place (ctid) or under another transaction's number (xmin).
+    version = Func(template="concat(ctid, xmin)", output_field=TextField())
+    return Identity.objects.annotate(row_version=version).first() or Identity.unnamed()
 
 
 def last_known() -> Identity:

@@ -175,6 +175,7 @@ class Identity(models.Model):
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
 
     is_preview = False  # its mark has no address yet
+    row_version = ""  # `current.identity()` sets it to a text that changes whenever the row does.
 
     name = Bilingual()
     short_name = Bilingual()

@@ -39,6 +39,11 @@ class Upload(models.Model):
     def __str__(self) -> str:
         return self.name
 
+    @property
+    def is_at_work(self) -> bool:
+        """Whether the file waits for the task `take_up_uploads`, as files did in version 1.0.0."""
+        return self.state in (Upload.State.CHECKING, Upload.State.IMPORTING)
+
 
 class Transfer(models.Model):
     """That somebody brought members in by a file, or took data out: personal data leave the portal there."""

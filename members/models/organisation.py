@@ -14,6 +14,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 from phonenumber_field.modelfields import PhoneNumberField
 
+from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField, WebsiteField
 from cluster_portal.country.lt.codes import CodeField, VatCodeField
@@ -62,9 +63,25 @@ class Area(models.Model):
     def validate_unique(self, exclude: Collection[str] | None = None) -> None:
         """No other area has the name in either language, in any case. Whoever saves a form locks the table first."""
         super().validate_unique(exclude)
-        others, names = Area.objects.exclude(pk=self.pk), {"name_lt", "name_en"}.difference(exclude or ())
-        if in_use := [name for name in names if others.filter(**{f"{name}__iexact": getattr(self, name)}).exists()]:
-            raise ValidationError(dict.fromkeys(in_use, gettext("Another area has this name.")))
+        names = {field: getattr(self, field) for field in ("name_lt", "name_en") if field not in (exclude or ())}
+        if refusals := self._refusals(names, self.pk):
+            raise ValidationError(refusals)
+
+    @classmethod
+    def names_in_use(cls, names: dict[str, str], but: int | None = None) -> dict[str, str]:
+        """Return an error message for each of `names` (`name_lt`, `name_en`) that an area already has.
+
+        The area with the primary key `but` is ignored. The table stays locked until the transaction ends, so that two
+        areas cannot take one name at the same time.
+        """
+        lock_table(cls)
+        return cls._refusals(names, but)
+
+    @classmethod
+    def _refusals(cls, names: dict[str, str], but: int | None) -> dict[str, str]:
+        others = cls.objects.all() if but is None else cls.objects.exclude(pk=but)
+        in_use = [field for field, name in names.items() if others.filter(**{f"{field}__iexact": name}).exists()]
+        return dict.fromkeys(in_use, gettext("Another area has this name."))
 
 
 class Organisation(models.Model):

@@ -14,6 +14,7 @@ from cluster_portal.base.forms.changes import Change, changes, own_field
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowImageField
 from members.models.member import Member, logo_url
+from members.models.people import User
 
 
 class RequestQuerySet(models.QuerySet):
@@ -62,6 +63,10 @@ class MemberRequest(models.Model):
     def withdraw(self, by: Any) -> None:
         self.decide(self.Outcome.TAKEN_BACK, by)
         self.save()
+
+    def take_back(self, by: User) -> None:
+        """Withdraw the request. Version 1.0.0 released this name."""
+        self.withdraw(by)
 
 
 class RecordChange(MemberRequest):
@@ -132,6 +137,11 @@ class Departure(MemberRequest):
     def __str__(self) -> str:
         return f"{self.day}: {self.reason}"
 
+    @classmethod
+    def announced_by(cls, member: Member) -> Self | None:
+        """Return the member's waiting announcement, if it has one. Version 1.0.0 released this name."""
+        return cls.waiting_of(member)
+
 
 class ConfirmationQuerySet(models.QuerySet):
     def open(self) -> Self:
@@ -159,6 +169,7 @@ class YearlyConfirmation(models.Model):
 
     ASKED_MOST = 3
     TIME_TO_ANSWER = timedelta(days=14)  # until they are asked again, and in the end until the coordinator sees it
+    PATIENCE = TIME_TO_ANSWER  # Version 1.0.0 released this name.
 
     member = models.ForeignKey(Member, models.CASCADE, related_name="confirmations")
     times_asked = models.PositiveSmallIntegerField(default=0)

@@ -31,4 +31,5 @@ def test_every_task_has_its_time():
     """One that the timetable does not name never runs."""
     app.loader.import_default_modules()
     tasks = {name for name in app.tasks if not name.startswith("celery.")}
+    tasks.remove("members.tasks.take_up_uploads")  # Only version 1.0.0 queues it.
     assert {entry["task"] for entry in settings.CELERY_BEAT_SCHEDULE.values()} == tasks

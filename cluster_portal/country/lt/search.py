@@ -165,8 +165,17 @@ class SearchQuerySet(models.QuerySet):
         """
         if not words:
             return self.none()
-        query = Func(array(words), function="member_query", output_field=SearchQueryField())
-        places = F("search_vector"), F(self.title_field), bare(Value(" ".join(words))), query
+        return self._ranked(array(words), Value(" ".join(words)))
+
+    def matching(self, words: Expression) -> Self:
+        """Search like `search_words`, for words that are given as an SQL expression of the type text[]."""
+        phrase = Func(words, Value(" "), function="array_to_string", output_field=TextField())
+        return self._ranked(words, phrase)
+
+    def _ranked(self, words: Expression, phrase: Expression) -> Self:
+        """Return the rows that have all the words. The phrase is compared with their titles to rank them."""
+        query = Func(words, function="member_query", output_field=SearchQueryField())
+        places = F("search_vector"), F(self.title_field), bare(phrase), query
         rank = Func(*places, function="search_rank", output_field=FloatField())
         ordering = self.model._meta.ordering or ()
         return self.filter(Found(F("search_vector"), query)).order_by(rank.desc(), *ordering)
