@@ -1,5 +1,6 @@
 """The pictures of posts: kept in two sizes, as long as a post shows them."""
 
+import re
 from collections.abc import Iterable
 from typing import Any
 from uuid import uuid4
@@ -52,14 +53,14 @@ def scaled(content: bytes, side: int) -> ContentFile:
 
 def put_into(text: str, picture: Picture, alt: str) -> str:
     """The text with a picture: its first one at the head, others at the end."""
-    line = f"![{alt}]({picture.file.url})"
+    escaped = re.sub(r"[\[\]\\]", r"\\\g<0>", alt)  # A bracket would end the description.
+    line = f"![{escaped}]({picture.file.url})"
     return f"{text}\n\n{line}" if pictures_in([text]) else f"{line}\n\n{text}"
 
 
 def shown() -> set[str]:
     """The names of the pictures that posts show."""
-    folder = "/media/news/"
-    posts = Post.objects.filter(models.Q(body_lt__contains=folder) | models.Q(body_en__contains=folder))
+    posts = Post.objects.filter(models.Q(body_lt__contains=".webp") | models.Q(body_en__contains=".webp"))
     return pictures_in(text for texts in posts.values_list("body_lt", "body_en") for text in texts)
 
 

@@ -1,14 +1,20 @@
 """Pictures in posts: chosen with the text, described, shown in the size that a screen needs, removed when no post has them."""
 
 import re
+from importlib import import_module
 
 import pytest
+from django.apps import apps
 from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from PIL import Image
 
+from cluster_portal.base.uploads.storages import file_storage
+from cluster_portal.operations import seals
 from news.models import Picture, Post
+from news.pictures import remove_unshown
 from tests.cluster_portal.test_pictures import encoded
+from tests.processes import s3_bucket
 
 pytestmark = pytest.mark.django_db
 ADD = "/admin/news/post/add/"
@@ -120,3 +126,48 @@ def test_a_picture_goes_with_the_last_post_that_shows_it(desk):
 def test_a_picture_without_words_or_from_elsewhere_is_refused(desk, text, words):
     errors = desk.post(ADD, {"title_lt": "A", "body_lt": text}).context["adminform"].form.errors
     assert words in errors["body_lt"][0]
+
+
+def test_a_picture_in_a_bucket_is_shown_by_the_portal_and_its_post_can_be_saved_again(desk, settings, tmp_path):
+    with s3_bucket() as bucket:
+        settings.STORAGES = {**settings.STORAGES, "default": file_storage(bucket, tmp_path / "media")}
+        send(desk)
+        post = Post.objects.get()
+        url = f"/media/{Picture.objects.get().name}"
+        assert f'src="{url}"' in post.html
+        assert desk.get(url).getvalue().startswith(b"RIFF")
+        again = {"title_lt": "Kitaip", "body_lt": post.body_lt, "slug": post.slug}
+        assert desk.post(f"/admin/news/post/{post.pk}/change/", again).status_code == 302
+
+
+def test_a_description_may_have_a_bracket(desk):
+    send(desk, picture_alt_lt="Stendas 2]")
+    assert '<img src="/media/news/' in Post.objects.get().html
+
+
+NAME = "news/0123456789abcdef-800x600.webp"
+repair_texts = import_module("news.migrations.0006_picture_urls").repair_texts
+
+
+@pytest.mark.parametrize(
+    "url",
+    [
+        f"http://127.0.0.1:9000/portal/media/{NAME}?AWSAccessKeyId=key&Signature=a%2Bb%3D&Expires=1798000000",
+        f"https://portal.s3.example/media/{NAME}?X-Amz-Credential=k%2F20261226%2Fs3&X-Amz-Signature=0f",
+        f"https://s3.example/portal/klasteris/files/{NAME}",
+    ],
+    ids=["path-style", "virtual host", "unsigned with a prefix"],
+)
+def test_a_text_with_a_bucket_url_keeps_its_picture_and_is_repaired_without_breaking_a_seal(url):
+    Picture.objects.create(file=NAME, alt_lt="Salė")
+    foreign = "[kitur](https://kitas.example/media/news/fedcba9876543210-800x600.webp)"
+    text = f"![Salė]({url})\n\nTekstas (ir {foreign})"
+    post = Post.objects.create(slug="a", title_lt="A", body_lt=text, body_en=f'![Hall](<{url}> "Title")')
+    seals.make_seal()
+    remove_unshown([text])
+    repair_texts(apps, None)
+    post.refresh_from_db()
+    assert post.body_lt == f"![Salė](/media/{NAME})\n\nTekstas (ir {foreign})"
+    assert post.body_en == f'![Hall](</media/{NAME}> "Title")'
+    assert post.events.earliest("pgh_id").body_lt == text
+    assert seals.broken() == []

@@ -4,6 +4,8 @@ from typing import Any
 
 from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
+from django.conf import settings
+from django.utils.encoding import filepath_to_uri
 from storages.backends.s3 import S3Storage
 
 from cluster_portal.base.uploads.files import NoStorage
@@ -20,6 +22,13 @@ class Bucket(S3Storage):
         request_checksum_calculation="when_required",
         response_checksum_validation="when_required",
     )
+
+    def url(self, name: str, *args: object, **kwargs: object) -> str:
+        """The portal's own URL, as for a file on disk.
+
+        A signed URL of the bucket expires, and until then it opens the file to people who may not see it.
+        """
+        return settings.MEDIA_URL + filepath_to_uri(name)
 
     def _open(self, name: str, mode: str = "rb") -> Any:
         """With its content, which would be fetched, and could fail, only when it is read."""
