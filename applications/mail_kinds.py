@@ -77,6 +77,19 @@ def stance(context: Context) -> str:
     return pgettext("founder", "recused itself") if stand.recusal else str(stand.vote.get_choice_display())
 
 
+def _voters_action(context: Context) -> str:
+    """What the voter has just done, as the verb of the receipt's first sentence."""
+    stand = context["stand"]
+    current = {"stance": stance(context)}
+    if context["said"]:
+        return gettext("withdrew the recusal and restored the vote “%(stance)s”") % current
+    if stand.recusal:
+        return gettext("declared a recusal from voting")
+    if stand.vote.choice == Vote.Choice.ABSTAIN:
+        return gettext("abstained from voting")
+    return gettext("voted “%(stance)s”") % current
+
+
 def what_was_taken_back(context: Context) -> str:
     """A vote or a recusal, as the object of the sentence."""
     said = context["said"]
@@ -151,7 +164,8 @@ ABOUT = Placeholder(
 )
 ENDS = Placeholder("ends", _("when the vote ends"), _("15 May 2027 14:05"), ends, required=True)
 DONE_BY = given("person", _("who did it"), _("The founder’s voter"), "by")
-STANCE = Placeholder("stance", _("what is recorded now: a vote or a recusal"), _("for"), stance, required=True)
+STANCE = Placeholder("stance", _("what is recorded now: a vote or a recusal"), _("for"), stance)
+ACTION = Placeholder("action", _("what the voter did"), _("voted “for”"), _voters_action)
 TAKEN_BACK = (
     given("founder", _("who withdraws it"), _("Founder"), "said.founder.name"),
     Placeholder("what", _("the vote or the recusal"), _("the recusal"), what_was_taken_back),
@@ -238,7 +252,8 @@ KINDS = [
     kind("voting_extended", _("To founders: there is more time to vote"), WHY, *CALL),
     kind("voting_reopened", _("To founders: please vote again"), WHY, *CALL),
     kind("vote_recorded", _("To founders: a vote was recorded for them"), *RECORDED, ENDS, *CALL),
-    kind("vote_receipt", _("To founders: the receipt of a vote or recusal"), FOUNDER, STANCE, DONE_BY, ENDS, VOTE),
+    kind("vote_receipt", _("To founders: the receipt of a vote or recusal"), FOUNDER, ACTION, STANCE, DONE_BY,
+         ENDS, VOTE),
     kind("vote_withdrawn", _("To founders: the vote or recusal is withdrawn"), *TAKEN_BACK, ENDS, VOTE),
     kind("result_approved", _("To founders: approved"), *OUTCOME, BALLOT, comes_first=True),
     kind("result_rejected", _("To founders: not approved"), *OUTCOME, BALLOT),

@@ -59,6 +59,9 @@ def changes(before, after) -> Placeholder:
     def in_words(context: Context) -> str:
         blocks = []
         for edit in context["edits"]:
+            if edit.is_picture:
+                blocks.append(edit.logo_notice)
+                continue
             old, new = (Truncator(words).chars(SHOWN) or "–" for words in (edit.old, edit.new))
             blocks.append(f"{edit.label}\n{before} {old}\n{after} {new}")
         return "\n\n".join(blocks)

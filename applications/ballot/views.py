@@ -71,11 +71,19 @@ def ballot(request: HttpRequest, paper: Paper) -> HttpResponseBase:
             if earlier is None or (earlier.choice, earlier.comment) != (data["choice"], data["comment"]):
                 paper.count_step()
                 voting.cast_vote(paper.application, paper.person, data["choice"], data["comment"], link=paper.link)
-            chosen = Vote.Choice(data["choice"]).label
-            messages.success(request, gettext("Your vote is recorded: %(choice)s. Thank you.") % {"choice": chosen})
+            messages.success(request, _confirmation(data["choice"]))
             return paper.after_step(request) if paper.link else redirect("ballots:list")
     paper.forms["form"] = form
     return show(request, paper, 422)
+
+
+def _confirmation(choice: str) -> str:
+    """Each choice has a whole sentence, because its label does not fit into one."""
+    if choice == Vote.Choice.FOR:
+        return gettext("You voted in favour. Thank you.")
+    if choice == Vote.Choice.AGAINST:
+        return gettext("You voted against. Thank you.")
+    return gettext("You abstained. Thank you.")
 
 
 def recuse(request: HttpRequest, paper: Paper) -> HttpResponseBase:

@@ -205,7 +205,7 @@ class OrganisationForm(CodeForm):
     class Meta:
         model = Application
         fields = [*SECTION_FIELDS[Section.ORGANISATION], "vat_code_confirmed"]
-        help_texts = {"name": _("Short, as people know you.")}
+        help_texts = {"name": _("A short name, without “UAB”.")}
         widgets = {
             "name": forms.TextInput(attrs={"autocomplete": "organization"}),
             "vat_code": forms.TextInput(attrs={"autocomplete": "off"}),
@@ -231,7 +231,7 @@ class ActivityForm(SectionForm):
         model = Application
         fields = [*SECTION_FIELDS[Section.ACTIVITY], *SECTION_FIELDS[Section.MOTIVATION]]
         labels = {
-            **dict.fromkeys(("summary_lt", "summary_en"), _("Summary")),
+            **dict.fromkeys(("summary_lt", "summary_en"), _("What does your organisation do?")),
             **dict.fromkeys(("description_lt", "description_en"), _("Description")),
         }
         help_texts = {

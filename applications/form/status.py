@@ -68,7 +68,7 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
                 )
             messages.success(
                 request,
-                gettext("The question is sent. The answer will come to %(address)s.") % {"address": person.email},
+                gettext("Your question has been sent. Replies will go to %(address)s.") % {"address": person.email},
             )
             return redirect(application)
         too_many = gettext("You can send up to %(count)d questions a day. Try again tomorrow.")

@@ -101,8 +101,10 @@ def sides(member: Member) -> list[ExchangeSection]:
 
     offers, seeks = ([tags[name] for name in names] for names in (member.offers, member.seeks))
     return [
-        ExchangeSection(_("Offers"), "offers", offers, _("Who looks for this"), _("looks for:"), partners("seeks")),
-        ExchangeSection(_("Looking for"), "seeks", seeks, _("Who offers this"), _("offers:"), partners("offers")),
+        ExchangeSection(_("Offers"), "offers", offers, _("Members who need this"), _("looks for:"), partners("seeks")),
+        ExchangeSection(
+            _("Looking for"), "seeks", seeks, _("Members who supply this"), _("offers:"), partners("offers")
+        ),
     ]
 
 

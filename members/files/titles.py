@@ -45,7 +45,8 @@ TITLES = {
     "description_lt": "aprasymas, veiklos aprasymas, apie, apie imone, description",
     "offers": "siulome, pasiula, offer",
     "seeks": "ieskome, poreikiai, needs",
-    "founded": "ikurta, ikurimo, ikurimo data, isteigta, steigimo metai, isteigimo metai, established, year founded, year established",
+    "founded": "ikurta, ikurimo, ikurimo data, isteigta, steigimo metai, isteigimo metai, established, year founded, "
+    "year established, year of foundation",
     "employees": "darbuotoju, darbuotoju skaicius, darbuotoju kiekis, nr of employees, staff, headcount, employee count",
     "joined_on": "narys nuo, nare nuo, nariai nuo, nario nuo, stojimo data, date of joining, istojo i klasteri, istojimo diena, istojimo data, istojimas, priimta, priemimo data, "
     "prisijungimo data, prisijunge, narystes pradzia, member since, joined, date joined, join date, joining date",

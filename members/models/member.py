@@ -141,9 +141,7 @@ class Member(Organisation):
     phone = PhoneNumberField(_("public phone"), blank=True)
     summary_en = LineField(_("summary (English)"), max_length=200, blank=True)
     description_en = LongTextField(_("description (English)"), max_length=5000, blank=True)
-    founded = models.PositiveSmallIntegerField(
-        _("year of foundation"), null=True, blank=True, validators=[year_until_now]
-    )
+    founded = models.PositiveSmallIntegerField(_("year founded"), null=True, blank=True, validators=[year_until_now])
     employees = models.PositiveIntegerField(_("employees"), null=True, blank=True)
     joined_on = models.DateField(_("joined on"), null=True, blank=True, validators=[day_until_now])
     logo = RowImageField(_("logo"), upload_to="logos/", blank=True)

@@ -146,7 +146,7 @@ def test_the_link_votes_once_and_leads_to_what_a_founder_may_see(client, applica
     vote = Vote.objects.get(founder=founders[0])
     assert (vote.voter, vote.choice, vote.manner) == (founders[0].voter, "for", "mail_link")
     page = client.get(address).content.decode()
-    assert "Jūsų balsas įrašytas: už." in page
+    assert "Balsavote „už“." in page
     assert "Abejojame." in page
     ended = client.get(link)
     assert ended.status_code == 410

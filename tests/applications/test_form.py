@@ -157,7 +157,7 @@ def test_an_incomplete_draft_is_not_submitted_and_the_page_says_why(signed_in, d
     response = signed_in.post(f"/prasymai/{draft.pk}/review/", {"consent": "on"})
     assert response.status_code == 422
     assert response.context["missing"] == [
-        (f"{address(draft, 'activity')}#id_motivation", "Parašykite, kodėl norite prisijungti.")
+        (f"{address(draft, 'activity')}#id_motivation", "Parašykite, kodėl norite tapti nariu.")
     ]
     draft.refresh_from_db()
     assert draft.status == "draft"

@@ -131,6 +131,26 @@ def test_a_link_does_nothing_for_somebody_else_who_is_logged_in(client, applicat
     assert application.ballot.votes.get().choice == "for"
 
 
+def _first_sentence_of_receipt(voter):
+    receipt = OutgoingMail.objects.filter(to=voter.email, key__contains=":vote_receipt:").latest("pk")
+    return next(line for line in receipt.text.splitlines() if " vardu " in line)
+
+
+def test_a_receipt_says_who_did_what_for_which_founder(application, founders):
+    founder = founders[0]
+    colleague = second_voter(founder)
+    sentence = f"{founder.voter} steigėjo „{founder.name}“ vardu {{}} dėl organizacijos „{application}“ prašymo."
+
+    voting.cast_vote(application, founder.voter, "abstain")
+    assert _first_sentence_of_receipt(colleague) == sentence.format("susilaikė balsuojant")
+    voting.cast_vote(application, founder.voter, "for")
+    assert _first_sentence_of_receipt(colleague) == sentence.format("balsavo „už“")
+    voting.recuse(application, founder.voter, "competitor")
+    assert _first_sentence_of_receipt(colleague) == sentence.format("nusišalino nuo balsavimo")
+    voting.take_back(application, founder.voter)
+    assert _first_sentence_of_receipt(colleague) == sentence.format("atšaukė nusišalinimą ir grąžino balsą „už“")
+
+
 def test_a_link_stays_spent_when_the_vote_is_taken_back(client, application, link, founders):
     """Whoever had it once votes no second time; the founder's own voters are emailed a new one."""
     voting.cast_vote(application, founders[0].voter, "for", link=link)

@@ -52,7 +52,7 @@ PAGES = [
                 "Vienu ar dviem sakiniais aprašykite organizaciją.",
                 "Describe the organisation in one or two sentences.",
             ),
-            "motivation": ("Parašykite, kodėl norite prisijungti.", "Explain why you want to join."),
+            "motivation": ("Parašykite, kodėl norite tapti nariu.", "Explain why you want to join."),
         },
     ),
     (

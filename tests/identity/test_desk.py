@@ -80,7 +80,7 @@ def test_what_is_saved_is_on_every_page_at_once_and_in_the_history(desk):
     for words in ("coordinator@example.org", "Pavadinimas (lietuviškai)", "Pagrindinė spalva"):
         assert words in history
     assert "Pavadinimo kilmininkas" in history
-    assert "Logotipas: paveikslėlis → kitas paveikslėlis" in history
+    assert "<li>Naujas logotipas</li>" in history
     assert "Įstatai" not in history
 
 

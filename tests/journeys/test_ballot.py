@@ -50,7 +50,7 @@ def test_a_director_votes_on_a_phone_by_the_link_in_the_mail(person, application
         phone.fill("[name=comment]", "Stiprus dalyvis.")  # without opening anything first
     phone.locator(".choice-option.is-for").click()
     phone.locator(".btn-vote").click()
-    expect(phone.locator("main")).to_contain_text("Jūsų balsas įrašytas")
+    expect(phone.locator("main")).to_contain_text("Balsavote")
     recorded = Vote.objects.get()
     assert (recorded.founder, recorded.choice, recorded.manner) == (founders[0], "for", Vote.Manner.MAIL_LINK)
     assert recorded.comment == "Stiprus dalyvis."
@@ -74,7 +74,7 @@ def test_a_link_in_the_wrong_hands_is_refused_and_what_it_did_is_undone(person, 
     other.locator("main").get_by_role("button", name="Atsijungti").click()
     other.locator(".choice-option.is-against").click()
     other.locator(".btn-vote").click()
-    expect(other.locator("main")).to_contain_text("Jūsų balsas įrašytas")
+    expect(other.locator("main")).to_contain_text("Balsavote")
     page = person(width=360)
     page.goto(link_to(founders[0].voter, "patvirtinimas"))
     page.get_by_role("button", name="Atšaukti balsą").click()
@@ -82,7 +82,7 @@ def test_a_link_in_the_wrong_hands_is_refused_and_what_it_did_is_undone(person, 
     assert Vote.objects.count() == 0
     page.locator(".choice-option.is-for").click()
     page.locator(".btn-vote").click()
-    expect(page.locator("main")).to_contain_text("Jūsų balsas įrašytas")
+    expect(page.locator("main")).to_contain_text("Balsavote")
     assert faults(page, "the ballot after a vote by link") == []
     other.reload()
     expect(other.locator("[name=choice]")).to_have_count(0)

@@ -202,7 +202,7 @@ def test_a_vote_by_the_link_in_an_email(visitor, applicant, coordinator, founder
     way.choose("Už")
     way.fill("Komentaras", "Stiprus dalyvis.")
     way.press("Balsuoti")
-    way.reads("Jūsų balsas įrašytas")
+    way.reads("Balsavote")
     way.press("Atšaukti balsą")
     way.unfold("Mano organizacijai kyla interesų konfliktas")
     way.press("Tęsti")
@@ -242,7 +242,7 @@ def test_my_organisation(visitor):
         way.activate(way.main.get_by_label("Logotipas"))
     chooser.value.set_files({"name": "alfa.svg", "mimeType": "image/svg+xml", "buffer": SVG})
     way.press("Siųsti koordinatoriui")
-    way.reads("Laukia koordinatoriaus sprendimo")
+    way.reads("Laukiama patvirtinimo")
     way.press("Atšaukti prašymą")
 
     way.follow("Žmonės")

@@ -424,7 +424,7 @@ def test_nobody_puts_another_page_in_the_place_of_a_kept_one(alfa):
     for _ in range(2):
         through_the_server("/", SCRIPT_NAME="/kaip-prisijungti", PATH_INFO="/")
         through_the_server("/nariai/", SCRIPT_NAME="//evil.example", PATH_INFO="/nariai/")
-    assert "<h1>Kaip prisijungti" in text("/kaip-prisijungti/")
+    assert "<h1>Kaip tapti klasterio nariu" in text("/kaip-prisijungti/")
     assert "evil.example" not in text("/nariai/") + text("/")
 
 

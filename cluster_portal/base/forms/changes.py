@@ -76,13 +76,16 @@ class Change:
 
     @property
     def old(self) -> str:
-        return _("a picture") if self.is_picture and self.before else in_words(self.field, self.before)
+        return "" if self.is_picture else in_words(self.field, self.before)
 
     @property
     def new(self) -> str:
-        if self.is_picture and self.after:
-            return _("another picture") if self.before else _("a picture")
-        return in_words(self.field, self.after)
+        return self.logo_notice if self.is_picture else in_words(self.field, self.after)
+
+    @property
+    def logo_notice(self) -> str:
+        """What is shown in place of the two values when the field is a logo."""
+        return _("New logo") if self.after else _("Logo removed")
 
     @property
     def language(self) -> str:
