@@ -115,7 +115,7 @@ def list_events(
                 "admits_guests": post.admits_guests,
                 "is_open": post.is_open,
                 "language": text_language(post, "title"),
-                "is_online": bool(post.online_url),
+                "is_online": post.is_online,
                 "is_cancelled": bool(post.cancelled_at),
                 "url": settings.SITE_URL + post.get_absolute_url(),
             }

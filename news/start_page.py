@@ -11,8 +11,10 @@ from cluster_portal.country.lt.search import bare
 from cluster_portal.desk.rows import Source
 from members.models import Member
 from news.models import CallAnswer, Post, Registration
+from news.models.event import ONLINE_WORDS
 
 PAGE = "admin:news_post_change"
+LINK_DUE = timedelta(days=7)
 
 
 def found(words: str) -> QuerySet:
@@ -31,6 +33,12 @@ def unticked() -> QuerySet:
     return over.filter(pk__in=expected.values("post")).exclude(pk__in=present.values("post"))
 
 
+def without_link() -> QuerySet:
+    """Online events of the coming week whose link to join is still missing."""
+    soon = Post.objects.live().upcoming().filter(starts_at__lt=timezone.now() + LINK_DUE)
+    return soon.filter(Q(venue="") | Q(venue__iregex=ONLINE_WORDS), online_url="")
+
+
 def answered() -> QuerySet:
     """Calls with answers and no outcome. One that was marked as seen comes back with each answer, and after its last day."""
     answers = CallAnswer.objects.filter(post=OuterRef("pk")).order_by("-changed_at")
@@ -45,6 +53,15 @@ WAITING = [
     Source(
         "calls-answered", _("Calls with answers"), lambda person: answered(), PAGE, label="title_lt", moment="moved_at",
         hint=_("Read the answers. In the end write what came of it, or mark it as seen if nothing did"),
+    ),
+    Source(
+        "events-without-link",
+        _("Online events without a link"),
+        lambda person: without_link(),
+        PAGE,
+        label="title_lt",
+        moment="published_at",
+        hint=_("Enter the link to join: everybody who has a place is then emailed it"),
     ),
     Source(
         "events-unticked", _("Events without attendance"), lambda person: unticked(), PAGE, label="title_lt",

@@ -1,11 +1,10 @@
 """Events, and the last days of calls, as entries for calendars (RFC 5545): one that is emailed, and all to subscribe to."""
 
 from collections.abc import Sequence
-from datetime import date, timedelta
+from datetime import UTC, timedelta
 from uuid import NAMESPACE_URL, uuid5
 
 import icalendar
-from django.conf import settings
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -31,9 +30,26 @@ def for_everybody(posts: Sequence[Post]) -> bytes:
 
 
 def entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
-    start, end = timezone.localtime(post.starts_at), timezone.localtime(post.ends_at)
-    place = post.venue or online_url or post.where
-    return about(post, online_url, dtstart=start, dtend=end, status=status, summary=post.title, location=place)
+    """Times are written in UTC, because calendar programs disagree about how to read a time zone's rules."""
+    return about(
+        post,
+        online_url,
+        dtstart=post.starts_at.astimezone(UTC),
+        dtend=post.ends_at.astimezone(UTC),
+        status=status,
+        summary=_title(post, status),
+        location=post.address or online_url or post.where,
+        transp="TRANSPARENT" if status == CANCELLED else "OPAQUE",
+    )
+
+
+def _title(post: Post, status: str) -> str:
+    """Outlook ignores STATUS, so the title has to say that the entry no longer holds."""
+    if post.cancelled_at:
+        return _("Cancelled: %(title)s") % {"title": post.title}
+    if status == CANCELLED:
+        return _("Registration cancelled: %(title)s") % {"title": post.title}
+    return post.title
 
 
 def last_day(post: Post) -> icalendar.Event:
@@ -65,12 +81,11 @@ def about(post: Post, online_url: str = "", **properties: object) -> icalendar.E
 
 
 def calendar_of(events: Sequence[icalendar.Event], **properties: str) -> bytes:
-    """With the time zone's rules for the years of the events; where there is none, that keeps the file valid."""
     calendar = icalendar.Calendar()
     for name, value in {"prodid": "-//cluster-portal//EN", "version": "2.0", **properties}.items():
         calendar.add(name, value)
-    years = [moment.year for event in events for moment in (event.start, event.end)] or [timezone.localdate().year]
-    first, last = date(min(years), 1, 1) - timedelta(days=1), date(max(years) + 1, 1, 2)
-    calendar.add_component(icalendar.Timezone.from_tzid(settings.TIME_ZONE, first_date=first, last_date=last))
+    if not events:
+        # RFC 5545 requires at least one component, and a time zone is the only one that shows nothing.
+        calendar.add_component(icalendar.Timezone.from_tzid("UTC"))
     calendar.subcomponents += events
     return bytes(calendar.to_ical())

@@ -46,8 +46,8 @@ def calendar(request: HttpRequest) -> HttpResponse:
 def linked_data(post: Post) -> dict[str, Any]:
     """The event in schema.org's words. The link to join is not public, so its page stands for it."""
     page = settings.SITE_URL + post.get_absolute_url()
-    venue = [{"@type": "Place", "name": post.venue, "address": post.venue}] if post.venue else []
-    online = [{"@type": "VirtualLocation", "url": page}] if post.online_url else []
+    venue = [{"@type": "Place", "name": post.address, "address": post.address}] if post.address else []
+    online = [{"@type": "VirtualLocation", "url": page}] if post.is_online else []
     mode = "Mixed" if venue and online else "Offline" if venue else "Online"
     facts = {
         "@type": "Event",

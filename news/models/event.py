@@ -1,5 +1,6 @@
 """What a post has where it announces a training, a visit or a fair."""
 
+import re
 from datetime import datetime
 from typing import Any
 
@@ -14,6 +15,9 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text.cleaning import LineField, WebsiteField
 
 PLACES_MAX = 1000
+ONLINE_URL_LENGTH = 2000  # Outlook wraps a Teams link into one of 700 characters or more.
+# A venue that contains one of these words says by itself that the event is online. PostgreSQL reads the pattern too.
+ONLINE_WORDS = r"nuotol|internetu|online|virtual|teams|zoom|google meet|webex"
 
 
 class EventDetails(models.Model):
@@ -25,7 +29,9 @@ class EventDetails(models.Model):
     ends_at: Any = models.DateTimeField(_("ends"), null=True, blank=True)
     venue = LineField(_("venue"), max_length=200, blank=True, default="", db_default="")
     # Not public: with it anybody could come.
-    online_url = WebsiteField(_("link to join online"), max_length=500, blank=True, default="", db_default="")
+    online_url = WebsiteField(
+        _("link to join online"), max_length=ONLINE_URL_LENGTH, blank=True, default="", db_default=""
+    )
     places = models.PositiveSmallIntegerField(
         _("number of places"), null=True, blank=True, validators=[MinValueValidator(1), MaxValueValidator(PLACES_MAX)]
     )
@@ -41,9 +47,8 @@ class EventDetails(models.Model):
         constraints = [
             CheckConstraint(
                 condition=Q(is_event=False)
-                | Q(starts_at__isnull=False, ends_at__isnull=False, ends_at__gt=F("starts_at"))
-                & ~Q(venue="", online_url=""),
-                name="event_has_time_and_place",
+                | Q(starts_at__isnull=False, ends_at__isnull=False, ends_at__gt=F("starts_at")),
+                name="event_has_time",
             )
         ]
 
@@ -73,10 +78,29 @@ class EventDetails(models.Model):
         return gettext("%(time)s (Lithuanian time)") % {"time": day_and_hour(start) + until}
 
     @property
+    def _venue_says_online(self) -> bool:
+        return bool(re.search(ONLINE_WORDS, self.venue, re.IGNORECASE))
+
+    @property
+    def address(self) -> str:
+        """The venue, unless it is a single word such as “Online”."""
+        if self._venue_says_online and " " not in self.venue:
+            return ""
+        return self.venue
+
+    @property
+    def is_online(self) -> bool:
+        """Whether people can join online. An event without a venue is online, even before its link is known."""
+        return bool(self.online_url) or not self.venue or self._venue_says_online
+
+    @property
     def where(self) -> str:
-        if self.venue and self.online_url:
-            return gettext("%(venue)s, or online") % {"venue": self.venue}
-        return self.venue or gettext("Online")
+        place = self.venue or gettext("Online")
+        if self.is_online and not self.online_url and not (self.cancelled_at or self.is_over):
+            return gettext("%(venue)s (link to follow)") % {"venue": place}
+        if self.venue and self.online_url and not self._venue_says_online:
+            return gettext("%(venue)s, or online") % {"venue": place}
+        return place
 
     @property
     def terms(self) -> str:
