@@ -325,6 +325,8 @@ ATTACHMENTS_MAX = 10
 LOGO_MAX_BYTES = 5 * 1024 * 1024
 PICTURE_MAX_BYTES = 25 * 1024 * 1024  # as phones and cameras make them
 DATA_UPLOAD_MAX_MEMORY_SIZE = 2 * 1024 * 1024
+# Each tick is a field, and Django's default of 1,000 is too few for the attendance of a full event.
+DATA_UPLOAD_MAX_NUMBER_FIELDS = 5000
 FILE_UPLOAD_MAX_MEMORY_SIZE = (
     PICTURE_MAX_BYTES + 1024 * 1024
 )  # none needs room on the disk before it is refused or kept

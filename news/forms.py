@@ -18,7 +18,7 @@ from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.organisation.forms import TagsField
 from news.calls.checks import call_faults, is_closed_early
 from news.documents import DocumentsField, as_choice, refuse_too_many
-from news.events.checks import event_faults
+from news.events.checks import event_faults, stays_closed
 from news.models import Document, Post
 from news.pictures import fitting, keep_picture, put_into, refuse_missing
 from news.text import refuse_foreign_pictures
@@ -93,7 +93,9 @@ class PostForm(EditForm):
                 "Leave it empty if nothing came of it."
             ),
             "venue": _("The address and the room. Leave it empty if the event is online only."),
-            "online_url": _("Shown only to those who have a place."),
+            "online_url": _(
+                "Shown only to those who have a place. If you add it later, they are emailed it when you save."
+            ),
             "places": _("If left empty, there is no limit."),
             "last_day": _("If left empty, people can register until the event starts."),
             "admits_guests": _("Otherwise only members’ representatives can register, with their colleagues."),
@@ -173,6 +175,8 @@ class PostForm(EditForm):
             self.add_error("corrections_en", gettext("Write it in English as well: the post has an English text."))
         if self.instance.status == Post.Status.FOR_MEMBERS and not (cleaned["members_only"] or self.errors):
             self.ask_before_opening()
+        if not self.errors and stays_closed(cleaned, self.instance):
+            self.ask_about_last_day()
         return cleaned
 
     def check_kind(self, typed: dict[str, Any]) -> None:
@@ -185,14 +189,26 @@ class PostForm(EditForm):
                     self.add_error(name, fault)
 
     def ask_before_opening(self) -> None:
-        """What was public for a minute may have been copied, so the form comes back once; `seen` remembers that it did."""
-        if "asked" not in self.fingerprints() and "_preview" not in self.data:
-            self.show_as_seen({**self.stored, "asked": True})
-            words = gettext(
-                "Not saved yet: “For members only” is unticked, so everyone would see this post and its files. If that is what "
-                "you want, save again."
-            )
-            self.add_error(None, words)
+        """What was public for a minute may have been copied, so the form comes back once."""
+        words = gettext(
+            "Not saved yet: “For members only” is unticked, so everyone would see this post and its files. If that is what "
+            "you want, save again."
+        )
+        self.ask_once("asked", None, words)
+
+    def ask_about_last_day(self) -> None:
+        words = gettext(
+            "This day has passed, so registration for the postponed event would stay closed. Choose a later day or "
+            "clear the field. To keep registration closed, save again."
+        )
+        self.ask_once("asked_last_day", "last_day", words)
+
+    def ask_once(self, question: str, field: str | None, words: str) -> None:
+        """Refuse the form the first time only. The hidden field `seen` remembers which questions were asked."""
+        asked = {name: True for name in self.fingerprints() if name.startswith("asked")}
+        if question not in asked and "_preview" not in self.data:
+            self.show_as_seen({**self.stored, **asked, question: True})
+            self.add_error(field, words)
 
     def full_clean(self) -> None:
         """No page can fill in a file's input, so whoever has chosen files is told that they are gone."""

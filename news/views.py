@@ -36,7 +36,7 @@ def post_list(request: HttpRequest) -> HttpResponse:
     """The posts that the visitor may read, newest first, twelve a page; a page number out of range shows the nearest page."""
     posts = Post.objects.visible_to(request.user)
     page = Paginator(posts, PAGE_SIZE).get_page(request.GET.get("page"))
-    return render(request, "news/list.html", {"page_obj": page, "has_events": posts.events_and_calls().exists()})
+    return render(request, "news/list.html", {"page_obj": page})
 
 
 @login_not_required

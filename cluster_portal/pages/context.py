@@ -1,6 +1,7 @@
 """What every template may use."""
 
 from django.conf import settings
+from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest
 from django.urls import translate_url
 from django.utils import translation
@@ -11,10 +12,11 @@ from cluster_portal.base.addresses import address
 from cluster_portal.identity.current import at_hand
 from members.directory.picture import SIZE
 from members.permissions import Roles
+from news.models import Post
 
 
 def portal(request: HttpRequest) -> dict:
-    """`cluster`, `demo`, `mail_leaves`, `site_url`, `canonical_url`, `roles`, `language_links` as (code, name, path,
+    """`cluster`, `demo`, `mail_leaves`, `site_url`, `canonical_url`, `roles`, `has_events`, `language_links` as (code, name, path,
     is_current), and `shared_picture` as (path, width, height), which a page may have of its own.
     """
     current, path = translation.get_language(), request.get_full_path()
@@ -35,5 +37,12 @@ def portal(request: HttpRequest) -> dict:
         "canonical_url": settings.SITE_URL + escape_uri_path(request.path),
         "language_links": links,
         "shared_picture": (address("picture"), *SIZE),
+        "has_events": SimpleLazyObject(lambda: _has_events(request)),
         "roles": SimpleLazyObject(lambda: Roles(request.user)),
     }
+
+
+def _has_events(request: HttpRequest) -> bool:
+    """Whether the menu leads to the events. A request that was refused early has no user."""
+    user = getattr(request, "user", AnonymousUser())
+    return Post.objects.visible_to(user).events_and_calls().exists()

@@ -5,6 +5,7 @@ from typing import Any
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from news.events.checks import passes_before_publication
 from news.models import CallAnswer, Post
 
 
@@ -16,7 +17,11 @@ def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
     if not typed["is_call"]:
         kept = _("Members have answered, so the post stays a call. You can close it instead.")
         return {"is_call": kept} if CallAnswer.objects.standing().filter(post=stored.pk).exists() else {}
-    return {} if day else {"answer_by": _("Enter the last day to answer.")}
+    if not day:
+        return {"answer_by": _("Enter the last day to answer.")}
+    if stored.is_scheduled and day < timezone.localdate(stored.published_at):
+        return {"answer_by": passes_before_publication(stored)}
+    return {}
 
 
 def is_closed_early(typed: dict[str, Any], stored: Post) -> bool:

@@ -1,11 +1,16 @@
 """What the coordinator may type of an event."""
 
+from datetime import timedelta
 from typing import Any
 
 from django.utils import timezone
+from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from news.models import Post, Registration
+from news.models.event import day_and_hour
+
+HALF_A_DAY = timedelta(hours=12)  # An event that moves by less is not postponed.
 
 
 def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
@@ -30,14 +35,54 @@ def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
         faults["ends_at"] = _("Enter when the event ends: later than it starts.")
     if start and typed["last_day"] and typed["last_day"] > timezone.localdate(start):
         faults["last_day"] = _("Registration cannot end after the event has started.")
-    if not (typed["venue"] or typed["online_url"]):
-        faults["venue"] = _("Enter the venue, or a link to join online.")
     if typed["admits_guests"] and typed.get("members_only"):
         faults["admits_guests"] = _("Guests cannot see a post that is for members only. Untick one of the two.")
     if places and places < (given := rows.coming().count()):
         words = _("Places given already: %(count)d. To have fewer, cancel some registrations first.")
         faults["places"] = words % {"count": given}
+    return _schedule_faults(typed, stored) | faults
+
+
+def _schedule_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
+    """Find the dates that will have passed when a scheduled post appears."""
+    faults = {}
+    if stored.is_scheduled and typed["starts_at"] and typed["starts_at"] <= stored.published_at:
+        faults["starts_at"] = passes_before_publication(stored)
+    if stored.is_scheduled and typed["last_day"] and typed["last_day"] < timezone.localdate(stored.published_at):
+        faults["last_day"] = passes_before_publication(stored)
     return faults
+
+
+def passes_before_publication(post: Post) -> str:
+    words = _("The post is scheduled for %(time)s, after this date. Choose a later date, or publish the post earlier.")
+    return words % {"time": day_and_hour(timezone.localtime(post.published_at))}
+
+
+def stays_closed(typed: dict[str, Any], stored: Post) -> bool:
+    """Whether the event is postponed while its last day to register, which has passed, is left as it was."""
+    if not (stored.is_event and typed.get("is_event") and typed.get("starts_at")) or stored.cancelled_at:
+        return False
+    new_day = timezone.localdate(typed["starts_at"])
+    is_postponed = new_day > max(timezone.localdate(stored.starts_at), timezone.localdate())
+    last_day = typed.get("last_day")
+    return bool(is_postponed and last_day and last_day == stored.last_day and last_day < timezone.localdate())
+
+
+def warnings_after_change(post: Post, before: Post) -> list[str]:
+    """Say what the new dates mean for registration, where the coordinator may not have intended it."""
+    is_moved = post.starts_at != before.starts_at
+    if post.cancelled_at or not (is_moved or post.last_day != before.last_day):
+        return []
+    if post.has_begun:
+        return [_("The event’s start has passed, so nobody can register.")] if is_moved else []
+    if post.last_day is None:
+        return []
+    day = {"day": date_format(post.last_day, "DATE_FORMAT")}
+    if not post.is_open:
+        return [_("Registration is closed: its last day was %(day)s.") % day]
+    if post.last_day == before.last_day and post.starts_at - before.starts_at > HALF_A_DAY:
+        return [_("The event was postponed, but the last day to register is still %(day)s.") % day]
+    return []
 
 
 def is_on_record(stored: Post) -> bool:

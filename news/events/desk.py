@@ -17,6 +17,7 @@ from cluster_portal.reports.documents import of_cluster
 from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
 from news.events import registering
+from news.events.checks import warnings_after_change
 from news.events.steps import STEPS, recipients, unreachable
 from news.models import Post, Registration
 from news.models.registration import RegistrationQuerySet
@@ -44,6 +45,7 @@ def attendees(post: Post) -> dict[str, Any] | None:
         "has_people": bool(participants or waiting),
         "cancelled": by_name(rows.filter(status=Registration.State.CANCELLED)),
         "takes_attendance": takes_attendance(post),
+        "ticked": " ".join(str(row.pk) for row in participants if row.attended),
         "present": sum(row.attended for row in participants),
         "is_expected": post.is_ahead and rows.active().exists(),
         "coming": rows.coming().count(),
@@ -83,6 +85,11 @@ def as_workbook(post: Post) -> bytes:
     return workbook([[title(Registration._meta.get_field(name)) for name in columns], *rows])
 
 
+def _keys(values: list[str]) -> set[int | None]:
+    """Read primary keys from a form. One field may hold several, separated by spaces."""
+    return {key_of(Registration, key) for value in values for key in value.split()}
+
+
 class EventPages(DeskAdmin):
     """The part of the posts' pages that is about those who come."""
 
@@ -104,6 +111,9 @@ class EventPages(DeskAdmin):
             messages.success(request, gettext("Given a place: %(names)s.") % {"names": ", ".join(map(str, moved_up))})
         for sentence in unreachable(concerned or moved_up):
             messages.warning(request, sentence)
+        if before.is_event:
+            for sentence in warnings_after_change(post, before):
+                messages.warning(request, sentence)
 
     def event(self, request: HttpRequest, pk: int) -> Post:
         post: Post = self.found(request, pk)
@@ -126,9 +136,8 @@ class EventPages(DeskAdmin):
             self.lock(str(pk))
         post = self.event(request, pk)
         if request.method == "POST" and takes_attendance(post):
-            now, shown = (
-                {key_of(Registration, key) for key in request.POST.getlist(name)} for name in ("present", "shown")
-            )
+            now = _keys(request.POST.getlist("present"))
+            shown = _keys(request.POST.getlist("shown"))
             rows = post.registrations.listed()
             rows.filter(pk__in=now - shown).update(attended=True)
             rows.filter(pk__in=shown - now).update(attended=False)

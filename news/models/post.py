@@ -1,5 +1,6 @@
 """News posts in both languages."""
 
+from datetime import datetime
 from typing import Any
 
 import pghistory
@@ -19,7 +20,7 @@ from cluster_portal.base.dates import day_or_moment_to_come
 from cluster_portal.base.slugs import PageSlugField, free_slug
 from cluster_portal.base.text import rendering
 from cluster_portal.base.text.bilingual import Bilingual
-from cluster_portal.base.text.cleaning import LineField, LongTextField
+from cluster_portal.base.text.cleaning import LineField, LongTextField, bare_words
 from cluster_portal.base.uploads.files import RowFileField
 from cluster_portal.country.lt.search import SearchQuerySet
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
@@ -66,6 +67,9 @@ class PostQuerySet(SearchQuerySet):
             "is_call",
             "answer_by",
             "is_closed_early",
+            "is_event",
+            "starts_at",
+            "cancelled_at",
         )
         return self.published().filter(member=member).only(*shown)[:5]
 
@@ -255,9 +259,24 @@ class Post(EventDetails, CallDetails):
         return rendering.beginning(self.html)
 
     @property
+    def lead(self) -> str:
+        """The summary to show above the text, unless the text already has it, as that of an admission does."""
+        words = " ".join(bare_words(self.summary))
+        return "" if words in " ".join(bare_words(self.body)) else self.summary
+
+    @property
     def is_hidden(self) -> bool:
         """Whether nobody sees it outside the desk: a draft, or its time has not come."""
         return self.status == self.Status.DRAFT or self.published_at > timezone.now()
+
+    @property
+    def is_scheduled(self) -> bool:
+        return self.status != self.Status.DRAFT and self.published_at > timezone.now()
+
+    @property
+    def listed_at(self) -> datetime:
+        """The date that lists show beside the title: readers take it for an event's own date."""
+        return self.starts_at if self.is_event else self.published_at
 
     @property
     def untranslated(self) -> list[str]:
@@ -272,7 +291,7 @@ class Post(EventDetails, CallDetails):
     @property
     def state(self) -> str:
         """What the status means now: a published post whose time has not come is planned."""
-        if self.status != self.Status.DRAFT and self.published_at > timezone.now():
+        if self.is_scheduled:
             return str(_("scheduled"))
         return self.get_status_display()
 

@@ -60,13 +60,17 @@ for (const field of tools ? document.querySelectorAll("textarea[name^=body_]") :
   });
 }
 
-// An event's end follows its start: two hours later at first, then as much later as it was.
-const [start, end] = ["starts_at", "ends_at"].map((name) => document.getElementById(`id_${name}`));
-let length = end?.valueAsNumber - start?.valueAsNumber;
-end?.addEventListener("change", () => { length = end.valueAsNumber - start.valueAsNumber; });
+// An event's end follows its start: two hours later at first, then as much later as it was. An end that the person
+// has typed stays, also one that came back with a refused form.
+const start = document.getElementById("id_starts_at");
+const end = document.getElementById("id_ends_at");
+const duration = end?.valueAsNumber - start?.valueAsNumber || 2 * 3600_000;
+let isEndTyped = Boolean(end?.value && document.querySelector(".errorlist"));
+end?.addEventListener("input", () => {
+  isEndTyped = Boolean(end.value) || end.validity.badInput;
+});
 start?.addEventListener("change", () => {
-  const isTypedFirst = end.value && !(length > 0);
-  if (start.value && !isTypedFirst) end.valueAsNumber = start.valueAsNumber + (length ||= 2 * 3600_000);
+  if (start.value && !isEndTyped) end.valueAsNumber = start.valueAsNumber + duration;
 });
 
 // The web server refuses a request that is too large before the portal sees it, and what was typed would be lost.
