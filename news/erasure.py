@@ -10,10 +10,12 @@ from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import forget_mails
 from cluster_portal.operations.retention import Rule
-from members.privacy.tables import Excerpt, Kept, addressed
+from members.privacy.tables import Excerpt, Kept, addressed, addresses
 from news.calls import upkeep
+from news.events import forgetting
 from news.events.registering import erase
 from news.models import CallAnswer, Registration
+from news.respondents import Respondent
 
 
 def old_registrations(kept: timedelta) -> QuerySet[Registration]:
@@ -39,15 +41,17 @@ def erase_old(kept: timedelta) -> int:
 
 def forget(address: str) -> int:
     """For a guest or a member's contact person, who has no account to erase."""
-    theirs = Q(email=address.lower())
-    return erase(Registration.objects.filter(theirs)) + upkeep.erase(CallAnswer.objects.filter(theirs))
+    person = Respondent(address.lower())
+    registrations = forgetting.forget([person.email], person.known_name())
+    return registrations + upkeep.erase(CallAnswer.objects.filter(email=person.email))
 
 
 TABLES = [
     Kept(
         "registrations", "news.Registration", _("Your registrations for events"),
         "created_at post__title_lt name email member__name organisation status attended", addressed("email"),
-        erase=lambda user: erase(Registration.objects.filter(addressed("email")(user))),
+        erase=lambda user: forgetting.forget(addresses(user), user.get_full_name()),
+        effects=lambda user: forgetting.effects(addresses(user), user.get_full_name()),
     ),
     Kept(
         "call_answers", "news.CallAnswer", _("Your answers to calls"),

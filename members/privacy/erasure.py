@@ -74,6 +74,7 @@ def effects(user: User) -> list[str]:
         *(votes % {"founder": role.member} for role in roles.filter(role=Representative.Role.VOTER)),
         *(nobody % {"founder": founder} for founder in left_without_voter(roles.values_list("pk", flat=True))),
         *(str(hook.effect) for hook in HOOKS),
+        *(sentence for kept in TABLES if kept.effects for sentence in kept.effects(user)),
         _("This cannot be undone."),
     ]
 

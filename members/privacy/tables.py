@@ -53,11 +53,12 @@ class Excerpt:
 @dataclass(frozen=True)
 class Kept(Excerpt):
     """What one table says of a person. Erasing the person deletes these rows, unless `erase` does something else, or `stays`
-    says why they are left.
+    says why they are left. `effects` gives sentences for the preview of erasing.
     """
 
     erase: Callable[[User], Any] | None = None
     stays: str = ""
+    effects: Callable[[User], list[str]] | None = None
 
     def forget(self, user: User) -> None:
         if self.erase:

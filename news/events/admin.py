@@ -15,6 +15,7 @@ from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.desk.admin import DeskAdmin, key_of
 from members.models import Member
 from news.events import registering
+from news.events.namesakes import find_namesake
 from news.models import Registration
 
 
@@ -37,9 +38,10 @@ class CorrectionForm(EditForm):
 
     def clean(self) -> dict[str, Any]:
         typed, row = super().clean(), self.instance
-        if not self.errors and registering.namesakes(
-            row.post, Registration(row.pk, email=row.email, **{name: typed[name] for name in self.names})
-        ):
+        if self.errors:
+            return typed
+        corrected = Registration(row.pk, email=row.email, **{name: typed[name] for name in self.names})
+        if find_namesake(row.post, corrected):
             raise forms.ValidationError(gettext("%(name)s is on the list already.") % {"name": typed["name"]})
         return typed
 

@@ -1,5 +1,6 @@
 """The pages on which people register and cancel: logged in, by their link, or asking for that link."""
 
+from datetime import timedelta
 from typing import Any
 
 from django import forms
@@ -8,17 +9,20 @@ from django.contrib.auth.decorators import login_not_required
 from django.core.exceptions import ValidationError
 from django.http import HttpRequest, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
+from django.utils import timezone
 from django.utils.text import format_lazy
 from django.utils.translation import get_language, gettext
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.requests.rate_limits import client, may_write_to, within
-from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.base.requests.rate_limits import client, within
+from cluster_portal.base.text.cleaning import clean_line, mailbox
 from cluster_portal.desk.admin import key_of
-from news.emails import may_ask
+from members.people.represented import represented_by
+from news.emails import DAY, may_ask, to_strangers
 from news.events import emails, registering
+from news.events.namesakes import is_same_name
 from news.events.registering import RegistrationRefused
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH
@@ -26,6 +30,10 @@ from news.respondents import Respondent, logged_in
 
 PAGE = "news/events/registration.html"
 HOURLY = 30  # registrations of one address: each is an email
+# Anybody can ask for a link to be emailed to any address, so these limits protect third parties.
+LINKS_TO_MAILBOX = 5  # in a day
+LINKS_BY_CLIENT = 100  # in a day; a whole office may share one IP address
+BUSY = 300  # emails to strangers in an hour, from which on the stricter limits of `may_ask` apply
 
 
 class AskForLinkForm(Prompts, forms.Form):
@@ -76,9 +84,11 @@ def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, 
     free = post.free_places() if post.is_ahead else None
     if person is None:
         return {"free": free, "obstacle": registering.why_closed(post), "form": AskForLinkForm(data)}
-    mine = list(post.registrations.active().filter(email=person.email))
+    mine = list(post.registrations.listed().filter(email=person.email))
+    of_organisation = post.registrations.listed().filter(member__in=represented_by(person.email))
+    colleagues = list(of_organisation.exclude(email=person.email).exclude(name=""))
     name = person.name or ("" if mine else person.known_name())  # a guest's second link brings a second name
-    is_new = name.casefold() not in [row.name.casefold() for row in mine]
+    is_new = not any(is_same_name(name, row.name) for row in mine)
     form = RegistrationForm(
         data, initial={"names": name if is_new else "", "organisation": mine[-1].comes_from if mine else ""}
     )
@@ -90,7 +100,10 @@ def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, 
         "form": form,
         "person": person,
         "mine": mine,
-        "may_join": not post.cancelled_at and any(row.status == Registration.State.COMING for row in mine),
+        "colleagues": colleagues,
+        "is_listed_by_other": any(is_same_name(person.known_name(), row.name) for row in colleagues),
+        "has_cancelled": not mine and post.registrations.filter(email=person.email).exists(),
+        "may_join": not post.cancelled_at and any(row.has_place for row in mine),
     }
 
 
@@ -107,11 +120,27 @@ def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
     if request.method == "POST" and not context["obstacle"] and form.is_valid():
         # The same for every address, so that none can be probed; the link's page tells its owner who may come.
         person = Respondent(form.cleaned_data["email"].lower(), clean_line(form.cleaned_data["name"]))
-        if may_ask(client(request)) and may_write_to(person.email, request):
+        if refusal := _why_no_link(person.email, client(request)):
+            form.add_error(None, refusal)
+        else:
             emails.ask_to_confirm(post, person, get_language())
             return render(request, PAGE, {"post": post, "sent_to": person.email})
-        form.add_error(None, gettext("Too many emails have been asked for. Please try again in an hour."))
     return render(request, PAGE, context, status=422 if form.errors or typed else 200)
+
+
+def _why_no_link(address: str, ip_address: str) -> str:
+    """Count this request against the rate limits. Returns why it is refused, or an empty string."""
+    last_hour = to_strangers().filter(created_at__gte=timezone.now() - timedelta(hours=1))
+    if last_hour.count() >= BUSY and not may_ask(ip_address):
+        return gettext("Too many emails have been asked for. Please try again in an hour.")
+    if not within("links asked for", ip_address, LINKS_BY_CLIENT, DAY):
+        return gettext("Too many emails have been asked for today. Try again tomorrow, or write to the coordinator.")
+    if not within("links to a mailbox", mailbox(address), LINKS_TO_MAILBOX, DAY):
+        return gettext(
+            "We have already sent several emails to this address today. Use the link in one of them, or try again "
+            "tomorrow."
+        )
+    return ""
 
 
 def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
@@ -143,8 +172,10 @@ def take_registration(
     if not within("registrations", person.email, HOURLY, 3600):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     rows = registering.register(post, person, names, get_language(), organisation)
-    if not rows:
-        messages.info(request, gettext("Everybody you named is registered already."))
+    new = [row.name.casefold() for row in rows]
+    if known := [name for name in names if name.casefold() not in new]:
+        words = gettext("Already on the list: %(names)s. To register a namesake, add a middle name or an initial.")
+        messages.info(request, words % {"names": ", ".join(known)})
     if names := [row.name for row in rows if row.status == Registration.State.COMING]:
         words = gettext("Registration confirmed: %(names)s. We have emailed the details to %(address)s.")
         messages.success(request, words % {"names": ", ".join(names), "address": person.email})

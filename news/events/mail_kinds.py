@@ -25,7 +25,7 @@ def moved_up(context: Context) -> str:
 
 def link_to_join(context: Context) -> str:
     """For those who have a place."""
-    has_place = any(row.status == Registration.State.COMING for row in context["people"])
+    has_place = any(row.has_place for row in context["people"])
     return context["post"].online_url if has_place else ""
 
 

@@ -11,8 +11,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.desk.steps import StepRefused
+from members.people.represented import represented_by
 from news.emails import recall, renew_invitations
 from news.events import emails
+from news.events.namesakes import find_namesake, is_same_name
 from news.models import Post, Registration
 from news.respondents import Respondent
 
@@ -51,40 +53,61 @@ def obstacle(post: Post, person: Respondent) -> str:
 def register(
     post: Post, person: Respondent, names: Sequence[str], language: str, organisation: str = ""
 ) -> list[Registration]:
-    """Give these people places, or put them on the waiting list; returns those who are new. Raises RegistrationRefused."""
+    """Give these people places, or put them on the waiting list. Returns the new registrations.
+
+    Somebody who is on the list already keeps that registration and gets no second one. Raises RegistrationRefused.
+    """
     post = locked(post.pk)
     if post.is_hidden or not post.is_event:
         raise RegistrationRefused(_("This event is no longer announced."))
     if why := obstacle(post, person):
         raise RegistrationRefused(why)
-    theirs = [row.name.casefold() for row in post.registrations.active().filter(email=person.email)]
-    names = list({name.casefold(): name for name in names if name.casefold() not in theirs}.values())
-    if names and len(names) + len(theirs) > NAMES_MAX:
+
+    member = person.member()
+    members = set(represented_by(person.email).values_list("pk", flat=True))
+    new = []
+    taken_over = []
+    for name in {name.casefold(): name for name in names}.values():
+        row = Registration(name=name, email=person.email, language=language, member=member)
+        if member is None:
+            row.organisation = organisation
+        known = find_namesake(post, row, members)
+        if known is None:
+            new.append(row)
+        elif _may_take_over(person, members, known) and known not in taken_over:
+            taken_over.append(known)
+
+    added = len(new) + len(taken_over)
+    if added and added + post.registrations.active().filter(email=person.email).count() > NAMES_MAX:
         words = _("One address can register at most %(count)d people. For more, write to the coordinator.")
         raise RegistrationRefused(words % {"count": NAMES_MAX})
-    member = person.member()
-    alike = {
-        "email": person.email,
-        "language": language,
-        "member": member,
-        "organisation": "" if member else organisation,
-    }
-    return enter(post, [Registration(name=name, **alike) for name in names]) if names else []
+
+    for row in taken_over:
+        row.email = person.email
+        row.language = language
+        row.member = row.member or member
+        row.save(update_fields=["email", "language", "member"])
+    if taken_over:
+        emails.registered(post, taken_over)
+    return enter(post, new) if new else []
+
+
+def _may_take_over(person: Respondent, members: set[int], row: Registration) -> bool:
+    """Whether a registration that somebody else made moves to this person's address, so that its emails reach them."""
+    if row.email == person.email:
+        return False
+    if not row.email:
+        return row.member_id is None or row.member_id in members
+    return row.member_id in members and is_same_name(person.known_name(), row.name)
 
 
 @transaction.atomic
 def add_by_hand(post: Post, row: Registration) -> Registration:
     """The coordinator may register anybody, after the last day too. Raises RegistrationRefused."""
     post = locked(post.pk)
-    if namesakes(post, row):
+    if find_namesake(post, row):
         raise RegistrationRefused(_("%(name)s is on the list already.") % {"name": row})
     return enter(post, [row])[0]
-
-
-def namesakes(post: Post, row: Registration) -> QuerySet[Registration]:
-    """Others on the list who would be the same person: by the address, or without one by where they come from."""
-    others = post.registrations.listed().exclude(pk=row.pk).filter(name__iexact=row.name, email=row.email)
-    return others if row.email else others.filter(member=row.member, organisation=row.organisation)
 
 
 def enter(post: Post, rows: list[Registration]) -> list[Registration]:
@@ -95,7 +118,8 @@ def enter(post: Post, rows: list[Registration]) -> list[Registration]:
         row.post, row.status, row.attended = post, State.WALK_IN if has_begun else status, has_begun
         row.changed_at = timezone.now()
         row.save()
-    if not has_begun:
+    # Somebody who is added while an online event is under way still needs its link.
+    if not has_begun or (post.online_url and not post.is_over):
         emails.registered(post, rows)
     return rows
 
@@ -147,7 +171,7 @@ def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registra
     if before.is_event and emails.differences(before, post) and not (post.cancelled_at or post.is_over):
         renew_invitations(post)
         emails.event_changed(post, before)
-        concerned = list(post.registrations.active())
+        concerned = list(post.registrations.listed())
     return concerned, fill_places(post)
 
 
@@ -198,7 +222,8 @@ def change_address(old: str, new: str) -> None:
     """Registrations follow their person; one that the new address has made as well is not needed twice."""
     rows = Registration.objects.filter(email=old.lower()).exclude(email=new.lower())
     for post in locked_for(rows):
-        known = post.registrations.listed().filter(email=new.lower()).values("name")
-        set_status(list(rows.filter(post=post, name__in=known)), State.CANCELLED)
+        known = post.registrations.listed().filter(email=new.lower()).values_list("name", flat=True)
+        twice = [row for row in rows.filter(post=post) if any(is_same_name(row.name, name) for name in known)]
+        set_status(twice, State.CANCELLED)
         rows.filter(post=post).update(email=new.lower())
         fill_places(post)

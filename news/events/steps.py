@@ -56,6 +56,9 @@ class AddAttendee(EventStep):
     email = forms.EmailField(label=_("Email address"), max_length=254, required=False)
 
     def preview(self) -> Preview:
+        if self.record.has_begun and self.record.online_url and not self.record.is_over:
+            words = _("The event has started, so the person is marked as present and is emailed the link to join.")
+            return Preview([words])
         if self.record.has_begun:
             return Preview([_("The event has started, so the person is marked as present and gets no email.")])
         full = _("The event is full, so the person joins the waiting list. You can then give them an extra place.")

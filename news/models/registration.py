@@ -96,6 +96,10 @@ class Registration(models.Model):
         return self.name or gettext("Name erased")
 
     @property
+    def has_place(self) -> bool:
+        return self.status in (self.State.COMING, self.State.WALK_IN)
+
+    @property
     def comes_from(self) -> str:
         """The member's name, or what a guest has typed."""
         return self.member.name if self.member else self.organisation

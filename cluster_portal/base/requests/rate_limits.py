@@ -46,11 +46,13 @@ def client(request: HttpRequest) -> str:
 
 
 def may_write_to(address: str, request: HttpRequest) -> bool:
-    """Whether a stranger's mailbox gets another email this hour: five for a client, and twenty for all; then each client still
-    has one, so that nobody keeps its owner out.
+    """Whether a stranger's mailbox may be sent another email now.
+
+    One client may ask for five an hour and ten a day. Once all clients together have asked for twenty in an hour, each
+    still has one, so that nobody can keep the mailbox's owner out.
     """
     box = mailbox(address)
     pair = f"{box} {client(request)}"
-    return within("strangers", pair, 5, 3600) and (
-        within("strangers, all", box, 20, 3600) or within("strangers, one", pair, 1, 3600)
-    )
+    if not (within("strangers", pair, 5, 3600) and within("strangers, a day", pair, 10, 24 * 3600)):
+        return False
+    return within("strangers, all", box, 20, 3600) or within("strangers, one", pair, 1, 3600)

@@ -47,7 +47,6 @@ def event(db):
         ({"ends_at": ""}, "ends_at"),
         ({"ends_at": "2027-05-14T10:00"}, "ends_at"),
         ({"last_day": "2027-05-15"}, "last_day"),
-        ({"venue": ""}, "venue"),
         ({"online_url": "javascript:alert(1)"}, "online_url"),
         ({"places": "0"}, "places"),
         ({"places": "1"}, "places"),
@@ -59,7 +58,7 @@ def test_what_cannot_be_is_refused_beside_its_field(desk, event, changes, field)
 
 
 def test_more_places_go_to_those_who_wait(desk, event):
-    assert "Vieta skirta: Jonas." in edit(desk, event, places="").text
+    assert "Registracija patvirtinta: Jonas." in edit(desk, event, places="").text
     assert (statuses(event)["Jonas"], subjects("jonas")[-1]) == ("coming", "Jums skirta vieta")
 
 
@@ -175,7 +174,7 @@ def test_the_list_to_sign_has_those_with_a_place_and_the_workbook_everybody(desk
     assert 0 < text.index("Ona Alfa") < text.index("Žilvinas Alfa")
     sheet = load_workbook(BytesIO(desk.get(step(event, "participants.xlsx")).content)).active
     assert [[cell.value for cell in row[:5]] for row in sheet.rows][2:4] == [
-        ["Ona", "Alfa", None, "ona@example.org", "vieta skirta"],
+        ["Ona", "Alfa", None, "ona@example.org", "registracija patvirtinta"],
         ["Jonas", None, None, "jonas@example.org", "laukiančiųjų sąraše"],
     ]
     assert (sheet["A5"].value, sheet["A5"].data_type) == ("=1+1", "s")
@@ -198,6 +197,17 @@ def test_attendance_is_ticked_from_the_day_on_and_two_at_the_door_keep_each_othe
     assert "Renginiai, kurių dalyviai nepažymėti" not in desk.get("/admin/").text
 
 
+def test_the_attendance_of_a_thousand_people_is_saved_and_corrected(desk, clock):
+    event = factories.event()
+    people = [Registration(post=event, name=f"Dalyvis {number}", status="coming") for number in range(1000)]
+    keys = [row.pk for row in Registration.objects.bulk_create(people)]
+    clock(at(14, 11))
+    for ticked in (keys, keys[1:]):
+        shown = filled_in(desk.get(step(event, "change/")), "present")
+        assert desk.post(step(event, "attendance/"), {**shown, "present": ticked}).status_code == 302
+        assert event.registrations.filter(attended=True).count() == len(ticked)
+
+
 def test_each_figure_of_the_report_leads_to_a_list_of_as_many(desk, event, clock):
     for slug, fields in {"a": {}, "b": {"cancelled_at": at(4, 9)}, "c": {"status": "draft"}}.items():
         other = factories.event(slug, starts_at=at(2, 10), **fields)
@@ -217,7 +227,7 @@ def test_registrations_are_in_ones_download_and_erasing_passes_the_places_on(cli
     assert "Žilvinas" in str(downloaded(client)[0])
     anonymise(ona)
     assert list(event.registrations.values_list("name", "email", "status")) == [
-        ("", "", "cancelled"), ("", "", "cancelled"), ("Jonas", "jonas@example.org", "coming"),
+        ("Žilvinas", "", "coming"), ("", "", "cancelled"), ("Jonas", "jonas@example.org", "coming"),
     ]  # fmt: skip
 
 

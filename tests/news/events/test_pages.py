@@ -2,11 +2,14 @@
 
 import json
 import re
+from datetime import timedelta
 
 import pytest
+from django.db.models import F
 from django.test import Client
 from icalendar import Calendar
 
+from cluster_portal.base.models import Limit
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
 from news import emails
@@ -133,6 +136,49 @@ def test_strangers_cannot_flood_a_mailbox_and_an_address_that_never_confirms_is_
     assert 'value="ona@example.org"' in answers[-1].text
     clock(at(11, 10, 1))
     assert (emails.forget_unconfirmed(), OutgoingMail.objects.count()) == (5, 0)
+
+
+def test_a_mailbox_gets_five_links_a_day_from_all_clients_together(client):
+    factories.event()
+
+    def ask(hour: int) -> int:
+        typed = {"name": "Ona", "email": f"o.na+{hour}@example.org"}
+        status = client.post(FORM, typed, REMOTE_ADDR=f"203.0.113.{hour}").status_code
+        Limit.objects.update(ends=F("ends") - timedelta(hours=1))
+        return status
+
+    assert [ask(hour) for hour in range(25)] == [200] * 5 + [422] * 19 + [200]
+
+
+def test_a_whole_office_can_register_but_one_client_cannot_write_to_everybody(client):
+    factories.event()
+    answers = [client.post(FORM, {"name": "Ona", "email": f"a{number}@example.org"}) for number in range(101)]
+    assert [answer.status_code for answer in answers] == [200] * 100 + [422]
+
+
+def test_a_guest_who_has_cancelled_is_not_told_to_confirm(client):
+    event = factories.event()
+    (ona,) = register(event, "ona")
+    page = client.post(own_page(client, event), {"cancel": ona.pk}, follow=True).text
+    assert "Persigalvojote?" in page
+    assert "dar nesate" not in page.lower()
+
+
+def test_the_menu_leads_to_the_events_for_those_who_may_see_one(client, desk):
+    factories.event(members_only=True, admits_guests=False)
+    assert ['href="/renginiai/"' in visitor.get("/apie/").text for visitor in (client, desk)] == [False, True]
+
+
+@pytest.mark.parametrize("path", ["/", "/nariai/alfa/", "/naujienos/", "/paieska/?q=mokymai"])
+def test_lists_date_an_event_by_its_own_day(client, path):
+    factories.event(member=factories.member("Alfa"))
+    assert set(re.findall(r'<time datetime="(2027-\d\d-\d\d)', client.get(path).text)) == {"2027-05-14"}
+
+
+@pytest.mark.parametrize("text", ["Tekstas", "**Trys valandos** ceche. Ateikite."])
+def test_a_posts_page_shows_its_summary_once(client, text):
+    factories.event(summary_lt="Trys valandos ceche.", body_lt=text)
+    assert client.get(PAGE).text.partition("<article>")[2].count("Trys valandos") == 1
 
 
 def test_a_members_person_who_is_logged_in_registers_on_the_page_and_no_other_site_does():

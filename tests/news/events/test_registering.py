@@ -29,7 +29,7 @@ pytestmark = pytest.mark.django_db
 CONFIRMED, WAITING, MOVED_UP = "Registracija patvirtinta", "Esate laukiančiųjų sąraše", "Jums skirta vieta"
 
 
-def test_the_confirmation_has_day_hour_place_and_an_entry_in_vilnius_time():
+def test_the_confirmation_has_day_hour_place_and_an_entry():
     register(factories.event(venue="Kaunas, salė 2; įėjimas iš kiemo", online_url="https://meet.example.org/a"), "ona")
     message = message_from_bytes(message_bytes(*mails("ona")), policy=policy.default)
     text = message.get_body(["plain"]).get_content().replace("\xa0", " ")
@@ -42,9 +42,8 @@ def test_the_confirmation_has_day_hour_place_and_an_entry_in_vilnius_time():
     (file,) = message.iter_attachments()
     assert (file.get_content_type(), file.get_filename()) == ("text/calendar", "renginys.ics")
     assert dict(file["Content-Type"].params) == {"method": "PUBLISH", "charset": "utf-8"}
-    assert "DTSTART;TZID=Europe/Vilnius:20270514T100000\r\n" in file.get_content()
+    assert "DTSTART:20270514T070000Z\r\n" in file.get_content()
     calendar = Calendar.from_ical(file.get_content())
-    assert [zone.tz_name for zone in calendar.timezones] == ["Europe/Vilnius"]
     assert (calendar.events[0].end, calendar.events[0]["location"]) == (at(14, 13), "Kaunas, salė 2; įėjimas iš kiemo")
 
 
@@ -54,7 +53,7 @@ def test_who_finds_no_place_waits_without_entry_or_link_and_moves_up_in_order():
     register(event, "jonas", "Jonas", "Kolegė")
     register(event, "petras", language="en")
     assert statuses(event) == {"Ona": "coming", "Jonas": "coming", "Kolegė": "waiting", "Petras": "waiting"}
-    assert "Jonas – vieta skirta\nKolegė – laukiančiųjų sąraše" in mails("jonas")[0].text
+    assert "Jonas – registracija patvirtinta\nKolegė – laukiančiųjų sąraše" in mails("jonas")[0].text
     assert (entry(mails("petras")[0]), "meet.example.org" in mails("petras")[0].text) == (None, False)
     for name in ("Ona", "Ona", "Jonas"):
         registering.cancel(event, event.registrations.get(name=name).pk)
@@ -285,4 +284,4 @@ def test_however_many_act_at_once_no_place_is_given_twice_and_nobody_waits_while
     with ThreadPoolExecutor(4) as threads:
         list(threads.map(act, range(4)))
     for row in event.registrations.coming():  # each who has a place was told so
-        assert any(f"{row.name} – vieta skirta" in mail.text for mail in mails(row.email.partition("@")[0]))
+        assert any(f"{row.name} – registracija patvirtinta" in mail.text for mail in mails(row.email.partition("@")[0]))

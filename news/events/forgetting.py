@@ -1,0 +1,54 @@
+"""Erasing a person from the lists of events, while the colleagues whom they registered keep their places."""
+
+from collections.abc import Collection
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from news.events import registering
+from news.events.namesakes import named_like
+from news.models import Post, Registration
+
+
+def colleagues_of(addresses: Collection[str], name: str) -> dict[Post, list[Registration]]:
+    """Return, for each event, the other people who were registered from these email addresses.
+
+    A registration does not record whether it is the sender's own, so the person's `name` decides. If the name is not
+    known, the address is read as a name. If that fits nobody, the first registration counts as the person's own,
+    because the form suggests their name first.
+    """
+    by_event: dict[Post, list[Registration]] = {}
+    for row in Registration.objects.filter(email__in=addresses).exclude(name="").select_related("post"):
+        by_event.setdefault(row.post, []).append(row)
+
+    colleagues = {}
+    for post, rows in by_event.items():
+        own = named_like(name or rows[0].email.partition("@")[0], rows)
+        if not own and not name:
+            own = named_like(rows[0].name, rows)
+        others = [row for row in rows if row not in own and row.status != Registration.State.CANCELLED]
+        if others:
+            colleagues[post] = others
+    return colleagues
+
+
+def effects(addresses: Collection[str], name: str) -> list[str]:
+    """Describe what `forget` will leave, for the preview."""
+    words = _(
+        "Colleagues registered from this address stay on the list of “%(title)s”, but get no more emails about it: "
+        "%(names)s."
+    )
+    return [
+        words % {"title": post.title, "names": ", ".join(row.name for row in rows)}
+        for post, rows in colleagues_of(addresses, name).items()
+    ]
+
+
+@transaction.atomic
+def forget(addresses: Collection[str], name: str) -> int:
+    """Erase the person's own registrations, and take their address off the others. Returns how many were erased."""
+    theirs = Registration.objects.filter(email__in=addresses)
+    registering.locked_for(theirs)
+    for rows in colleagues_of(addresses, name).values():
+        theirs.filter(pk__in=[row.pk for row in rows]).update(email="")
+    return registering.erase(theirs)
