@@ -5,7 +5,6 @@ from typing import Any
 
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
-from django.template.response import TemplateResponse
 from django.urls import URLPattern, path
 from django.utils import timezone
 from django.utils.http import content_disposition_header
@@ -54,16 +53,19 @@ def report(request: HttpRequest, name: str, year: str) -> tuple[int, str, list[A
     return chosen, str(title) % {"year": chosen}, fill(tables, chosen)
 
 
-def page(site: Any, name: str, request: HttpRequest) -> TemplateResponse:
+def page(site: Any, name: str, request: HttpRequest) -> HttpResponse:
+    """The report, or its file where a download button has sent the form with the year."""
+    ending = request.GET.get("download", "")
+    if ending in FILES:
+        return file(name, ending, request, request.GET.get("year", ""))
     year, title, tables = report(request, name, request.GET.get("year", ""))
     this, formed = timezone.localdate().year, identity().formed_on
     first = max(this - YEARS + 1, formed.year if formed else 0)
     years = range(this, first - 1, -1) if name == "year" else []
-    files = [(f"admin:report-{name}-{ending}", ending.upper()) for ending in FILES]
-    return site.show(request, "admin/report.html", title, name=name, year=year, years=years, tables=tables, files=files)
+    return site.show(request, "admin/report.html", title, name=name, year=year, years=years, tables=tables, files=FILES)
 
 
-def file(name: str, ending: str, request: HttpRequest, year: int) -> HttpResponse:
+def file(name: str, ending: str, request: HttpRequest, year: int | str) -> HttpResponse:
     _year, title, tables = report(request, name, str(year))
     content = pdf(title, tables) if ending == "pdf" else workbook(tables)
     disposition = content_disposition_header(True, f"{title}.{ending}")

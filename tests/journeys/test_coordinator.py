@@ -118,7 +118,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.begin()  # download the year's report
     hand.press("link", "Ataskaitos")
     with desk.expect_download() as download:
-        hand.press("link", "Atsisiųsti PDF")
+        hand.press("button", "Atsisiųsti PDF")
     assert download.value.path().read_bytes().startswith(b"%PDF")
 
     hand.begin()  # hand over for a holiday

@@ -6,6 +6,7 @@ from io import BytesIO
 import pytest
 from django.urls import reverse
 from django.utils import timezone
+from lxml import html
 from openpyxl import load_workbook
 from pypdf import PdfReader
 
@@ -161,3 +162,14 @@ def test_a_year_that_cannot_be_chosen_is_no_page(desk, year):
     assert desk.get(reverse("admin:report-year"), {"year": year}).status_code in (200, 404)
     if year.isascii():
         assert desk.get(f"/admin/reports/year/{year}.pdf").status_code == 404
+
+
+@pytest.mark.parametrize("kind", ["PDF", "XLSX"])
+def test_a_download_is_of_the_year_chosen_beside_its_button(desk, kind):
+    last = timezone.localdate().year - 1
+    address = reverse("admin:report-year")
+    [form] = html.fromstring(desk.get(address).text).xpath("//form[.//select[@name='year']]")
+    [button] = form.xpath(f".//button[contains(., '{kind}')]")
+    response = desk.get(address, {"year": last, button.get("name"): button.get("value")})
+    assert f"{last}" in response["Content-Disposition"]
+    assert response["Content-Disposition"].rstrip('"').endswith(kind.lower())
