@@ -135,7 +135,8 @@ class TransferAdmin(StaffReads):
             columns = chosen if titles == table.titles else recognised(table.titles)
             upload = Upload(
                 person=signed_in(request), name=form.cleaned_data["file"].name[:200], encoding=table.encoding,
-                titles=table.titles, columns=columns, rows=table.rows, state=Upload.State.MATCHING, outcome={"unread": table.unread},
+                titles=table.titles, columns=columns, rows=table.rows, state=Upload.State.MATCHING,
+                outcome={"unread": table.unread, "failed_cells": table.failed_cells},
             )  # fmt: skip
             if "name" in columns and None not in columns:
                 check(upload)
@@ -190,7 +191,8 @@ def check(upload: Upload) -> Importer:
     """Find out what the file changes, and keep it for the person's page, in the language of the moment: the new members that may be
     there already first, then the changes of members, then the other new ones.
     """
-    importer = Importer(upload.titles, upload.columns, upload.rows)
+    failed_cells = upload.outcome.get("failed_cells", [])
+    importer = Importer(upload.titles, upload.columns, upload.rows, failed_cells)
     titles, alike = dict(zip(upload.columns, upload.titles, strict=True)), importer.alike()
     effects = sorted(importer.effects, key=lambda effect: (effect.line not in alike, effect.is_new))
     upload.outcome = {
@@ -208,6 +210,8 @@ def check(upload: Upload) -> Importer:
         "unchanged": importer.unchanged,
         "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive],
         "unread": upload.outcome.get("unread", []),
+        "failed_cells": failed_cells,
+        "skipped_cells": [[line, titles.get(column) or label(column)] for line, column in importer.skipped_cells],
     }
     upload.state = Upload.State.CHECKED
     upload.save()

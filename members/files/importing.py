@@ -1,7 +1,7 @@
 """Members from rows of text: added, or updated by company code (else by name), all at once."""
 
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -40,8 +40,13 @@ class Importer:
     """
 
     def __init__(
-        self, titles: Sequence[str], columns: Sequence[str | None], rows: list[tuple[Line, list[str]]]
+        self,
+        titles: Sequence[str],
+        columns: Sequence[str | None],
+        rows: list[tuple[Line, list[str]]],
+        failed_cells: Iterable[tuple[Line, int]] = (),
     ) -> None:
+        """`failed_cells` are those with a formula error (see `MemberTable`). They change no stored value."""
         members = Member.objects.unmerged().select_related("municipality").defer("search_vector")
         self.members = list(members.prefetch_related("areas", "steps"))
         self.by_code = {member.company_code: member for member in self.members if member.company_code}
@@ -56,8 +61,12 @@ class Importer:
             titles, columns, rows, self.is_known
         )  # rows about no member, each with its text
         self.cells = Cells(months_come_first(cells.get("joined_on", "") for _line, cells in found))
+        failed = {(line, columns[place]) for line, place in failed_cells}
+        self.skipped_cells: list[tuple[Line, str]] = []  # The line and column of each failed cell in a member's row.
         for line, cells in found:
-            reasons = self.take(line, cells)
+            skipped = [column for column in cells if (line, column) in failed]
+            self.skipped_cells += [(line, column) for column in skipped]
+            reasons = self.take(line, cells, skipped)
             self.errors += [(line, column, reasons[column], cells["name"]) for column in cells if column in reasons]
         self.refuse_taken_names()
         order = {line: place for place, (line, _cells) in enumerate(found)}
@@ -79,8 +88,8 @@ class Importer:
     def is_known(self, cells: dict[str, str]) -> bool:
         return cells["name"].casefold() in self.by_name or clean_code(cells.get("company_code", "")) in self.by_code
 
-    def take(self, line: Line, cells: dict[str, str]) -> dict[str, str]:
-        """Add or update the member of one row; the answer is why it is refused, by column."""
+    def take(self, line: Line, cells: dict[str, str], skipped: Collection[str]) -> dict[str, str]:
+        """Add or update the member of one row, apart from the `skipped` columns. Returns why it is refused, by column."""
         values: dict[str, Any] = {}
         unread: dict[str, str] = {}
         for column, cell in cells.items():
@@ -108,6 +117,9 @@ class Importer:
         if id(member) in self.lines:
             column = "company_code" if values.get("company_code") else "name"
             return {column: _("The same organisation as in line %(line)s.") % {"line": self.lines[id(member)]}}
+        values = {column: value for column, value in values.items() if column not in skipped}
+        if "areas" in skipped:
+            areas = None
         before = {column: getattr(member, column) for column in values}
         for column, value in values.items():
             setattr(member, column, value)

@@ -30,11 +30,22 @@ WINDOWS = "windows-1257"
 WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")  # XLSX, XLSB and ODS; XLS, and XLSX with a password
 # Excel's own line: which sign stands between the cells.
 SEPARATOR_LINE = re.compile(r"sep=(.)\r?(?:\n|\Z)", re.IGNORECASE)
-# What people and spreadsheets write where there is nothing: "-", "nėra", "#N/A", "#####", "Err:502".
+# What people write where there is nothing: "-", "nėra", "n/a".
 NOTHING = re.compile(
     r"[-–—?]+|nėra( duomenų| pvm mokėtoj\w+)?|netur(i|ime)|nežinom[aio]s?|netaikoma|nenurody(ta|tas)|nieko|neieško(me)?|ne pvm mokėtoj\w+|n\. ?d\.?|n/[ad]|nan|null|none"
-    r"|unknown|not (applicable|available|known)|#+|#(N/A|DIV/0!|[^\W\d_]+[!?])|Err:[0-9]+",
+    r"|unknown|not (applicable|available|known)",
     re.IGNORECASE,
+)
+# What a spreadsheet shows in place of a value, in the language of the program.
+FORMULA_ERROR = re.compile(
+    r"""
+    \#+  # The column is too narrow.
+    | \#[¡¿]?[^\W\d][\w/.]*[!?]  # For example #REF!, #DIV/0!, #PAVADINIMAS? or #¡VALOR!.
+    | \#[^\W\d]/[^\W\d]  # For example #N/A or #N/D.
+    | \#(NV|NA|NĖRA|NETAIKOMA|YOK|HIÁNYZIK|NEDOSTUPNÝ|[^\W\d_]+(_[^\W\d_]+)+)  # Some end in no mark, as #GETTING_DATA.
+    | (Err|Error|Klaida|Kļūda|Viga|Błąd|Fehler|Ошибка)\ ?:\ ?[0-9]+  # LibreOffice numbers its own errors.
+    """,
+    re.IGNORECASE | re.VERBOSE,
 )
 YEAR = re.compile(r"(?<![0-9])20[0-9]{2}(?![0-9])")
 # What the values of a column without a title are, by what all of them look like; the first that fits counts.
@@ -54,6 +65,12 @@ NO_ROWS = gettext_lazy("The file has no rows below the titles of its columns.")
 Row = tuple[int | str, list[str]]
 
 
+class _FailedCell(str):
+    """A cell with a formula error. It is an empty text, so that it is never taken for a title or a member."""
+
+    __slots__ = ()
+
+
 @dataclass(frozen=True)
 class MemberTable:
     """What a file has: the titles of its columns, and its rows with their numbers there (and their sheet, where there are several)."""
@@ -62,6 +79,16 @@ class MemberTable:
     rows: list[Row]
     encoding: str = ""  # where it was guessed
     unread: list[str] = field(default_factory=list)  # sheets that are hidden, and tables of something else
+
+    @property
+    def failed_cells(self) -> list[tuple[int | str, int]]:
+        """The line and the column's index of each cell that is empty in `rows` because it has a formula error."""
+        return [
+            (line, place)
+            for line, cells in self.rows
+            for place, cell in enumerate(cells)
+            if isinstance(cell, _FailedCell)
+        ]
 
 
 def read_table(content: bytes, by_line: bool = False) -> MemberTable:
@@ -234,6 +261,8 @@ def cleaned(rows: Iterable[Row]) -> list[Row]:
 def clean_cell(text: str) -> str:
     """The text of a cell as it is kept, without the mark that the export puts before formulas."""
     text = (clean_text if "\n" in text else clean_line)(unguarded(text)).strip()
+    if FORMULA_ERROR.fullmatch(text):
+        return _FailedCell()
     return "" if NOTHING.fullmatch(text) else text
 
 

@@ -38,9 +38,11 @@ class Command(BaseCommand):
             self.tell_what_is_left_out(file, table, columns)
             if not dry_run:
                 lock_table(Member)
-            importer = Importer(table.titles, columns, table.rows)
+            importer = Importer(table.titles, columns, table.rows, table.failed_cells)
             for line, text in importer.left_out:
                 self.stderr.write(f"line {line}: left out, as it is not about a member: {in_words(text)}")
+            for line, column in importer.skipped_cells:
+                self.stderr.write(f"line {line}, column {column}: a formula error was skipped; a stored value stays.")
             for line, column, reason, _name in importer.errors:
                 self.stderr.write(f"line {line}, column {column}: {reason}")
             if importer.errors:
