@@ -209,6 +209,7 @@ kinds.KINDS |= {
         *cluster_portal.operations.mail_kinds.KINDS,
     ]
 }
+topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE
 topics.TOPICS |= {
     **members.mail_kinds.TOPICS,
     **applications.mail_kinds.TOPICS,

@@ -55,6 +55,7 @@ KINDS = [
         announcement=Announcement.NEWS,
     ),
 ]
+KEPT_ON_FAILURE = {"post", "registration"}
 TOPICS: Topics = {
     "post": (_("News post"), Post),
     "subscription": (_("Subscription to the news"), None),

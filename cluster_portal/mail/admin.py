@@ -129,6 +129,8 @@ class OutgoingMailAdmin(StaffReads):
     ) -> HttpResponse:
         this = OutgoingMail.objects.filter(pk=object_id) if object_id.isdecimal() else OutgoingMail.objects.none()
         context = {f"may_{verb}": self.open_to(request, this, verb).exists() for verb in ("resend", "discard")}
+        untrue = this.filter(recalled=True) | this.overtaken()
+        context["is_out_of_date"] = untrue.exclude(status=OutgoingMail.Status.SENT).exists()
         return super().change_view(request, object_id, form_url, {**context, **(extra_context or {})})
 
     @admin.action(description=gettext_lazy("Send again …"))

@@ -32,7 +32,7 @@ FARTHEST = timedelta(hours=5)  # no email waits longer for its next try
 def due() -> QuerySet[OutgoingMail]:
     """What may go now. An email from the future was queued, or put off, before the clock was put back: it does not wait."""
     ready = Q(due_at__lte=Now()) | Q(created_at__gt=Now(), attempts=0) | Q(due_at__gt=Now() + FARTHEST)
-    return OutgoingMail.objects.filter(ready, status=Status.QUEUED)
+    return OutgoingMail.objects.filter(ready, status=Status.QUEUED).in_turn()
 
 
 def queue_age() -> timedelta:

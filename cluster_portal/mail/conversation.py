@@ -14,6 +14,7 @@ from django.core.mail.message import sanitize_address
 
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity
+from cluster_portal.mail.limits import is_sending_limit, plain_words
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.wire import message_bytes
 
@@ -122,9 +123,9 @@ def greet(server: smtplib.SMTP) -> None:
 
 def expect(wanted: int, about: About, code: int, answer: bytes | str) -> None:
     """Raises Refusal unless the server's answer is of the wanted hundred, NotTaken where it takes its leave
-    (421).
+    (421) for another reason than a sending limit.
     """
-    if code == 421:
+    if code == 421 and not is_sending_limit(said(code, answer)):
         raise NotTaken(said(code, answer))
     if code // 100 != wanted // 100:
         answer = answer.encode() if isinstance(answer, str) else answer
@@ -134,23 +135,35 @@ def expect(wanted: int, about: About, code: int, answer: bytes | str) -> None:
 # Not of this email, whenever they come: the server takes no mail (RFC 7504), or wants another log-in (RFC 4954) or
 # other commands than we gave (RFC 5321).
 OF_THE_SESSION = {502, 503, 504, 521, 530, 534, 535, 538}
+# Without an enhanced status code, a 550 blames the address only by words about a recipient and none about us.
+_ABOUT_RECIPIENT = re.compile(
+    r"mailbox|recipient|rcpt|user|address|account|alias|domain|quota|unknown|no such|not found|exist|un?route?able"
+    r"|invalid|gavėj|adres|dėžut"
+)
+_ABOUT_US = re.compile(r"\b(sender|sending|outgoing|outbound|relay(ing)? (denied|not)|ip|spam\w*|authenticat\w*)\b")
 
 
 def meant(about: About, code: int, answer: bytes) -> About:
-    """What a refusal is about by its codes, where they say more than the moment: many servers tell only at the
+    """What a refusal is about by its codes and words, where they say more than the moment: many servers tell only at the
     recipient, or after the content, that they dislike the sender or us.
 
-    The second code is that of RFC 3463: x.1.7 and x.1.8 speak of the sender's address, x.3 of the server, x.4.5 of too much mail,
+    The second code is that of RFC 3463: x.1.7 and x.1.8 speak of the sender's address, x.3 of the server,
     x.7 of what is allowed.
     """
     found = re.match(rb"[45]\.(\d{1,3}\.\d{1,3})\b", answer)
     reason = found[1].decode() if found else ""
     if code in OF_THE_SESSION or reason in ("1.7", "1.8"):
         return About.SESSION
-    of_the_system = reason.startswith(("3.", "7.")) or reason == "4.5"
-    if about is About.ADDRESS and (of_the_system or (code == 554 and not reason.startswith(("1.", "2.")))):
+    if is_sending_limit(said(code, answer), to_recipient=about is About.ADDRESS):
+        return About.SESSION
+    if about is not About.ADDRESS or reason.startswith(("1.", "2.")):
+        return about
+    if code == 554 or reason.startswith(("3.", "7.")):
         return About.MAIL
-    return about
+    words = plain_words(said(code, answer))
+    if code == 550 and (_ABOUT_US.search(words) or not _ABOUT_RECIPIENT.search(words)):
+        return About.MAIL
+    return About.ADDRESS
 
 
 def quietly_reset(server: smtplib.SMTP) -> None:

@@ -33,6 +33,7 @@ from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, 
 from cluster_portal.mail.outbox import closed_addresses
 from cluster_portal.mail.pace import RUN_SECONDS, may_go_ahead, reserve_moment
 from cluster_portal.mail.stoppage import LONGEST_STOP, growing_pause
+from cluster_portal.mail.topics import is_kept_on_failure
 
 logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status
@@ -93,7 +94,7 @@ class DeliveryRun:
                 sent += attempt.status == Status.SENT
                 if self.is_refused(attempt):
                     if not self.is_aside:  # what a second connection is refused says nothing of the first
-                        self.stop(attempt.fields["error"])
+                        self.stop(attempt.fields["error"], mail)
                     break
         finally:
             self.fail_doubted()
@@ -161,8 +162,8 @@ class DeliveryRun:
         return mail
 
     def tried(self, mail: OutgoingMail) -> Attempt:
-        """Send the mail, unless its recipient's account was closed since it was queued."""
-        if mail.to.lower() in self.closed:
+        """Send the mail, unless its recipient's account was closed since it was queued, or later news has left."""
+        if mail.to.lower() in self.closed or _is_overtaken(mail):
             return Attempt(mail, Status.DISCARDED)
         return send(mail, self.smtp, (lambda: None) if self.is_aside else self.let_urgent_go)
 
@@ -185,10 +186,10 @@ class DeliveryRun:
         is_stopped = persist(lambda _again: Stoppage.objects.exists())
         return len(self.doubted) >= (1 if is_stopped else DOUBTS)
 
-    def stop(self, answer: str) -> None:
+    def stop(self, answer: str, refused: OutgoingMail | None = None) -> None:
         """End the run: all that is due waits, what was refused before included."""
         self.doubted.clear()
-        stoppage.stop(answer)
+        stoppage.stop(answer, refused)
 
     def fail_doubted(self) -> None:
         """It was they that the server refused."""
@@ -207,7 +208,7 @@ class DeliveryRun:
         """
         mail, fields = attempt.mail, dict(attempt.fields)
         final = attempt.status != Status.QUEUED
-        wiped = mail.content_id if mail.confidential and final and not settings.DEMO else None
+        wiped = mail.content_id if _is_wiped(attempt) else None
         if wiped:
             fields["content"] = None
         status = Case(When(recalled=True, then=Value(Status.DISCARDED)), default=Value(Status.QUEUED))
@@ -223,6 +224,18 @@ class DeliveryRun:
         elif attempt.status == Status.SENT:
             BadAddress.objects.filter(address=address).delete()
             Stoppage.objects.all().delete()
+
+
+def _is_overtaken(mail: OutgoingMail) -> bool:
+    """It may have been sent again just as a later one left, or been deferred by a version that kept no order."""
+    return bool(mail.series) and persist(lambda _again: OutgoingMail.objects.filter(pk=mail.pk).overtaken().exists())
+
+
+def _is_wiped(attempt: Attempt) -> bool:
+    """Whether the email loses its text now. A demo keeps all texts, because it shows its emails on a page."""
+    if settings.DEMO or not attempt.mail.confidential or attempt.status == Status.QUEUED:
+        return False
+    return attempt.status in (Status.SENT, Status.DISCARDED) or not is_kept_on_failure(attempt.mail.topic)
 
 
 def send(mail: OutgoingMail, smtp: EmailBackend | None, meanwhile: Callable[[], None]) -> Attempt:

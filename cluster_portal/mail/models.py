@@ -8,6 +8,7 @@ import pghistory
 from django.conf import settings
 from django.core import signing
 from django.db import models, transaction
+from django.db.models import Exists, OuterRef
 from django.db.models.functions import Cast, Concat, Lower
 from django.urls import reverse
 from django.utils.translation import gettext
@@ -16,6 +17,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.erased import is_erased
 from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.mail.kinds import KINDS
+from cluster_portal.mail.limits import is_sending_limit
 
 # Stands in a content for the link that takes its recipient off the list; each email puts its own in.
 LEAVE_MARK = "https://leave.invalid/"
@@ -64,18 +66,41 @@ class Content(models.Model):
         return "text/calendar; method=" + ("CANCEL" if b"\r\nMETHOD:CANCEL" in bytes(self.file or b"") else "PUBLISH")
 
 
+def _of_same_topic_and_person() -> "OutgoingMailQuerySet":
+    """A subquery for the emails that keep their order with the outer one. Only emails of a series keep an order."""
+    mails = OutgoingMail.objects.exclude(series="").alias(address=Lower("to"))
+    return mails.filter(topic=OuterRef("topic"), address=Lower(OuterRef("to")))
+
+
 class OutgoingMailQuerySet(models.QuerySet):
     def recall(self) -> int:
-        """Discard those that wait, for they no longer hold; one that is on its way is not tried a second time. Returns
-        how many.
+        """Discard those that wait or have failed, because they no longer hold. Returns how many had not been sent.
+
+        One that is being sent, or may have arrived, keeps its status but is never tried again.
 
         One statement, so that none slips through while it goes from one state to the other.
         """
         status = OutgoingMail.Status
-        waiting = models.When(status=status.QUEUED, then=models.Value(status.DISCARDED))
-        return self.filter(status__in=[status.QUEUED, status.SENDING]).update(
-            recalled=True, status=models.Case(waiting, default=models.F("status"))
+        unsent = models.When(status__in=[status.QUEUED, status.FAILED], then=models.Value(status.DISCARDED))
+        return self.exclude(status__in=[status.SENT, status.DISCARDED]).update(
+            recalled=True, status=models.Case(unsent, default=models.F("status"))
         )
+
+    def in_turn(self) -> "OutgoingMailQuerySet":
+        """Leave out those that wait for an earlier email: a person gets the emails of one topic in their order."""
+        status = OutgoingMail.Status
+        earlier = _of_same_topic_and_person().filter(pk__lt=OuterRef("pk"), status__in=[status.QUEUED, status.SENDING])
+        return self.filter(models.Q(series="") | ~Exists(earlier))
+
+    def overtaken(self) -> "OutgoingMailQuerySet":
+        """Those that would arrive after later news of their topic, and so must not be sent any more.
+
+        A letter or a reminder reports no change, so it overtakes nothing. Nothing overtakes a letter.
+        """
+        status = OutgoingMail.Status
+        gone = [status.SENDING, status.SENT, status.UNCERTAIN]
+        later = _of_same_topic_and_person().filter(pk__gt=OuterRef("pk"), status__in=gone)
+        return self.exclude(series="").exclude(kind=LETTER).filter(Exists(later.exclude(kind__in=[LETTER, REMINDER])))
 
     def take_back(self) -> int:
         """The name that `recall` had in version 1.0.0."""
@@ -319,3 +344,7 @@ class Stoppage(models.Model):
 
     def __str__(self) -> str:
         return self.answer
+
+    @property
+    def is_sending_limit(self) -> bool:
+        return is_sending_limit(self.answer)

@@ -12,7 +12,7 @@ from allauth.account.models import EmailAddress
 from celery import current_app
 from django.contrib.auth import get_user_model
 from django.db import connection, transaction
-from django.db.models import CharField, QuerySet, Value
+from django.db.models import CharField, Exists, OuterRef, QuerySet, Value
 from django.db.models.functions import Cast, Concat, Lower, Now
 from django.utils import timezone
 
@@ -105,7 +105,8 @@ def queue_mails(
 
     `template` names the kind of mail (`kinds.py`). `key` and the address are an email's identity: a second such mail is
     not queued. `topic` says what it concerns ("application:12"). A `confidential` body (a log-in code) is wiped once
-    it is sent and never shown to staff. `words` by language stand in for the current ones, this time only.
+    it is sent or has failed (but see `topics.KEPT_ON_FAILURE`), and never shown to staff.
+    `words` by language stand in for the current ones, this time only.
     What somebody has just asked for (a test) comes whatever they have chosen. `about` is what a person wrote as the subject:
     it follows that of the words, and is kept no longer than the text. Answers go to `reply_to`, else to the cluster;
     `attach` makes in a language what is attached. `announcement`: what unsubscribing from it stops, where that is not the kind's own.
@@ -113,6 +114,7 @@ def queue_mails(
 
     To find the emails later, filter by `topic` or by these columns. `occasion` is the `key` as it is given here.
     `series` names emails that follow one another, such as those to the participants of an event ("event:12").
+    Of the emails that have a series, those of one topic reach a person in the order in which they were queued.
     `kind` tells the emails of a series apart; by default it is the last part of `template`.
     """
     described = replace(KINDS[template], announcement=announcement or KINDS[template].announcement)
@@ -220,8 +222,12 @@ def wake_up(after: timedelta = timedelta()) -> None:
 
 
 def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
-    """Those that a person may send again: failed, uncertain, or waiting for their next try; with their words still here."""
-    return mails.filter(status__in=[Status.FAILED, Status.UNCERTAIN, Status.QUEUED], content__isnull=False)
+    """Those that a person may send again: failed, uncertain, or waiting for their next try; with their words still here.
+
+    An email that was recalled, or overtaken by a later one, is no longer true.
+    """
+    overtaken = OutgoingMail.objects.filter(pk=OuterRef("pk")).overtaken()
+    return discardable(mails).filter(~Exists(overtaken), content__isnull=False, recalled=False)
 
 
 def discardable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
@@ -233,7 +239,7 @@ def resend(mails: QuerySet[OutgoingMail]) -> int:
     """Queue emails again, to be tried now, under the same Message-ID; returns how many."""
     with transaction.atomic():
         count = resendable(mails).update(
-            status=Status.QUEUED, due_at=timezone.now(), attempts=0, claim=None, claimed_at=None, recalled=False
+            status=Status.QUEUED, due_at=timezone.now(), attempts=0, claim=None, claimed_at=None
         )
         if count:
             wake_up_after_commit()

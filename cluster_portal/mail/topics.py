@@ -7,6 +7,13 @@ from django.utils.translation import gettext as _
 Topics = dict[str, tuple[str | Promise, type[Model] | None]]
 # Emails filed under a name, or under "name:12" where the model has such a row, are about what the words say.
 TOPICS: Topics = {}
+# A confidential email filed under one of these names keeps its text when it fails, so that it can be sent again.
+# The others carry log-in codes, voting links and the like, and are wiped.
+KEPT_ON_FAILURE: set[str] = set()
+
+
+def is_kept_on_failure(topic: str) -> bool:
+    return topic.partition(":")[0] in KEPT_ON_FAILURE
 
 
 def in_words(topic: str) -> str:

@@ -1,4 +1,8 @@
-"""What is said to those who have registered: one email to an address, however many people it has named. The caller holds the post."""
+"""What is said to those who have registered: one email to an address, however many people it has named. The caller holds the post.
+
+The outbox keeps a person's emails in their order. Where a new email says all that still matters of an earlier one, the
+earlier one is recalled here; otherwise both are sent.
+"""
 
 from collections.abc import Collection, Iterable
 from functools import partial
@@ -10,12 +14,15 @@ from django.utils.functional import lazy
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
+from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails
 from news.emails import UNCONFIRMED_REGISTRATION
 from news.events.calendar import CANCELLED, CONFIRMED, for_attendee
 from news.models import Post, Registration
 from news.respondents import Respondent
+
+# What a cancellation does not replace. An earlier one names another person, or takes the entry out of the calendar.
+_NEVER_REPLACED = [LETTER, "registration_cancelled"]
 
 
 def key_of(post: Post) -> str:
@@ -93,17 +100,32 @@ def registered(post: Post, rows: list[Registration]) -> None:
     if rows[0].status == Registration.State.COMING:
         tell(post, "registered", [rows[0].email], CONFIRMED)
     else:
-        tell(post, "waiting", [rows[0].email])
+        tell(post, "waiting", [rows[0].email], _missed_entry(post, rows[0].email))
+
+
+def _missed_entry(post: Post, address: str) -> str:
+    """The entry for an email that usually has none, if the address has a place and an email with its entry failed.
+
+    That one cannot be sent again after this one, and the entry has the link to join.
+    """
+    trouble = [OutgoingMail.Status.FAILED, OutgoingMail.Status.UNCERTAIN]
+    missed = mails_to_registered(post).filter(to=address, status__in=trouble, content__file__isnull=False)
+    return CONFIRMED if missed.exists() and address in with_a_place(post) else ""
 
 
 def moved_up(post: Post, rows: list[Registration]) -> None:
-    tell(post, "moved_up", {row.email for row in rows}, CONFIRMED, moved_up=rows)
+    addresses = {row.email for row in rows}
+    mails_to_registered(post).filter(to__in=addresses, kind="waiting").recall()
+    tell(post, "moved_up", addresses, CONFIRMED, moved_up=rows)
 
 
 def registration_cancelled(post: Post, row: Registration) -> None:
     """`row` is as it was. The entry leaves the calendar with the last place that the address had."""
     was_last = row.status == Registration.State.COMING and row.email not in with_a_place(post)
-    tell(post, "registration_cancelled", [row.email], CANCELLED if was_last else "", name=row.name)
+    if not post.registrations.active().filter(email=row.email).exists():
+        mails_to_registered(post).filter(to=row.email).exclude(kind__in=_NEVER_REPLACED).recall()
+    entry = CANCELLED if was_last else _missed_entry(post, row.email)
+    tell(post, "registration_cancelled", [row.email], entry, name=row.name)
 
 
 def reminder(post: Post, addresses: set[str]) -> None:
@@ -131,4 +153,5 @@ def event_changed(post: Post, before: Post) -> None:
 
 
 def event_cancelled(post: Post, reason: str) -> None:
+    mails_to_registered(post).exclude(kind__in=_NEVER_REPLACED).recall()
     tell_all(post, "event_cancelled", CANCELLED, reason=reason)

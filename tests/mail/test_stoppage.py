@@ -130,6 +130,8 @@ def test_an_address_that_is_refused_stops_nothing(sink):
         (About.ADDRESS, 550, b"5.4.1 Recipient address rejected", About.ADDRESS),
         (About.ADDRESS, 554, b"5.1.1 no such person", About.ADDRESS),
         (About.ADDRESS, 554, b"transaction failed", About.MAIL),
+        (About.ADDRESS, 550, b"Administrative prohibition", About.MAIL),
+        (About.ADDRESS, 550, b"Outgoing mail from this account has been suspended", About.MAIL),
         (About.ADDRESS, 550, b"5.7.1 not allowed", About.MAIL),
         (About.ADDRESS, 550, b"5.1.7 bad sender", About.SESSION),
         (About.MAIL, 535, b"log in", About.SESSION),

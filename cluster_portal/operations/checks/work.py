@@ -62,6 +62,10 @@ def mail() -> Finding:
     """How long the email waits that has been due for the longest, and why if the server told."""
     age, stoppage = queue_age(), Stoppage.objects.first()
     state = State.FAULT if age > STUCK else State.WARNING if age > SLOW else State.OK
+    if stoppage and stoppage.is_sending_limit:
+        found = f"the provider's sending limit has held the emails for {spoken(age)}: {stoppage.answer}"
+        remedy = "they go by themselves once it is lifted; if this recurs, lower MAIL_RATE or ask for a higher limit"
+        return Finding(max(state, State.WARNING), found, remedy)
     if stoppage:
         found = f"the mail server has taken nothing for {spoken(age)}: {stoppage.answer}"
         return Finding(max(state, State.WARNING), found, "see “mail_server”; the emails wait and go by themselves")
