@@ -70,9 +70,10 @@ def test_one_entry_for_ever_whose_sequence_rises_with_each_email(desk):
     register(event, "ona")
     edit(desk, event, slug="kitas", venue="Alytus")
     registering.call_off(event, "")
-    entries = [entry(mail) for mail in mails("ona")]
+    written = OutgoingMail.objects.filter(to="ona@example.org").order_by("pk")  # with those that were replaced
+    entries = [entry(mail) for mail in written]
     assert [one["status"] for one in entries] == ["CONFIRMED", "CANCELLED", "CONFIRMED", "CONFIRMED", "CANCELLED"]
-    assert [mail.content.file_type.endswith("=CANCEL") for mail in mails("ona")] == [False, True, False, False, True]
+    assert [mail.content.file_type.endswith("=CANCEL") for mail in written] == [False, True, False, False, True]
     (public,) = Calendar.from_ical(desk.get("/renginiai/kalendorius.ics").content).events
     assert {one.uid for one in entries} == {public.uid}
     numbers = [one.sequence for one in entries]
@@ -225,7 +226,7 @@ def test_cancelling_the_event_tells_all_and_stops_the_invitations_that_have_not_
     register(event, "ona")
     register(event, "petras")
     registering.call_off(event, "Susirgo lektorius.")
-    assert [subjects(who)[1:] for who in ("ona", "petras")] == [["Renginys atšauktas"]] * 2
+    assert [subjects(who) for who in ("ona", "petras")] == [["Renginys atšauktas"]] * 2
     assert "> Susirgo lektorius." in mails("ona")[-1].text
     assert mails("jonas") == []
 
