@@ -22,6 +22,7 @@ from cluster_portal.mail.outbox import Recipient, queue_mails, willing, without_
 from cluster_portal.mail.words import Words
 from members.models import Member, Representative, User
 from members.people.invitations import owner_of
+from members.people.represented import listed_addresses
 from news.models import Post
 
 # What must not go out any more once the ballot, the question or the decision that it is about is another
@@ -136,8 +137,8 @@ def admission_recipients(application: Application) -> list[Recipient]:
         .distinct()
         .order_by("email")
     )
-    without_people = Member.objects.public().filter(representatives=None).exclude(contact_email="")
-    contacts = [Recipient(member.contact_email, settings.LANGUAGE_CODE) for member in without_people]
+    listed = listed_addresses(Member.objects.public()).values()
+    contacts = [Recipient(address, settings.LANGUAGE_CODE) for address in listed]
     welcomed, *others = applicant(application)
     others += [*map(recipient, representatives), *contacts]
     return without_repeats([welcomed, *willing(Announcement.MEMBERS, others)])

@@ -1,6 +1,6 @@
 """Sending an email of the coordinator's to chosen members: who gets it, whom it does not reach and why."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import astuple
 from hashlib import sha256
 from typing import NamedTuple
@@ -17,6 +17,7 @@ from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, closed_ad
 from cluster_portal.mail.words import Words, sendable
 from members.emails import to_people
 from members.models import Mailing, Member, MembershipStep, Representative, User
+from members.people.represented import listed_address, listed_addresses
 
 TEXT = "{text}"
 
@@ -39,15 +40,18 @@ def gone(mailing: Mailing) -> QuerySet[Member]:
     return mailing.members.exclude(status=Member.Status.ACTIVE).filter(pk__in=steps.values("member"))
 
 
-def people_of(member: Member, roles: list[str]) -> list[Recipient]:
-    """Who has one of the roles for the member; without any roles all its people, the main representatives first, and then its
-    contact address.
+def people_of(member: Member, roles: list[str], listed: Mapping[int, str] | None = None) -> list[Recipient]:
+    """Who has one of the roles for the member. Without roles: its representatives, the main ones first, and then its
+    listed address (see `people/represented.py`). A loop over members passes their `listed_addresses` to save queries.
     """
     order = Representative.Role.values
     rows = sorted(member.representatives.all(), key=lambda row: (order.index(row.role), row.pk))
     people = to_people(row.user for row in rows if not roles or row.role in roles)
-    contact = "" if roles else member.contact_email or member.email
-    return without_repeats([*people, *([Recipient(contact, settings.LANGUAGE_CODE)] if contact else [])])
+    if not roles:
+        address = listed_address(member) if listed is None else listed.get(member.pk)
+        if address:
+            people.append(Recipient(address, settings.LANGUAGE_CODE))
+    return without_repeats(people)
 
 
 def reach(mailing: Mailing, members: QuerySet[Member] | None = None) -> Reach:
@@ -70,8 +74,9 @@ def reach(mailing: Mailing, members: QuerySet[Member] | None = None) -> Reach:
         return ""
 
     chosen_members = mailing.members.all() if members is None else members
+    listed = listed_addresses(chosen_members)
     for member in chosen_members.prefetch_related("representatives__user"):
-        people = people_of(member, mailing.roles)
+        people = people_of(member, mailing.roles, listed)
         willing = [person for person in people if not obstacle_of(person)]
         willing.sort(key=lambda person: person.email.lower() in bad)
         why = ""

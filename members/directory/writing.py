@@ -31,6 +31,7 @@ from cluster_portal.mail.outbox import Recipient, willing
 from members import emails
 from members.directory.tags import shown_tags
 from members.models import Member, ReceivedMessage, Representative, User
+from members.people.represented import listed_address
 from members.permissions import acting_for
 
 DAY = 24 * 3600
@@ -205,7 +206,7 @@ def recipients(member: Member) -> list[Recipient]:
     bad = BadAddress.objects.values("address")
     reachable = User.objects.filter(is_active=True).exclude(email__in=bad).order_by("email")
     keepers = member.representatives.filter(role__in=[Representative.Role.OWNER, Representative.Role.EDITOR])
-    address = member.contact_email or member.email
+    address = listed_address(member)
     if bad.filter(address=address.lower()).exists():
         address = ""
     return (

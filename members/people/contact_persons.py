@@ -11,6 +11,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.desk.permissions import DeskArea, staff
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
 from members.people.invitations import invite
+from members.people.represented import is_out
 
 AT_ONCE = 100  # invitations by one press, which nobody then waits for long
 
@@ -41,10 +42,16 @@ def unrepresented() -> QuerySet[Member]:
     return Member.objects.public().filter(is_example=False).lacking("owner").exclude(Exists(invited))
 
 
+def with_contact(members: QuerySet[Member]) -> QuerySet[Member]:
+    """Those that have a contact person to invite. Somebody who was removed is invited again only by name."""
+    return members.exclude(contact_email="").filter(~is_out("contact_email"))
+
+
 def to_invite() -> dict[str, QuerySet[Member]]:
     """What `templates/admin/members/member/invite.html` names."""
     members = unrepresented()
-    with_address, without_address = members.exclude(contact_email=""), members.filter(contact_email="")
+    with_address = with_contact(members)
+    without_address = members.exclude(pk__in=with_address.values("pk"))
     return {"with_address": with_address[:AT_ONCE], "without_address": without_address}
 
 
@@ -53,7 +60,7 @@ def invite_contacts(members: QuerySet[Member], by: User) -> int:
     """Invite the contact persons of up to `AT_ONCE` members as their main representatives; returns how many. Raises PermissionDenied."""
     lock_table(Representative)
     count = 0
-    for member in members.exclude(contact_email="")[:AT_ONCE]:
+    for member in with_contact(members)[:AT_ONCE]:
         with suppress(ValidationError):  # the mailbox has been invited under another spelling
             invite(MemberInvitation(organisation=member, email=member.contact_email, role=MemberRole.OWNER), by)
             count += 1

@@ -130,7 +130,7 @@ def test_its_readers_are_the_people_of_active_members_contact_persons_too(alfa):
 
 def test_a_representative_who_was_removed_is_out_though_still_the_contact_person(alfa):
     Member.objects.update(contact_email="Alfa@example.org", email="info@example.org")
-    assert members_addresses() == {"alfa@example.org", "info@example.org"}
+    assert members_addresses() == {"alfa@example.org"}
     alfa.representatives.all().delete()
     assert logged_in("alfa").get(secret().get_absolute_url()).status_code == 404
     assert members_addresses() == {"info@example.org"}
