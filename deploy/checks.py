@@ -13,6 +13,7 @@ from pathlib import Path
 from urllib.parse import quote, urlsplit
 
 from deploy.environment_file import read_environment
+from deploy.mail_server import Connection, SslConnection
 from deploy.server import ENVIRONMENT_FILE, SITE, Refusal, has_systemd, say
 
 DEBIANS = ("12", "13")
@@ -131,7 +132,7 @@ def log_in(host: str, port: int, user: str, password: str, file: Path) -> str:
     """Logs in to the mail server as the portal will; returns the scheme of EMAIL_URL that says how."""
     context = ssl.create_default_context()
     is_tls, scheme = port == 465, "smtp+ssl" if port == 465 else "smtp"
-    connect = partial(smtplib.SMTP_SSL, context=context) if is_tls else smtplib.SMTP
+    connect = partial(SslConnection, context=context) if is_tls else Connection
     try:
         with connect(host, port, timeout=20) as server:
             server.ehlo()
@@ -146,8 +147,12 @@ def log_in(host: str, port: int, user: str, password: str, file: Path) -> str:
         raise Refusal(
             f"Letters such as “ą” cannot be sent to a mail server: change USER or PASSWORD in {file}."
         ) from None
-    except smtplib.SMTPAuthenticationError:
-        raise Refusal(f"{host} refuses the log-in of {user}: correct USER and PASSWORD in {file}.") from None
+    except smtplib.SMTPAuthenticationError as error:
+        answer = error.smtp_error.decode(errors="replace") if isinstance(error.smtp_error, bytes) else error.smtp_error
+        raise Refusal(
+            f"{host} refuses the log-in of {user}, saying “{error.smtp_code} {answer}”. Correct USER and PASSWORD in "
+            f"{file}, or ask the provider to allow this mailbox to log in by SMTP with a password."
+        ) from None
     except (OSError, smtplib.SMTPException) as error:
         raise Refusal(
             f"The mail server {host}:{port} cannot be used ({error}): correct HOST and PORT in {file}."

@@ -20,13 +20,13 @@ from math import inf
 from typing import Any
 
 from django.conf import settings
-from django.core.mail.backends.smtp import EmailBackend
 from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import Case, Value, When
 from django.db.models.functions import Now
 
 from cluster_portal.identity.current import identity, read_once
 from cluster_portal.mail import stoppage
+from cluster_portal.mail.backend import EmailBackend
 from cluster_portal.mail.claims import claim, due, mark_abandoned, persist
 from cluster_portal.mail.conversation import LOOK, About, NotTaken, Refusal, Unknown, close, converse, reason
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage

@@ -2,6 +2,7 @@
 take are the same for both, so that nobody learns who has one; the account is made once the code has come back.
 """
 
+import time
 from typing import Any
 
 from allauth.account.adapter import get_adapter
@@ -35,6 +36,13 @@ class CodeProcess(LoginCodeVerificationProcess):
     def send_by_email(self, email: str, skip_enumeration_mails: bool = False) -> None:
         code = self.generate_code()
         get_adapter().send_mail("account/email/login_code", email, {"request": self.request, "code": code})
+
+    def resend(self) -> None:
+        """A new code has its own ten minutes. allauth counts them, and the time of the whole log-in, from the first."""
+        super().resend()
+        self.state["at"] = time.time()
+        self.stage.login.initiated_at = time.time()
+        self.persist()
 
     def finish(self, redirect_url: str | None) -> HttpResponse:
         self._user = self.user or account_of(self.state["email"])
@@ -96,8 +104,9 @@ class CodeView(ConfirmLoginCodeView):
     @method_decorator(never_cache)
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         self.stage = vars(request)["_login_stage"]
-        self._process = CodeProcess(stage=self.stage).abort_if_invalid()
-        if not self._process:
+        self._process = CodeProcess(stage=self.stage)
+        # Whoever has waited in vain until the code expired may still ask for another.
+        if self._action != "resend" and not self._process.abort_if_invalid():
             messages.warning(request, _("The code is no longer valid. Ask for a new one."))
             return redirect(self.passthrough_next_url(reverse("account_request_login_code")))
         return FormView.dispatch(self, request, *args, **kwargs)

@@ -2,6 +2,7 @@
 
 import re
 import threading
+import time
 
 import pytest
 from allauth.account.models import EmailAddress
@@ -135,6 +136,18 @@ def test_another_code_takes_the_place_of_the_first(client):
     assert client.post(ENTER, {"code": first}).status_code == 200
     assert client.post(ENTER, {"code": code_for(NEW)}).status_code == 302
     assert OutgoingMail.objects.count() == 2
+
+
+@pytest.mark.parametrize(("asked_again", "entered", "gets_in"), [(590, 15, True), (700, 590, True), (590, 610, False)])
+def test_another_code_has_its_own_ten_minutes(client, monkeypatch, asked_again, entered, gets_in):
+    start = time.time()
+    monkeypatch.setattr(time, "time", lambda: start)
+    client.post(ASK, {"email": NEW})
+    monkeypatch.setattr(time, "time", lambda: start + asked_again)
+    client.post(ENTER, {"action": "resend"})
+    monkeypatch.setattr(time, "time", lambda: start + asked_again + entered)
+    client.post(ENTER, {"code": code_for(NEW)})
+    assert is_in(client) is gets_in
 
 
 def test_a_closed_account_gets_neither_in_nor_an_email(client):

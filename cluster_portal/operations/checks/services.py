@@ -10,11 +10,11 @@ from uuid import uuid4
 from django.conf import settings
 from django.core.files.base import ContentFile
 from django.core.files.storage import storages
-from django.core.mail.backends.smtp import EmailBackend
 from redis import Redis
 from redis.exceptions import RedisError
 
 from cluster_portal.base.uploads.files import NoStorage
+from cluster_portal.mail.backend import EmailBackend
 from cluster_portal.mail.conversation import close, reason
 from cluster_portal.mail.delivery import can_send
 from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
@@ -50,7 +50,11 @@ def mail_server() -> Finding:
         server.open()
     except smtplib.SMTPAuthenticationError as error:
         found = f"{place} refuses the name or the password in EMAIL_URL: {reason(error)}"
-        return fault(found, "correct EMAIL_URL (name and password percent-encoded) and restart")
+        remedy = (
+            "correct EMAIL_URL (name and password percent-encoded) and restart, "
+            "or ask the provider to allow this mailbox to log in by SMTP with a password"
+        )
+        return fault(found, remedy)
     except (OSError, smtplib.SMTPException) as error:
         if isinstance(error.__context__ or error, TimeoutError):  # smtplib calls it "disconnected"
             found = f"{place} has not answered within {settings.EMAIL_TIMEOUT} s: the emails wait"

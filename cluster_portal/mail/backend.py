@@ -1,0 +1,48 @@
+"""Django's SMTP backend, changed so that a refused log-in is reported with the server's own reason.
+
+smtplib tries one method of logging in after another and reports only the last failure. Many servers explain their
+refusal once and then hang up. `deploy/mail_server.py` does the same for the installer, which runs without Django.
+"""
+
+import smtplib
+from base64 import b64encode
+
+from django.core.mail.backends import smtp
+
+
+class _Connection(smtplib.SMTP):
+    _refusal: tuple[int, bytes] | None = None
+
+    def getreply(self) -> tuple[int, bytes]:
+        code, answer = super().getreply()
+        if code >= 400 and self._refusal is None:
+            self._refusal = (code, answer)
+        return code, answer
+
+    def login(self, user: str, password: str, *, initial_response_ok: bool = True) -> tuple[int, bytes]:
+        self.ehlo_or_helo_if_needed()
+        self._refusal = None
+        try:
+            return super().login(user, password, initial_response_ok=initial_response_ok)
+        except OSError:
+            if self._refusal is None:
+                raise
+            code, answer = self._refusal
+            raise smtplib.SMTPAuthenticationError(code, _without_password(answer, user, password)) from None
+
+
+class _SslConnection(_Connection, smtplib.SMTP_SSL):
+    """The same over a connection that is encrypted from the start."""
+
+
+def _without_password(answer: bytes, user: str, password: str) -> bytes:
+    """Some servers quote what they were sent, as it was typed or in Base64."""
+    for secret in (b64encode(f"\0{user}\0{password}".encode()), b64encode(password.encode()), password.encode()):
+        answer = answer.replace(secret, b"***")
+    return b" ".join(answer.split())
+
+
+class EmailBackend(smtp.EmailBackend):
+    @property
+    def connection_class(self) -> type[smtplib.SMTP]:
+        return _SslConnection if self.use_ssl else _Connection
