@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 from applications.models import Application, Revision, Section
 from applications.models.application import SECTION_FIELDS
 from applications.models.revision import read_choices
+from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.base.forms.changes import in_words, own_field
 from cluster_portal.mail.outbox import AttachedFile
 from cluster_portal.reports import documents
@@ -30,7 +31,8 @@ def copied(revision: Revision) -> list[tuple[str, list[Answer]]]:
         (str(section.label), [answer(Application, name, given[name]) for name in names if name in given])
         for section, names in SECTION_FIELDS.items()
     ]
-    sections.append((str(Section.ATTACHMENTS.label), [Answer(_("Files"), ", ".join(revision.files))]))
+    files = ", ".join(localize_stored_date(file) for file in revision.files)
+    sections.append((str(Section.ATTACHMENTS.label), [Answer(_("Files"), files)]))
     if revision.question:
         said = [answer(Revision, name, getattr(revision, name)) for name in ("question", "answer")]
         sections.insert(0, (_("Clarification"), said))

@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import Application, ClosingReason, Section, Status, Vote
 from applications.models.application import FOR_APPLICANT
 from applications.models.rule import voting_time
+from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.topics import Topics
@@ -100,7 +101,7 @@ def what_was_taken_back(context: Context) -> str:
 
 def ends(context: Context) -> str:
     moment = timezone.localtime(context["ballot"].ends_at)
-    return f"{formats.date_format(moment, 'DATE_FORMAT')} {moment:%H:%M}"
+    return formats.date_format(moment, pgettext("date format", "j F Y, H:i"))
 
 
 ORGANISATION = given("organisation", _("the organisation that applies"), _("Example"), "application")
@@ -138,11 +139,11 @@ CLOSED_WHY = (
         "application.closing_words",
     ),
 )
-WITHDRAWAL = given(
+WITHDRAWAL = Placeholder(
     "request",
     _("the applicant’s letter or email that asks for it"),
-    _("2027-05-14, email"),
-    "application.withdrawal_request",
+    _("14 May 2027, email"),
+    lambda context: localize_stored_date(context["application"].withdrawal_request),
 )
 VOTING_TIME = Placeholder(
     "voting_time",
@@ -162,7 +163,7 @@ ABOUT = Placeholder(
     _("Makes precision metal parts."),
     lambda context: "\n".join(filter(None, [context["application"].summary, context["application"].website])),
 )
-ENDS = Placeholder("ends", _("when the vote ends"), _("15 May 2027 14:05"), ends, required=True)
+ENDS = Placeholder("ends", _("when the vote ends"), _("15 May 2027, 14:05"), ends, required=True)
 DONE_BY = given("person", _("who did it"), _("The founder’s voter"), "by")
 STANCE = Placeholder("stance", _("what is recorded now: a vote or a recusal"), _("for"), stance)
 ACTION = Placeholder("action", _("what the voter did"), _("voted “for”"), _voters_action)

@@ -9,9 +9,9 @@ from django.conf import settings
 from django.urls import reverse
 from django.utils.formats import date_format
 from django.utils.text import Truncator
-from django.utils.timezone import localtime
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
@@ -21,6 +21,9 @@ from members.models import Mailing, Member, Representative, User
 
 SHOWN = 600  # characters of a changed text
 Value = Callable[[Context], object]
+# The examples that the desk shows for placeholders.
+_MOMENT = _("14 May 2027, 10:30")
+_LATER_MOMENT = _("17 May 2027, 10:30")
 
 
 def value_of(source: str) -> Value:
@@ -30,7 +33,7 @@ def value_of(source: str) -> Value:
     def value(context: Context) -> object:
         found = attrgetter(path)(context[key]) if path else context[key]
         if isinstance(found, datetime):
-            return date_format(localtime(found), "Y-m-d H:i")
+            return short_date(found)
         return date_format(found, "DATE_FORMAT") if isinstance(found, date) else found
 
     return value
@@ -92,7 +95,7 @@ def voter_changes(context: Context) -> str:
         if change.pgh_label == "removed":
             lines.append(_("No longer a voter: %(person)s.") % about)
         else:
-            about["moment"] = date_format(localtime(change.votes_from), "Y-m-d H:i")
+            about["moment"] = short_date(change.votes_from)
             lines.append(_("New voter: %(person)s; may vote from %(moment)s.") % about)
     return "\n".join([*lines, changed_by(context)])
 
@@ -132,8 +135,8 @@ NEW_PASSWORD = link(_("link: a new password"), value_of("password_reset_url"))
 MEMBER = given("member", _("the member’s name"), _("Example"), "member.name")
 NOTICE = (
     link(_("link: stops the change"), value_of("stop_url")),
-    given("until", _("until when it can be stopped"), "2027-05-17 10:30", "stoppable_until"),
-    given("when", _("when it was done"), "2027-05-14 10:30", "timestamp"),
+    given("until", _("until when it can be stopped"), _LATER_MOMENT, "stoppable_until"),
+    given("when", _("when it was done"), _MOMENT, "timestamp"),
     given("ip", _("the IP address"), "192.0.2.1", "ip"),
     Placeholder(
         "browser", _("the browser"), "Firefox", lambda context: browser(context["user_agent"]) or context["user_agent"]
@@ -145,7 +148,7 @@ CONTACTS = Placeholder(
 )
 REASON = given("reason", _("the reason"), _("The member asked for it."), "reason", required=True)
 PAGE = link(_("link: the member’s page"), page_of("members:detail", "member.slug"))
-DAY = given("day", _("from which day"), "2027-05-14", "day")
+DAY = given("day", _("from which day"), _("14 May 2027"), "day")
 REPRESENTATIVE = given("person", _("who did it"), _("A representative"), "by")
 CHANGES = changes(_("was:"), _("is now:"))
 DESK_WORK = given("work", _("what the person works on"), _("everything"), "person.desk_work")
@@ -167,7 +170,7 @@ INVITATION = (
         _("You will keep the organisation’s page up to date."),
         "invitation.abilities",
     ),
-    given("until", _("until when it is valid"), "2027-05-17 10:30", "invitation.expires_at"),
+    given("until", _("until when it is valid"), _LATER_MOMENT, "invitation.expires_at"),
 )
 PEOPLE_CHANGED = (
     link(_("link: who has access"), named_page),
@@ -214,7 +217,7 @@ KINDS = [
          given("person", _("who asked for it"), _("The coordinator"), "by")),
     kind("members/emails/erasure_asked", _("Account: the person asks for their data to be erased"),
          link(_("link: My details"), page_of("my-details")),
-         given("day", _("by when it will be done"), "2027-05-14", "request.due_on")),
+         given("day", _("by when it will be done"), _("14 May 2027"), "request.due_on")),
     kind("members/emails/erased", _("Account: the data have been erased"), reason=GAVE_ADDRESS),
     kind("members/emails/account_made", _("Account: created by the coordinator"),
          link(_("link: a log-in code"), page_of("account_request_login_code")),
@@ -247,11 +250,11 @@ KINDS = [
     kind("members/emails/departure_taken_back", _("To a member’s representatives and the coordinator: it stays after all"), MEMBER, REPRESENTATIVE),
     kind("members/emails/voter_appointed", _("To a founder’s new voter: the right to vote"),
          link(_("link: the log-in"), page_of("account_login")), MEMBER,
-         given("when", _("from when the person may vote"), "2027-05-14 10:30", "votes_from"), CONTACTS),
+         given("when", _("from when the person may vote"), _MOMENT, "votes_from"), CONTACTS),
     kind("members/emails/voters_changed", _("To founders: a founder’s voters have changed"), MEMBER,
          Placeholder("changes", _("who votes from now on, and who no longer does"),
                      _("New voter: %(person)s; may vote from %(moment)s.")
-                     % {"person": "Vardenė Pavardenė (vardas@example.org)", "moment": "2027-05-14 10:30"},
+                     % {"person": "Vardenė Pavardenė (vardas@example.org)", "moment": _MOMENT},
                      voter_changes, required=True), CONTACTS),
     kind("members/emails/invitation", _("Invitation to act for an organisation"), *INVITATION, reason=GAVE_ADDRESS),
     kind("members/emails/people_changed", _("To an organisation’s representatives: who acts for it has changed"), *PEOPLE_CHANGED),

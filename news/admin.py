@@ -15,6 +15,7 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext, gettext_noop, pgettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Step
 from news import emails
@@ -117,7 +118,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
     @admin.display(description=_("event or call"), ordering="starts_at")
     def event_day(self, post: Post) -> Any:
         if post.is_call and post.takes_answers:
-            return gettext("Answers until %(day)s") % {"day": post.answer_by}
+            return gettext("Answers until %(day)s") % {"day": short_date(post.answer_by)}
         if post.is_call:
             return Truncator(post.outcome).chars(80) or gettext("The call is closed")
         return (pgettext("event", "Cancelled") if post.cancelled_at else post.starts_at) if post.is_event else None

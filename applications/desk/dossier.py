@@ -26,6 +26,7 @@ from applications.models import (
 from applications.workflow import closing
 from applications.workflow.balloting import ENDS
 from applications.workflow.transitions import VERBS, HistoryLine
+from cluster_portal.base.dates import localize_stored_date, short_date
 from cluster_portal.base.history import user_key
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from cluster_portal.country.lt.search import bare
@@ -137,7 +138,7 @@ def application_words(row: Any) -> tuple[str, str] | None:
         return None
     if line:
         chosen = f": {getattr(row, f'get_{line.choice}_display')()}" if line.choice else ""
-        return f"{line.words}{chosen}", getattr(row, line.text) if line.text else ""
+        return f"{line.words}{chosen}", localize_stored_date(getattr(row, line.text)) if line.text else ""
     if row.status in ENDS:
         return _("Voting closed: %(status)s") % {"status": row.get_status_display()}, ""
     return capfirst(row.get_status_display()), ""  # by hand in the database, or by a verb that is no more
@@ -182,7 +183,7 @@ def vote_words(row: Any) -> tuple[str, str]:
         return _("%(founder)s objected to the recorded vote") % vote, row.objection
     manner = row.get_manner_display()
     if row.manner == Vote.Manner.RECORDED:
-        manner = f"{manner}, {row.decided_on:%Y-%m-%d}, {row.reference}"
+        manner = f"{manner}, {short_date(row.decided_on)}, {row.reference}"
     what = _("%(founder)s: vote “%(choice)s” (%(manner)s)")
     return what % {**vote, "manner": manner}, row.comment
 

@@ -12,6 +12,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext_lazy as _
 
 from applications.models.application import SECTION_FIELDS, Application, Section
+from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.base.forms.changes import Change, changes, in_words, own_field, values
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.base.text.cleaning import LineField, LongTextField
@@ -111,7 +112,9 @@ class Revision(models.Model):
         """What was filled in or attached otherwise than in the earlier one."""
         both = {name: value for name, value in earlier.answers.items() if name in self.answers}
         found = changes(Application, both, self.answers)
-        return found + changes(Revision, {"files": earlier.files}, {"files": self.files})
+        files_before = [localize_stored_date(file) for file in earlier.files]
+        files_now = [localize_stored_date(file) for file in self.files]
+        return found + changes(Revision, {"files": files_before}, {"files": files_now})
 
 
 class Clarification(NamedTuple):

@@ -1,12 +1,36 @@
-"""Validators of days and years that people enter: what cannot be is a typo."""
+"""Dates as people read them, and validators of the days and years that they enter."""
 
-from datetime import date
+import re
+from datetime import date, datetime
 
 from django.core.exceptions import ValidationError
 from django.utils import timezone
+from django.utils.formats import date_format
 from django.utils.translation import gettext_lazy as _
 
 FIRST_YEAR = 1900
+# The portal stores a date in front of a text ("2021-03-05: …") or a time after it ("… (2021-03-05 14:05)").
+_STORED_DATE = re.compile(r"^\d{4}-\d\d-\d\d(?=[:,] )|(?<=\()\d{4}-\d\d-\d\d \d\d:\d\d(?=\)$)")
+
+
+def short_date(value: date | None) -> str:
+    """A date, or a date with its local time, in the reader's language. `str()` would give ISO in every language."""
+    if isinstance(value, datetime):
+        return date_format(timezone.localtime(value), "SHORT_DATETIME_FORMAT")
+    return date_format(value, "SHORT_DATE_FORMAT") if value else ""
+
+
+def localize_stored_date(text: str) -> str:
+    """A text that was stored with an ISO date, with that date in the reader's language."""
+    found = _STORED_DATE.search(text)
+    if found is None:
+        return text
+    try:
+        moment = datetime.fromisoformat(found[0])
+    except ValueError:  # People can edit some of these texts, so the date may not exist.
+        return text
+    style = "SHORT_DATETIME_FORMAT" if ":" in found[0] else "SHORT_DATE_FORMAT"
+    return text[: found.start()] + date_format(moment, style) + text[found.end() :]
 
 
 def year_until_now(year: int) -> None:

@@ -10,7 +10,7 @@ from django.db import models
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.dates import day_until_now, short_date
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 
 
@@ -48,7 +48,7 @@ class Note(models.Model):
         constraints = [models.CheckConstraint(condition=~models.Q(text=""), name="note_has_text")]
 
     def __str__(self) -> str:
-        return f"{self.get_kind_display()}, {self.day}"
+        return f"{self.get_kind_display()}, {short_date(self.day)}"
 
     @property
     def at(self) -> datetime:

@@ -8,6 +8,7 @@ from django.db.models import Q
 from django.utils.text import capfirst
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.history import KNOWN
 from cluster_portal.desk.log import Trail, Words, edited, history_of
 from members.models import (
@@ -106,7 +107,7 @@ TRAILS = [
         "confirmed", Departure, OF_MEMBER,
         said(
             _("Confirmed that it leaves from %(day)s: %(reason)s"),
-            day=lambda notice: notice.confirmed_day, reason=lambda notice: notice.confirmed_reason,
+            day=lambda notice: short_date(notice.confirmed_day), reason=lambda notice: notice.confirmed_reason,
         ),
     ),
     done("decided", Departure, OF_MEMBER, said(_("It stays: the notice was withdrawn.")), Q(outcome="taken-back")),

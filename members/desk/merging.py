@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from pghistory.models import Event
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.changes import in_words, own_field, values
 from cluster_portal.base.forms.editing import digests
 from cluster_portal.desk.models import Note, Task
@@ -64,7 +65,7 @@ def obstacles(kept: Member, other: Member) -> list[str]:
         words = _(
             "“%(name)s” leaves the cluster from %(day)s: let it be the one that stays, or merge the two after it has left."
         )
-        found.append(words % {**names, "day": leaving.confirmed_day})
+        found.append(words % {**names, "day": short_date(leaving.confirmed_day)})
     elif leaving or RecordChange.waiting_of(other):
         found.append(_("The representatives of “%(name)s” have asked for a change: answer that first.") % names)
     return [*found, *filter(None, (obstacle(kept, other) for obstacle in OBSTACLES))]

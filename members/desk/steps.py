@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.dates import short_date
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.outbox import Letter, MailPreview
 from members import emails
@@ -70,7 +71,7 @@ class MemberStep(Step):
         if not self.announced.confirmed_at:
             return _("The member’s representatives have meanwhile changed what they ask for. Look at it again.")
         confirmed = _("Since you opened this page, %(person)s has confirmed that the membership ends on %(day)s.")
-        return confirmed % {"person": self.announced.confirmed_by, "day": self.announced.confirmed_day}
+        return confirmed % {"person": self.announced.confirmed_by, "day": short_date(self.announced.confirmed_day)}
 
     def clean_day(self) -> date:
         return self.cleaned_data["day"] or timezone.localdate()
@@ -85,7 +86,11 @@ class MemberStep(Step):
     def preview(self) -> Preview:
         sentences = self.effects(self.record)
         if self.announced:
-            about = {"person": self.announced.asked_by, "day": self.announced.day, "reason": self.announced.reason}
+            about = {
+                "person": self.announced.asked_by,
+                "day": short_date(self.announced.day),
+                "reason": self.announced.reason,
+            }
             ahead = _(
                 "If the date is in the future, all of this happens on that day. Until then the member’s representatives can withdraw it, and you can confirm another day."
             )
@@ -109,7 +114,7 @@ class MemberStep(Step):
         day, reason = self.cleaned_data["day"], self.cleaned_data["reason"]
         take_step(self.record, self.kind, by, day, reason, self.cleaned_data.get("tells", False))
         if day > timezone.localdate():
-            return _("Confirmed: the membership ends on %(day)s.") % {"day": day}
+            return _("Confirmed: the membership ends on %(day)s.") % {"day": short_date(day)}
         return self.done
 
 
@@ -243,7 +248,7 @@ class StatusStep(MemberStep):
                     "It joins again on the day that you give. If its membership was ended by mistake, give the day of that, "
                     "%(day)s: then its day of joining stays as it was."
                 )
-                found.append(again % {"day": ended.day})
+                found.append(again % {"day": short_date(ended.day)})
             vote = _("As a founder it votes on every application that is put to the vote from now on.")
         else:
             found = [
@@ -364,8 +369,10 @@ def wrong_day(member: Member, kind: str, day: date) -> str:
     elif day > today:
         return _("The date cannot be in the future.")
     if member.joined_on and day < member.joined_on:
-        return _("The member joined on %(day)s: enter that date or a later one.") % {"day": member.joined_on}
+        return _("The member joined on %(day)s: enter that date or a later one.") % {
+            "day": short_date(member.joined_on)
+        }
     last = member.steps.filter(kind__in=MembershipStep.OF_STATUS).first()
     if last and day < last.day:
-        return _("The previous step is dated %(day)s: enter that date or a later one.") % {"day": last.day}
+        return _("The previous step is dated %(day)s: enter that date or a later one.") % {"day": short_date(last.day)}
     return ""

@@ -130,7 +130,7 @@ def write(request: HttpRequest, slug: str) -> HttpResponse:
         and is_confirmed(request, form)
         and send(request, member, form)
     ):
-        words = _("The message has been sent. A copy is on its way to %(address)s, where the answer will come too.")
+        words = _("The message has been sent, with a copy to %(address)s. Replies will go to this address.")
         messages.success(request, words % {"address": form.author.email})
         return redirect(member)
     if form.asks_code and not form.errors:  # at an address of its own, to which Back leads from the email

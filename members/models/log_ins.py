@@ -6,6 +6,8 @@ from django.db.models import CheckConstraint, Index, Q
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.dates import short_date
+
 
 class LogIn(models.Model):
     """A log-in, or an attempt at one that was refused. Kept for a limited time (`members/retention.py`)."""
@@ -58,4 +60,4 @@ class LogIn(models.Model):
         ]
 
     def __str__(self) -> str:
-        return f"{self.at:%Y-%m-%d %H:%M}"
+        return short_date(self.at)

@@ -4,7 +4,7 @@ from django.db import models
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.dates import day_until_now, short_date
 from members.models.member import Member
 
 
@@ -21,4 +21,4 @@ class ReceivedMessage(models.Model):
         verbose_name_plural = _("messages through the portal")
 
     def __str__(self) -> str:
-        return f"{self.member}, {self.day}"
+        return f"{self.member}, {short_date(self.day)}"

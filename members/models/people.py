@@ -16,6 +16,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base import erased
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.text.cleaning import AddressField, LineField
 from cluster_portal.desk.permissions import DeskArea, is_coordinator
 
@@ -111,7 +112,9 @@ class User(AbstractBaseUser, PermissionsMixin):
             return ""
         everything = len(self.desk_areas) == len(DeskArea)
         work = gettext("everything") if everything else ", ".join(str(DeskArea(area).label) for area in self.desk_areas)
-        return gettext("%(work)s, until %(day)s") % {"work": work, "day": self.desk_until} if self.desk_until else work
+        if self.desk_until is None:
+            return work
+        return gettext("%(work)s, until %(day)s") % {"work": work, "day": short_date(self.desk_until)}
 
     def get_full_name(self) -> str:
         return f"{self.first_name} {self.last_name}".strip()
@@ -186,4 +189,4 @@ class ErasureRequest(models.Model):
         ]
 
     def __str__(self) -> str:
-        return str(self.due_on)
+        return short_date(self.due_on)

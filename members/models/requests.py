@@ -10,6 +10,7 @@ from django.utils import timezone
 from django.utils.text import capfirst
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.changes import Change, changes, own_field
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowImageField
@@ -135,7 +136,7 @@ class Departure(MemberRequest):
         ]
 
     def __str__(self) -> str:
-        return f"{self.day}: {self.reason}"
+        return f"{short_date(self.day)}: {self.reason}"
 
     @classmethod
     def announced_by(cls, member: Member) -> Self | None:

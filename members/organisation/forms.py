@@ -11,6 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.changes import own_field, values
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.required import required
@@ -72,7 +73,7 @@ def refuse_joining_too_late(day: date | None, member: Member, before: date | Non
     steps = [step for step in later if step.joined_on == before and day and step.day < day]
     if steps:
         raise forms.ValidationError(
-            gettext("It joined by %(day)s: %(step)s.") % {"day": steps[-1].day, "step": steps[-1]}
+            gettext("It joined by %(day)s: %(step)s.") % {"day": short_date(steps[-1].day), "step": steps[-1]}
         )
 
 

@@ -11,6 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.desk.admin import DeskAdmin, key_of
 from members.models import Member
@@ -82,7 +83,7 @@ class RegistrationAdmin(DeskAdmin):
 
     @admin.display(description=_("day"), ordering="post__starts_at")
     def day(self, row: Registration) -> str:
-        return f"{timezone.localdate(row.post.starts_at)}" if row.post.starts_at else ""
+        return short_date(timezone.localdate(row.post.starts_at)) if row.post.starts_at else ""
 
     def lock(self, object_id: str | None) -> None:
         """Its post, as everything that changes a registration does."""

@@ -14,10 +14,11 @@ from django.contrib.auth.base_user import AbstractBaseUser
 from django.contrib.contenttypes.models import ContentType
 from django.core.exceptions import FieldDoesNotExist
 from django.db import models
-from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
+
+from cluster_portal.base.dates import short_date
 
 WORDS_BEFORE = 60  # characters of what has not changed
 
@@ -156,8 +157,8 @@ def in_words(field: Any, value: Any) -> str:
     if isinstance(value, list):
         names = dict(field.base_field.flatchoices) if hasattr(field, "base_field") else {}
         return ", ".join(str(names.get(one, one)) for one in value)
-    if isinstance(value, datetime):
-        return f"{timezone.localtime(value):%Y-%m-%d %H:%M}"
+    if isinstance(value, date):
+        return short_date(value)
     return PurePath(value).name if isinstance(field, models.FileField) else str(value)
 
 

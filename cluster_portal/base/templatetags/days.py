@@ -1,4 +1,4 @@
-"""Template filters for the <time> element."""
+"""Template filters for dates and the <time> element."""
 
 import re
 from datetime import date, datetime
@@ -7,7 +7,10 @@ from django import template
 from django.utils.html import conditional_escape
 from django.utils.safestring import SafeString, mark_safe
 
+from cluster_portal.base.dates import localize_stored_date
+
 register = template.Library()
+register.filter(localize_stored_date)
 DAY = re.compile(r"\d{4}-\d\d-\d\d(?: \d\d:\d\d)?")
 
 

@@ -1,13 +1,11 @@
-"""5 March 2021 in text (Django's own is American), 2021-03-05 in tables.
-
-A moment with its hour stands only in tables.
-"""
+"""English has one style, in text and in tables: 5 March 2021, 14:05. Django's own formats are American."""
 
 from cluster_portal.formats import DAYS_TYPED
 
 DATE_FORMAT = "j F Y"
-DATETIME_FORMAT = "Y-m-d H:i"
+DATETIME_FORMAT = "j F Y, H:i"
+TIME_FORMAT = "H:i"
 MONTH_DAY_FORMAT = "j F"
-SHORT_DATE_FORMAT = "Y-m-d"
-SHORT_DATETIME_FORMAT = "Y-m-d H:i"
+SHORT_DATE_FORMAT = DATE_FORMAT
+SHORT_DATETIME_FORMAT = DATETIME_FORMAT
 DATE_INPUT_FORMATS = DAYS_TYPED
