@@ -103,8 +103,10 @@ def test_two_changes_arrive_in_their_order_after_the_confirmation(sink, event):
         deliver(sink, DEFERRED)
         move(event, venue)
     deliver(sink)
-    assert subjects(sink) == ["You are registered", "New time or venue", "New time or venue"]
-    assert "Venue: Utena" in inbox(sink)[-1].get_body(["plain"]).get_content()
+    confirmation, first, second = inbox(sink)
+    assert confirmation["Subject"].startswith("You are registered")
+    assert "Venue: Alytus" in first.get_body(["plain"]).get_content()
+    assert "Venue: Utena" in second.get_body(["plain"]).get_content()
 
 
 @pytest.mark.parametrize("answer", [DEFERRED, REFUSED])
