@@ -148,6 +148,8 @@ def keep(request: HttpRequest, application: Application, section: str) -> JsonRe
     stored = values(Application.objects.get(pk=application.pk), form.names)
     if conflicts:
         words = _("Somebody else has changed “%(field)s”: save the section to compare.") % {"field": conflicts[0][0]}
+    elif refused := [field for field in form.visible_fields() if field.errors]:
+        words = _("“%(field)s” is not saved: %(why)s") % {"field": refused[0].label, "why": refused[0].errors[0]}
     else:
         words = _("Saved at %(time)s.") % {"time": date_format(timezone.localtime(), "H:i")}
     return JsonResponse({"seen": form.seen_once_saved(stored), "words": words})

@@ -82,7 +82,6 @@ class MemberOnFilter(TextFilter):
 class YearFilter(TextFilter):
     """By what happened in a year; `found` is given its first and last day."""
 
-    input_type = "number"
     found: Callable[[date, date], QuerySet]
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:

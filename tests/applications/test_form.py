@@ -536,6 +536,8 @@ def test_what_is_typed_is_kept_while_it_is_typed(signed_in, draft):
     answer = signed_in.post(url, {**data, "keep": "1"}).json()
     draft.refresh_from_db()
     assert (draft.address, draft.website) == ("Nauja g.", "")
+    assert answer["words"].startswith("Laukas „Svetainė“ neišsaugotas. ")
+    answer = signed_in.post(url, {**data, "website": "", "seen": answer["seen"], "keep": "1"}).json()
     assert answer["words"].startswith("Išsaugota ")
     data |= {"address": "Nauja g. 1", "website": "", "seen": answer["seen"]}
     assert signed_in.post(url, data).status_code == 302  # what was kept on the way is nobody else's change
