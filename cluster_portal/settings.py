@@ -87,6 +87,7 @@ MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
     "cluster_portal.static_files.StaticFilesMiddleware",
     "cluster_portal.base.requests.middleware.PrivatePagesMiddleware",
+    "cluster_portal.base.uploads.names.FileNamesMiddleware",
     "cluster_portal.base.text.cleaning.CleanTextMiddleware",
     "csp.middleware.CSPMiddleware",
     "django_permissions_policy.PermissionsPolicyMiddleware",
@@ -105,6 +106,7 @@ MIDDLEWARE = [
     "allauth.account.middleware.AccountMiddleware",
     "django_htmx.middleware.HtmxMiddleware",
     "cluster_portal.base.requests.middleware.HistoryMiddleware",
+    "cluster_portal.base.uploads.chosen.ChosenFilesMiddleware",
     "cluster_portal.base.uploads.files.NoStorageMiddleware",
 ]
 

@@ -13,10 +13,11 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
 from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, checked
+from cluster_portal.base.uploads.chosen import KeepsFiles
 from news.models import Document
 
 
-class DocumentsInput(forms.FileInput):
+class DocumentsInput(KeepsFiles):
     allow_multiple_selected = True
 
 
@@ -28,15 +29,15 @@ class DocumentsField(forms.FileField):
     )
 
     def clean(self, data: Any, initial: Any = None) -> list[CheckedFile]:
-        uploads = data or []
-        refuse_too_many(len(uploads))  # before any is read
         files, faults = [], []
-        for upload in uploads:
+        for upload in data or []:
             try:
                 files.append(checked(upload, takes_office=True))
             except ValidationError as refusal:  # of several files, the person must know which
                 name = clean_line(upload.name)
                 faults += [why if name in why else f"{name}: {why}" for why in refusal.messages]
+        for file in files:
+            self.widget.keep(file.name, file.content)
         if faults:
             raise ValidationError(faults)
         return files

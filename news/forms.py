@@ -30,17 +30,13 @@ DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
 DATED = re.compile(r"\d{4}-\d\d-\d\d: ")
 
 
-class PictureInput(KeepsPicture):
-    template_name = "admin/news/post/picture_input.html"
-
-
 class PostForm(EditForm):
     """A post's texts, a picture that is put into them, and its files; its address may be left to the portal."""
 
     picture = forms.FileField(
         label=_("Picture"),
         required=False,
-        widget=PictureInput(attrs={"accept": "image/jpeg,image/png,image/webp"}),
+        widget=KeepsPicture(attrs={"accept": "image/jpeg,image/png,image/webp"}),
         help_text=_("It is put at the head of the text; if there is one already, at the end."),
     )
     picture_alt_lt = forms.CharField(
@@ -151,7 +147,7 @@ class PostForm(EditForm):
         if not self.cleaned_data["picture"]:
             return None
         picture = fitting(self.cleaned_data["picture"])
-        self.fields["picture"].widget.keep(picture)
+        self.fields["picture"].widget.keep(self.cleaned_data["picture"].name, picture)
         return picture
 
     def clean_slug(self) -> str:
@@ -209,12 +205,6 @@ class PostForm(EditForm):
         if question not in asked and "_preview" not in self.data:
             self.show_as_seen({**self.stored, **asked, question: True})
             self.add_error(field, words)
-
-    def full_clean(self) -> None:
-        """No page can fill in a file's input, so whoever has chosen files is told that they are gone."""
-        super().full_clean()
-        if self.errors and self.files.get("new_files"):
-            self.add_error("new_files", gettext("Choose the files again: none of them was saved."))
 
     def check_files(self, typed: dict[str, Any]) -> None:
         kept = [one for one in self.documents if one.pk not in typed.get("removed_files", [])]

@@ -19,7 +19,7 @@ from applications.permissions import may_edit, may_see_attachments
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed
-from cluster_portal.base.uploads.attachments import CheckedFile, CheckedFileField, checked_files, size_limit
+from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, CheckedFileField, checked_files, size_limit
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.entrance import asks_staff
 from members.permissions import signed_in
@@ -28,7 +28,8 @@ from members.permissions import signed_in
 class AttachmentForm(Prompts, forms.Form):
     """One file to add. The section may be left without any, so the field bears no mark of a required one."""
 
-    file = CheckedFileField(label=gettext_lazy("File"), required=False)
+    # This form is refused only because of its file, so there is none to keep.
+    file = CheckedFileField(label=gettext_lazy("File"), required=False, widget=forms.FileInput(attrs=ACCEPT))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -35,6 +35,17 @@ class UnsentForm(models.Model):
         return self.path
 
 
+class ChosenFile(models.Model):
+    """An upload that waits while its form is being corrected (`uploads/chosen.py`)."""
+
+    key = models.CharField(max_length=64, primary_key=True)
+    content = models.BinaryField()
+    kept_at = models.DateTimeField(db_index=True)
+
+    def __str__(self) -> str:
+        return f"chosen at {self.kept_at}"
+
+
 class RestoredCopy(models.Model):
     """The one row that is there while this portal is a copy from a backup that nobody has resumed (`restored.py`)."""
 

@@ -26,14 +26,10 @@ TEXTS = (
 )  # fmt: skip
 
 
-class MarkInput(KeepsPicture):
-    template_name = "admin/news/post/picture_input.html"
-
-
 class MarkField(forms.FileField):
     """A picture; cleans to the mark that is made of it. Without one the mark stays."""
 
-    widget: Any = MarkInput
+    widget: Any = KeepsPicture
 
     def to_python(self, data: Any) -> Any:
         upload = super().to_python(data)
@@ -43,7 +39,7 @@ class MarkField(forms.FileField):
             size = {"max": settings.LOGO_MAX_BYTES // 1024**2}
             raise ValidationError(gettext("The file is larger than %(max)d MB."), "too_big", size)
         mark = mark_of(upload.read())
-        self.widget.keep(ContentFile(mark.encode()))
+        self.widget.keep(upload.name, ContentFile(mark.encode()))
         return mark
 
 
@@ -56,7 +52,7 @@ class IdentityForm(EditForm):
         field_classes = {"mark": MarkField}
         labels = {"mark": _("Logo")}
         widgets = {
-            "mark": MarkInput(attrs={"accept": "image/svg+xml,image/png,image/jpeg,image/webp"}),
+            "mark": KeepsPicture(attrs={"accept": "image/svg+xml,image/png,image/jpeg,image/webp"}),
             **dict.fromkeys(("primary_colour", "signal_colour"), COLOUR),
             **{f"{name}_{language}": forms.Textarea(attrs={"rows": 3}) for name in TEXTS for language in ("lt", "en")},
         }

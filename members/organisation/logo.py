@@ -42,7 +42,7 @@ class LogoField(forms.FileField):
         outcome = getattr(upload, "outcome", None) or outcome_of(upload)
         if isinstance(outcome, forms.ValidationError):
             raise outcome
-        self.widget.keep(outcome)
+        self.widget.keep(upload.name, outcome)
         return outcome
 
 

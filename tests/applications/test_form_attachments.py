@@ -74,26 +74,25 @@ def kept(draft) -> list[str]:
         ("apie mus.pdf", PDF, "apie mus.pdf"),
         ("UAB „Alfa“ – apie  mus .pdf", PDF, "UAB „Alfa“ – apie mus.pdf"),
         ((CASES / "attachment-name-nfd.txt").read_text().strip(), PDF, "Įmonės įstatai (2024), Šiauliai.pdf"),
-        ('a<b>: "c" | d?*.pdf', PDF, "ab c d.pdf"),
+        ('a<b>: "c" | d?*.pdf', PDF, 'a<b>: "c" | d?*.pdf'),
+        ("UAB %22Šviesos žiedas%22.pdf", PDF, 'UAB "Šviesos žiedas".pdf'),  # as browsers send it
+        ("_ES&parama; 100%, 10.30\u202fAM.pdf", PDF, "_ES&parama; 100%, 10.30 AM.pdf"),
+        ("Sutartis Nr. 5", PDF, "Sutartis Nr. 5.pdf"),
         ("\u202efdp.exe\u200b.pdf", PDF, "fdp.exe.pdf"),
         ("blank.pdf", (CASES / "pdf-blank-line-before-header-refused.pdf").read_bytes(), "blank.pdf"),
         ("mark.pdf", b" " * 1019 + PDF, "mark.pdf"),
         ("owner.pdf", locked(""), "owner.pdf"),
         ("judantis.png", (CASES / "apng-refused-as-not-png.png").read_bytes(), "judantis.png"),
-        ("nuotrauka.jpeg", picture("JPEG"), "nuotrauka.jpg"),
-        ("ženklas.PNG", picture("PNG", "RGBA"), "ženklas.png"),
+        ("nuotrauka.jpeg", picture("JPEG"), "nuotrauka.jpeg"),
+        ("ženklas.PNG", picture("PNG", "RGBA"), "ženklas.PNG"),
         ("x.webp", picture("WEBP"), "x.webp"),
         ("tikrai.txt", picture("PNG", "P"), "tikrai.png"),
-        ("„“.pdf", PDF, "file.pdf"),
         ("...pdf", PDF, "file.pdf"),
-        ("漢" * 300 + ".pdf", PDF, "漢" * 100 + ".pdf"),
+        ("漢" * 300 + ".pdf", PDF, "漢" * 190 + ".pdf"),
         ("../../../etc/passwd", PDF, "passwd.pdf"),
-        ("con.pdf", PDF, "file con.pdf"),
-        ("Lpt1.tar.pdf", PDF, "file Lpt1.tar.pdf"),
-        ("konkursas.pdf", PDF, "konkursas.pdf"),
     ],
 )
-def test_pdf_and_pictures_are_kept_under_a_name_that_any_machine_can_hold(attach, draft, name, content, kept_as):
+def test_pdf_and_pictures_are_kept_under_the_name_that_the_person_gave(attach, draft, name, content, kept_as):
     assert attach(name, content).status_code == 302
     assert kept(draft) == [kept_as]
 
@@ -132,7 +131,7 @@ BAD = {
     "an old Word document": ("a.doc", b"\xd0\xcf\x11\xe0" + bytes(100), "PDF"),
     "a text of LibreOffice": ("a.odt", container(b"application/vnd.oasis.opendocument.text"), "PDF"),
     "a HEIC photo": ("IMG_1.heic", b"\0\0\0\x18ftypheic" + bytes(100), "JPEG"),
-    "a container whose kind is not said first": ("a.asice", container(name="a/mimetype"), "archyvas"),
+    "an archive with a container in a folder": ("a.asice", container(name="a/mimetype"), "archyvas"),
     "a container with a bomb": ("a.asice", container(a=bytes(60_000_000)), "daugiau, nei"),
     "an empty file": ("a.pdf", b"", "tuščias"),
     "HTML as PDF": ("a.pdf", HTML, "nepriimame"),
@@ -142,7 +141,7 @@ BAD = {
     "an SVG as PNG": ("a.png", b"<svg xmlns='http://www.w3.org/2000/svg'/>", "nepriimame"),
     "a GIF": ("a.gif", picture("GIF", "P"), "nepriimame"),
     "a program": ("a.pdf", b"MZ" + bytes(200), "nepriimame"),
-    "an archive": ("a.pdf", b"PK\x03\x04" + bytes(200), "archyvas"),
+    "a document cut short": ("a.docx", b"PK\x03\x04" + bytes(200), "sugadintas"),
     "a PNG cut short": ("a.png", picture("PNG")[:40], "nepavyksta perskaityti"),
     "a JPEG of a mark alone": ("a.jpg", b"\xff\xd8\xff\xe0" + bytes(50), "nepavyksta perskaityti"),
     "a broken WebP": ("a.webp", picture("WEBP")[:16] + b"\xff" * 40, "nepavyksta perskaityti"),

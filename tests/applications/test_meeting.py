@@ -15,6 +15,7 @@ from applications.workflow import balloting, voting
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from tests import factories
 from tests.applications.test_form_attachments import PDF, bomb, locked
+from tests.forms import filled_in
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
 
@@ -52,6 +53,13 @@ def test_one_press_records_all_votes_with_their_scan(desk, application, founders
     page = desk.get(reverse("admin:applications_application_change", args=[application.pk])).content.decode()
     assert page.count(f'href="{file}"') == 4
     assert b"".join(desk.get(file).streaming_content) == PDF
+
+
+def test_a_scan_need_not_be_chosen_again_when_the_form_is_refused(desk, application, founders):
+    refused = desk.post(address(application), typed({}, scan=SimpleUploadedFile("protokolas.pdf", PDF)))
+    kept = {"scan-kept": filled_in(refused, "reference")["scan-kept"]}
+    desk.post(address(application), typed({founders[0]: "for"}, **kept))
+    assert Scan.objects.get().name == "protokolas.pdf"
 
 
 def test_the_scan_is_seen_by_the_founders_that_see_the_votes(client, application, coordinator, founders, applicant):

@@ -1,5 +1,6 @@
 """The cluster's data at the desk: four pages that overwrite nobody, refuse what cannot be read, and show it before it is saved."""
 
+import re
 from base64 import b64encode
 from contextlib import suppress
 from datetime import date
@@ -38,7 +39,7 @@ def filled_in(response: Any) -> dict[str, Any]:
     form = response.context["adminform"].form
     values = {name: form[name].value() for name in form.fields if name != "mark"}
     if "mark" in form.fields:
-        values["mark-kept"] = form.fields["mark"].widget.kept
+        values["mark-kept"] = "".join(re.findall('name="mark-kept" value="([^"]+)"', response.text))
     return {name: "" if value is None else str(value) for name, value in values.items()}
 
 

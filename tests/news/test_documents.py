@@ -1,15 +1,22 @@
 """The files of posts: which are taken, how they are given out, and that they go with their post."""
 
+import re
+from datetime import timedelta
 from io import BytesIO
-from zipfile import ZipFile
+from zipfile import ZIP_DEFLATED, ZipFile
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.utils import timezone
 
+from cluster_portal.base.models import ChosenFile
+from cluster_portal.base.tasks import forget_expired
+from cluster_portal.base.uploads.attachments import checked
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS, OLD_OFFICE
 from members.files.downloads import workbook
 from news.models import Document, Post
 from tests import factories
+from tests.forms import filled_in
 from tests.news.events.people import edit
 
 pytestmark = pytest.mark.django_db
@@ -17,7 +24,7 @@ PDF = b"%PDF-1.4 %%EOF"
 
 
 def zipped(parts: dict[str, str]) -> bytes:
-    with ZipFile(content := BytesIO(), "w") as file:
+    with ZipFile(content := BytesIO(), "w", ZIP_DEFLATED) as file:
         for name, text in parts.items():
             file.writestr(name, text)
     return content.getvalue()
@@ -53,26 +60,96 @@ def test_files_are_named_by_their_content_and_only_a_pdf_opens_in_the_browser(de
         assert f'href="{file.get_absolute_url()}"' in page
 
 
+SLIDES = "application/vnd.openxmlformats-officedocument.presentationml"
+TEXT = "application/vnd.oasis.opendocument.text"
+UNUSED_TYPE = f"""<Default Extension="bin" ContentType="application/vnd.ms-office.vbaProject"/>
+    <Override ContentType="{OFFICE_KINDS["xlsx"]}.main+xml"/>"""
+ORDINARY = {
+    "slide show.ppsx": open_xml(f"{SLIDES}.slideshow"),
+    "template.potx": open_xml(f"{SLIDES}.template"),
+    "tick box.docx": open_xml(OFFICE_KINDS["docx"], **{"word/activeX/activeX1.bin": ""}),
+    "a type for macros that no part has.xlsx": zipped({"[Content_Types].xml": UNUSED_TYPE}),
+    "repacked.odt": zipped({"content.xml": "", "mimetype": f"{TEXT}\n"}),
+    "without mimetype.odt": zipped({"META-INF/manifest.xml": f'<m:e m:media-type="{TEXT}" m:full-path="/"/>'}),
+    "empty library.odt": zipped({"mimetype": TEXT, "Basic/script-lc.xml": "", "Basic/Standard/script-lb.xml": ""}),
+}
+
+
+@pytest.mark.parametrize("name", ORDINARY)
+def test_an_ordinary_document_is_taken(name):
+    assert checked(SimpleUploadedFile(name, ORDINARY[name]), takes_office=True).name == name
+
+
+def test_a_name_with_quotation_marks_is_shown_and_downloaded_as_it_was_saved(desk, client, post):
+    edit(desk, post, new_files=[SimpleUploadedFile("UAB %22Žiedas%22.pdf", PDF)])
+    assert "UAB &quot;Žiedas&quot;.pdf" in client.get(post.get_absolute_url()).text
+    given = client.get(post.documents.get().get_absolute_url())
+    assert given.getvalue() == PDF
+    assert given["Content-Disposition"] == "inline; filename*=utf-8''UAB%20%22%C5%BDiedas%22.pdf"
+
+
 @pytest.mark.parametrize(
     ("content", "why"),
     [
-        (open_xml("application/vnd.ms-word.document.macroEnabled"), "makrokomandų"),
-        (open_xml(OFFICE_KINDS["xlsx"], **{"xl/vbaProject.bin": ""}), "makrokomandų"),
-        (zipped({"mimetype": OFFICE_KINDS["ods"], "Basic/Standard/Module1.xml": ""}), "makrokomandų"),
+        (open_xml("application/vnd.ms-word.document.macroEnabled"), "makrokomandas leidžiančiu formatu"),
+        (open_xml(OFFICE_KINDS["xlsx"], **{"xl/vbaProject.bin": ""}), "yra makrokomandų"),
+        (zipped({"[Content_Types].xml": UNUSED_TYPE, "xl/renamed.bin": ""}), "yra makrokomandų"),
+        (zipped({"Basic/Standard/Module1.xml": "", "mimetype": TEXT}), "yra makrokomandų"),
+        (zipped({"mimetype": TEXT, "META-INF/manifest.xml": "<manifest:encryption-data/>"}), "slaptažodžiu"),
+        (OLD_OFFICE + "EncryptedPackage".encode("utf-16-le"), "slaptažodžiu"),
         (OLD_OFFICE + bytes(100), "seno formato"),
-        (zipped({"a.txt": ""}), "archyvas"),
+        (open_xml(OFFICE_KINDS["docx"])[:-30], "sugadintas"),
+        (open_xml("application/vnd.ms-visio.drawing"), "formatas nepriimamas"),
+        (zipped({"a.txt": ""}), "yra archyvas"),
         (b"<html><script>", "formatas nepriimamas"),
         (b"", "tuščias"),
     ],
-    ids=range(7),
+    ids=range(12),
 )
 def test_an_unfit_file_is_named_and_nothing_is_saved(desk, post, content, why):
-    fault, _again = attach(desk, post, PDF, content).context["adminform"].form.errors["new_files"]
+    (fault,) = attach(desk, post, PDF, content).context["adminform"].form.errors["new_files"]
     assert (why in fault, "Planas.exe" in fault, Document.objects.count()) == (True, True, 0)
 
 
-def test_a_form_that_comes_back_asks_for_its_files_again(desk, post):
-    assert "Pasirinkite failus dar kartą" in attach(desk, post, PDF, title_lt="").text
+def sent_again(desk, post, refused, **changes):
+    """Send the form as the refused page has it."""
+    typed = filled_in(refused, "title_lt") | {"new_files-kept": kept_on(refused)}
+    return desk.post(f"/admin/news/post/{post.pk}/change/", typed | changes)
+
+
+def kept_on(page) -> list[str]:
+    return re.findall('name="new_files-kept" value="([^"]+)"', page.text)
+
+
+def pdf(name: str, version: bytes = b"") -> SimpleUploadedFile:
+    return SimpleUploadedFile(f"{name}.pdf", PDF + name.encode() + version)
+
+
+def test_a_refused_form_keeps_its_good_files_and_each_can_be_left_out_or_replaced(desk, post):
+    refused = edit(desk, post, new_files=[pdf("a"), pdf("b"), pdf("c"), SimpleUploadedFile("d.txt", b"d")])
+    refused = sent_again(desk, post, refused, title_lt="")
+    dropped = {"new_files-dropped": kept_on(refused)[1]}
+    assert sent_again(desk, post, refused, title_lt="A", _preview="lt").status_code == 200
+    assert not Document.objects.exists()
+    sent_again(desk, post, refused, title_lt="A", new_files=[pdf("c", b"2")], **dropped)
+    saved = {file.name: desk.get(file.get_absolute_url()).getvalue() for file in post.documents.all()}
+    assert saved == {"a.pdf": PDF + b"a", "c.pdf": PDF + b"c2"}
+
+
+def test_files_wait_while_the_form_asks_whether_everybody_may_see_the_post(desk, post):
+    post.members_only = True
+    post.save()
+    asked = edit(desk, post, members_only=None, new_files=[pdf("a")])
+    assert not Document.objects.exists()
+    sent_again(desk, post, asked)
+    assert post.documents.get().name == "a.pdf"
+
+
+def test_a_kept_file_expires_and_the_form_is_not_saved_without_it(desk, post):
+    refused = edit(desk, post, title_lt="", new_files=[pdf("a")])
+    ChosenFile.objects.update(kept_at=timezone.now() - timedelta(days=1))
+    forget_expired()
+    assert "a.pdf: Anksčiau pasirinktas failas nebesaugomas" in sent_again(desk, post, refused, title_lt="A").text
 
 
 def test_a_file_over_the_limit_needs_the_place_of_another(desk, post, settings):

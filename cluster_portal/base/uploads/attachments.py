@@ -1,9 +1,7 @@
 """Which files applications and posts take, known by their content and not by their names."""
 
 import json
-import re
 from collections.abc import Mapping
-from pathlib import PurePath
 from typing import Any, NamedTuple
 
 from django import forms
@@ -17,22 +15,21 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
+from cluster_portal.base.uploads.chosen import KeepsFiles
 from cluster_portal.base.uploads.confined import read_by
+from cluster_portal.base.uploads.names import with_extension
 from cluster_portal.base.uploads.pictures import HEIC_PHOTO, is_heic, is_picture, redrawn
 
-# How pictures are kept, by their first bytes: the content type, the ending
-PICTURES = {b"\x89PNG": ("image/png", "png"), b"\xff\xd8": ("image/jpeg", "jpg"), b"RIFF": ("image/webp", "webp")}
-PDF = ("application/pdf", "pdf")
+# The content type and the extensions of a picture, by its first bytes
+PICTURES = {
+    b"\x89PNG": ("image/png", ["png"]),
+    b"\xff\xd8": ("image/jpeg", ["jpg", "jpeg"]),
+    b"RIFF": ("image/webp", ["webp"]),
+}
 SIGNED = "application/vnd.etsi.asic-e+zip"
-SIGNED_ENDINGS = ("asice", "sce", "adoc")
 ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.asice,.sce,.adoc"}  # what a file dialog offers
 # Readers look for the mark of a PDF this far: some programs put something before it.
 PDF_MARK_WITHIN = 1024
-# No Windows disk can hold these in a name.
-NOT_IN_NAMES = re.compile(r'[\\/:*?"<>|]')
-ENDING = re.compile(r"\.[^.]*$")  # also of a name that has nothing before it but dots
-# Windows takes these for devices, whatever the ending.
-DEVICES = re.compile(r"(?:con|prn|aux|nul|(?:com|lpt)[0-9¹²³])(?:\.|\Z)", re.IGNORECASE)
 
 
 def size_limit() -> str:
@@ -49,17 +46,31 @@ class CheckedFile(NamedTuple):
     inner_files: list[str]
 
 
-# What is said of a file that is not taken, by how its inspection ended
-REFUSED = {
-    inspection.OFFICE: gettext_lazy(
-        "“%(name)s” is a document that can still be changed. Save it as PDF and attach that."
-    ),
+_EDITABLE = gettext_lazy("“%(name)s” is a document that can still be changed. Save it as PDF and attach that.")
+_NOT_FOR_POSTS = gettext_lazy("“%(name)s” is a kind of file that is not accepted. Save it as PDF, DOCX, XLSX or PPTX.")
+_NOT_FOR_APPLICATIONS = gettext_lazy(
+    "“%(name)s” is a kind of file that is not accepted. Attach a PDF, a picture (PNG, JPEG, WebP) or a signed document "
+    "(ASiC-E, ADOC)."
+)
+# Why a file is refused, by the status of its inspection
+_REFUSALS = {
     inspection.TOO_MUCH: gettext_lazy(
         "“%(name)s” contains more than a signed document. Attach the documents themselves as PDF."
     ),
     inspection.ARCHIVE: gettext_lazy("“%(name)s” is an archive. Attach the files themselves, one at a time."),
+    inspection.DAMAGED: gettext_lazy(
+        "“%(name)s” is a damaged or incomplete document or archive. Save the document again and try once more."
+    ),
 }
-NO_DOCUMENT = gettext_lazy("“%(name)s” is a kind of file that is not accepted. Save it as PDF, DOCX, XLSX or PPTX.")
+_OFFICE_REFUSALS = {
+    inspection.MACROS: gettext_lazy("“%(name)s” has macros. Save it as PDF, or save a copy without the macros."),
+    inspection.MACRO_FORMAT: gettext_lazy(
+        "“%(name)s” is saved in a format that allows macros. Save it as PDF, DOCX, XLSX or PPTX."
+    ),
+    inspection.LOCKED: gettext_lazy("“%(name)s” has a password. Save a copy without the password and attach that."),
+    inspection.OLD_FORMAT: gettext_lazy("“%(name)s” is in an old format. Save it as PDF, DOCX, XLSX or PPTX."),
+    inspection.HUGE: gettext_lazy("“%(name)s” is too large once it is unpacked. Save it as PDF."),
+}
 
 
 def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
@@ -68,7 +79,6 @@ def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
     What is voted on must not change, so applications take no office documents.
     """
     name = upload.name or ""
-    inner_files: list[str] = []
     if not upload.size:
         raise ValidationError(_("The file is empty."))
     if upload.size > settings.ATTACHMENT_MAX_BYTES:
@@ -76,44 +86,49 @@ def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
     content = upload.read()
     if is_picture(content):
         content = redrawn(content, settings.ATTACHMENT_MAX_BYTES)
-        kind, ending = next(kept for mark, kept in PICTURES.items() if content.startswith(mark))
-    elif content.startswith((b"PK", inspection.OLD_OFFICE)):
-        ended = read_by(inspection.__file__, content)
-        if takes_office and ended.returncode == inspection.OFFICE:
-            return office_document(name, content, json.loads(ended.stdout))
-        if ended.returncode:
-            words = REFUSED.get(ended.returncode, REFUSED[inspection.ARCHIVE])
-            raise ValidationError(words % {"name": clean_line(name)})
-        inner_files = [clean_line(inner)[:200] for inner in json.loads(ended.stdout)]
-        kind, typed = SIGNED, PurePath(name).suffix.lower()[1:]
-        ending = typed if typed in SIGNED_ENDINGS else SIGNED_ENDINGS[0]
-    elif b"%PDF-" in content[:PDF_MARK_WITHIN]:
-        if b"%%EOF" not in content:  # the mark that ends every PDF
-            raise ValidationError(_("The PDF is damaged or incomplete. Save it again and try once more."))
-        if b"/Encrypt" in content and read_by(inspection.__file__, content).returncode == inspection.LOCKED:
-            raise ValidationError(
-                _("The PDF is locked with a password. Save a copy without the password and attach that copy.")
-            )
-        kind, ending = PDF
-    elif is_heic(content):
+        kind, extensions = next(kept for mark, kept in PICTURES.items() if content.startswith(mark))
+        return CheckedFile(with_extension(name, extensions), kind, ContentFile(content), [])
+    if content.startswith((*inspection.ZIP, inspection.OLD_OFFICE)):
+        return _inspected(name, content, takes_office)
+    if b"%PDF-" in content[:PDF_MARK_WITHIN]:
+        _check_pdf(content)
+        return CheckedFile(with_extension(name, ["pdf"]), "application/pdf", ContentFile(content), [])
+    if is_heic(content):
         raise ValidationError(HEIC_PHOTO)
+    raise _refusal(name, inspection.UNKNOWN, takes_office)
+
+
+def _check_pdf(content: bytes) -> None:
+    if b"%%EOF" not in content:  # the mark that ends every PDF
+        raise ValidationError(_("The PDF is damaged or incomplete. Save it again and try once more."))
+    if b"/Encrypt" in content and read_by(inspection.__file__, content).returncode == inspection.LOCKED:
+        raise ValidationError(
+            _("The PDF is locked with a password. Save a copy without the password and attach that copy.")
+        )
+
+
+def _inspected(name: str, content: bytes, takes_office: bool) -> CheckedFile:
+    """A container of signed documents, or an office document. Raises ValidationError for anything else."""
+    ended = read_by(inspection.__file__, content)
+    if ended.returncode == inspection.SIGNED:
+        inner_files = [clean_line(inner)[:200] for inner in json.loads(ended.stdout)]
+        return CheckedFile(with_extension(name, ["asice", "sce", "adoc"]), SIGNED, ContentFile(content), inner_files)
+    if ended.returncode == inspection.OFFICE and takes_office and (extensions := json.loads(ended.stdout)):
+        kind = inspection.OFFICE_KINDS[extensions[0]]
+        return CheckedFile(with_extension(name, extensions), kind, ContentFile(content), [])
+    raise _refusal(name, ended.returncode, takes_office)
+
+
+def _refusal(name: str, status: int, takes_office: bool) -> ValidationError:
+    if status in _REFUSALS:
+        message = _REFUSALS[status]
+    elif takes_office:
+        message = _OFFICE_REFUSALS.get(status, _NOT_FOR_POSTS)
+    elif status == inspection.OFFICE or status in _OFFICE_REFUSALS:
+        message = _EDITABLE
     else:
-        unknown = _(
-            "“%(name)s” is a kind of file that is not accepted. Attach a PDF, a picture (PNG, JPEG, WebP) or a signed document "
-            "(ASiC-E, ADOC)."
-        )
-        raise ValidationError((NO_DOCUMENT if takes_office else unknown) % {"name": clean_line(name)})
-    return CheckedFile(f"{stem_of(name)}.{ending}", kind, ContentFile(content), inner_files)
-
-
-def office_document(name: str, content: bytes, endings: list[str]) -> CheckedFile:
-    """`endings` is what its inspection has found. Raises ValidationError."""
-    if not endings:
-        words = _(
-            "“%(name)s” has macros, a password or an old format. Save it as PDF, or as DOCX, XLSX or PPTX without a password."
-        )
-        raise ValidationError(words % {"name": clean_line(name)})
-    return CheckedFile(f"{stem_of(name)}.{endings[0]}", inspection.OFFICE_KINDS[endings[0]], ContentFile(content), [])
+        message = _NOT_FOR_APPLICATIONS
+    return ValidationError(message % {"name": clean_line(name)})
 
 
 def checked_files(files: Mapping[str, Any]) -> dict[str, Any]:
@@ -130,17 +145,11 @@ def checked_files(files: Mapping[str, Any]) -> dict[str, Any]:
 class CheckedFileField(forms.FileField):
     """Cleans to what `checked` gives, or None."""
 
-    widget = forms.FileInput(attrs=ACCEPT)
+    widget: forms.FileInput = KeepsFiles(attrs=ACCEPT)
 
     def clean(self, data: Any, initial: Any = None) -> Any:
         if isinstance(data, ValidationError):
             raise data
+        if data and isinstance(self.widget, KeepsFiles):
+            self.widget.keep(data.name, data.content)
         return data
-
-
-def stem_of(name: str) -> str:
-    """The file's own name without its ending, as any machine can hold it."""
-    stem = clean_line(NOT_IN_NAMES.sub("", ENDING.sub("", PurePath(name).name)))[:100].strip("._- ")
-    if DEVICES.match(stem):
-        return f"file {stem}"
-    return stem if re.search(r"\w", stem) else "file"

@@ -1,19 +1,14 @@
 """Pictures that people upload: drawn again as the eye sees them, with nothing else of the file."""
 
-import re
-from base64 import b64decode, b64encode
-from contextlib import suppress
+from base64 import b64encode
 from math import sqrt
-from typing import Any
 
-from django import forms
 from django.core.exceptions import ValidationError
-from django.core.files.base import File
-from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.uploads import redrawing
+from cluster_portal.base.uploads.chosen import KeepsFiles
 from cluster_portal.base.uploads.confined import read_by
 
 NO_PICTURE = gettext_lazy("This is not a PNG, JPEG or WebP picture.")
@@ -35,35 +30,18 @@ REFUSALS = {
 }
 # Where these begin, an iPhone has kept a photo.
 HEIC = (b"ftypheic", b"ftypheix", b"ftyphevc", b"ftypmif1", b"ftypmsf1")
-IN_PLACE = re.compile(r"data:image/([\w+]+);base64,")
 
 
-class KeepsPicture(forms.FileInput):
-    """Keeps the chosen picture where its form comes back: no page can fill in a file's input, so the picture stands beside it
-    (`includes/kept_picture.html`), as small as the field has made it.
-    """
+class KeepsPicture(KeepsFiles):
+    """Also shows the chosen picture, as small as its field has made it."""
 
-    kept = ""
-
-    def keep(self, picture: File) -> None:
-        picture.seek(0)
-        content = picture.read()
-        picture.seek(0)
-        kind = "png" if content.startswith(b"\x89PNG") else "svg+xml" if redrawing.is_drawing(content) else "webp"
-        self.kept = f"data:image/{kind};base64,{b64encode(content).decode()}"
-
-    def value_from_datadict(self, data: Any, files: Any, name: str) -> Any:
-        """What was kept is an upload like any other."""
-        address = data.get(f"{name}-kept", "")
-        if (begins := IN_PLACE.match(address)) and not files.get(name):
-            with suppress(ValueError):  # somebody has changed it
-                files[name] = SimpleUploadedFile(f"{name}.{begins[1]}", b64decode(address[begins.end() :]))
-        return super().value_from_datadict(data, files, name)
-
-    def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
-        context = super().get_context(name, value, attrs)
-        context["widget"]["kept"] = self.kept
-        return context
+    def preview(self, content: bytes) -> str:
+        kind = "webp"
+        if content.startswith(b"\x89PNG"):
+            kind = "png"
+        elif redrawing.is_drawing(content):
+            kind = "svg+xml"
+        return f"data:image/{kind};base64,{b64encode(content).decode()}"
 
 
 def is_picture(content: bytes) -> bool:

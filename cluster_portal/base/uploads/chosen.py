@@ -1,0 +1,106 @@
+"""Chosen files survive a form that comes back with an error or a question.
+
+No page can fill in a file input. So the widget stores the files that its field has accepted, and the page carries a
+token for each. When the form is sent again, the middleware turns the tokens back into uploads, which are checked like
+any other. No URL serves a stored file, and `forget_expired` deletes it after a day.
+"""
+
+import re
+from datetime import timedelta
+from hashlib import sha256
+from io import BytesIO
+from typing import Any, NamedTuple, NoReturn
+
+from django import forms
+from django.core.exceptions import ValidationError
+from django.core.files.base import File
+from django.core.files.uploadedfile import SimpleUploadedFile, UploadedFile
+from django.http import HttpRequest
+from django.utils import timezone
+from django.utils.crypto import salted_hmac
+from django.utils.deprecation import MiddlewareMixin
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.models import ChosenFile
+
+KEPT_FOR = timedelta(days=1)
+_STORED_MAX = 200  # Beyond this the oldest files go, so that refused forms cannot fill the database.
+_TOKEN = re.compile(r"(?P<key>[0-9a-f]{64})/(?P<name>[^/]+)")
+
+
+class _Accepted(NamedTuple):
+    name: str
+    content: bytes
+
+
+class KeepsFiles(forms.FileInput):
+    """A file input that lists the files that were chosen before, each with a tick box to leave it out."""
+
+    template_name = "includes/file_input.html"
+    _accepted: tuple[_Accepted, ...] = ()
+
+    def keep(self, name: str, file: File) -> None:
+        """The field calls this for each file that it accepts. Nothing is stored unless the form is shown again."""
+        file.seek(0)
+        accepted = _Accepted(name, file.read())
+        file.seek(0)
+        if accepted not in self._accepted:
+            self._accepted += (accepted,)
+
+    def preview(self, content: bytes) -> str:
+        """The URL of a picture to show beside the file's name, if there is one."""
+        return ""
+
+    def get_context(self, name: str, value: object, attrs: dict[str, Any] | None) -> dict[str, Any]:
+        context = super().get_context(name, value, attrs)
+        context["widget"]["kept"] = [
+            {"name": file.name, "token": f"{_store(file.content)}/{file.name}", "preview": self.preview(file.content)}
+            for file in self._accepted
+        ]
+        return context
+
+
+def _store(content: bytes) -> str:
+    """Returns the key. Nobody can guess it, and a file that comes back many times is stored once."""
+    key = salted_hmac("chosen file", sha256(content).digest(), algorithm="sha256").hexdigest()
+    ChosenFile.objects.update_or_create(key=key, defaults={"content": content, "kept_at": timezone.now()})
+    oldest = ChosenFile.objects.order_by("-kept_at").values("pk")[_STORED_MAX:]
+    ChosenFile.objects.filter(pk__in=oldest).delete()
+    return key
+
+
+class ChosenFilesMiddleware(MiddlewareMixin):
+    """Puts the files that a form has kept into `request.FILES`, so that no view needs to know of them."""
+
+    def process_request(self, request: HttpRequest) -> None:
+        for name in request.POST:
+            if name.endswith("-kept") and request.user.is_authenticated:
+                _restore(request, name.removesuffix("-kept"))
+
+
+def _restore(request: HttpRequest, field: str) -> None:
+    """A new file replaces a kept one of the same name. New files come last, so a field for one file takes the new one."""
+    new = request.FILES.getlist(field)
+    new_names = {upload.name for upload in new}
+    dropped = request.POST.getlist(f"{field}-dropped")
+    kept = []
+    for token in dict.fromkeys(request.POST.getlist(f"{field}-kept")):
+        parts = _TOKEN.fullmatch(token)
+        if parts and token not in dropped and parts["name"] not in new_names:
+            kept.append(_upload(parts["key"], parts["name"]))
+    if kept:
+        request.FILES.setlist(field, [*kept, *new])
+
+
+def _upload(key: str, name: str) -> UploadedFile:
+    stored = ChosenFile.objects.filter(key=key).first()
+    if stored is None:
+        return UploadedFile(_ExpiredContent(), name, size=1)  # A size of 0 would be refused as an empty file.
+    return SimpleUploadedFile(name, bytes(stored.content))
+
+
+class _ExpiredContent(BytesIO):
+    """The field that reads it refuses the form, which would otherwise be saved without the file."""
+
+    def read(self, size: int | None = -1, /) -> NoReturn:
+        raise ValidationError(_("The file that you chose earlier is no longer kept. Choose it again."), "expired")
