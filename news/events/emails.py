@@ -84,20 +84,21 @@ def attached(post: Post, status: str, language: str) -> AttachedFile:
 
 
 def with_a_place(post: Post) -> set[str]:
-    return {*post.registrations.coming().values_list("email", flat=True)}
+    return {row.email for row in post.registrations.listed() if row.has_place}
 
 
 def tell_all(post: Post, kind: str, entry: str, **context: Any) -> None:
     """Those who have a place get the entry, those who wait the words alone."""
     mails_to_registered(post).filter(kind=REMINDER).recall()
-    holders, everybody = with_a_place(post), {*post.registrations.active().values_list("email", flat=True)}
+    holders = with_a_place(post)
+    everybody = set(post.registrations.listed().values_list("email", flat=True))
     tell(post, kind, holders, entry, **context)
     tell(post, kind, everybody - holders, **context)
 
 
 def registered(post: Post, rows: list[Registration]) -> None:
-    """They are of one address, those who have a place first."""
-    if rows[0].status == Registration.State.COMING:
+    """Confirm these registrations, which all have the same address."""
+    if any(row.has_place for row in rows):
         tell(post, "registered", [rows[0].email], CONFIRMED)
     else:
         tell(post, "waiting", [rows[0].email], _missed_entry(post, rows[0].email))
@@ -140,11 +141,19 @@ def differences(before: Post, post: Post) -> list[str]:
     found = []
     if before.when != post.when:
         found.append(_("The time has changed. It was: %(before)s") % {"before": before.when})
-    if before.where != post.where:
-        found.append(_("The venue has changed. It was: %(before)s") % {"before": before.where})
-    if post.online_url not in ("", before.online_url):
-        found.append(_("The link to join online has changed."))
+    if before.address != post.address:
+        found.append(_("The venue has changed. It was: %(before)s") % {"before": before.venue or _("Online")})
+    if post.online_url != before.online_url:
+        found.append(_link_change(before, post))
     return found
+
+
+def _link_change(before: Post, post: Post) -> str:
+    if not before.online_url:
+        return _("The link to join online is now available to those who have a place.")
+    if not post.online_url:
+        return _("The earlier link to join online is no longer valid.")
+    return _("The link to join online has changed.")
 
 
 def event_changed(post: Post, before: Post) -> None:

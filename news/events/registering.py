@@ -168,10 +168,13 @@ def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registra
     """
     post.raise_sequence()
     concerned = []
-    if before.is_event and emails.differences(before, post) and not (post.cancelled_at or post.is_over):
-        renew_invitations(post)
-        emails.event_changed(post, before)
-        concerned = list(post.registrations.listed())
+    if before.is_event and not (post.cancelled_at or post.is_over):
+        differences = emails.differences(before, post)
+        if differences or before.terms != post.terms:
+            renew_invitations(post)
+        if differences:
+            emails.event_changed(post, before)
+            concerned = list(post.registrations.listed())
     return concerned, fill_places(post)
 
 

@@ -104,3 +104,13 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     desk.goto(f"/admin/reports/year/?year={start.year}")
     for label, count in (("Renginiai", 1), ("Renginių dalyviai", 4), ("Renginiuose dalyvavę nariai", 2)):
         expect(desk.get_by_role("row", name=f"{label} {count}", exact=True)).to_be_visible()
+
+
+def test_an_end_that_was_typed_stays_when_the_start_is_changed_after_it(person, coordinator):
+    event = factories.event()
+    day = timezone.localdate(event.starts_at) + timedelta(days=7)
+    desk = person(coordinator.email)
+    desk.goto(f"/admin/news/post/{event.pk}/change/")
+    desk.locator("[name=ends_at]").fill(f"{day}T13:00")
+    desk.locator("[name=starts_at]").fill(f"{day}T10:00")
+    assert desk.locator("[name=ends_at]").input_value() == f"{day}T13:00"

@@ -76,12 +76,13 @@ def test_long_names_of_an_account_and_of_the_cluster_leave_the_head_its_room(per
             assert page.locator(".site-head .brand").bounding_box()["height"] <= 56, (path, width)
 
     user = factories.person(first_name="Aleksandra Konstancija", last_name="Vaitkevičiūtė-Paulauskienė")
+    factories.event()  # The menu is at its longest with events.
     page = person(user.email)
     for path in ("/", "/en/"):
-        look(page, path, (992, 1100, 1440))
+        look(page, path, (992, 1136, 1250, 1440))
     name = f"Nebeprisikiškiakopūsteliaujantiesiems skirtas {'labai ilgo pavadinimo ' * 2}klasteris"
     Identity.objects.update(name_lt=name)
-    look(person(), "/", (320, 992, 1280))
+    look(person(), "/", (320, 992, 1136, 1250, 1280))
 
 
 def test_no_choice_of_a_ballot_breaks_its_word(person, applicant, coordinator, founders):

@@ -208,6 +208,14 @@ def test_invitations_that_have_not_left_get_the_corrected_venue(desk):
     )
 
 
+def test_invitations_that_have_not_left_get_the_corrected_last_day(desk):
+    Subscription.objects.choose("ona@example.org", Announcement.NEWS, True, "lt")
+    event = factories.event(last_day=date(2027, 5, 10))
+    mail_new_posts()
+    edit(desk, event, last_day="2027-05-12")
+    assert ["gegužės 12 d." in mail.text.replace("\xa0", " ") for mail in mails("ona")] == [True]
+
+
 def test_registrations_follow_their_person_to_a_new_address():
     event = factories.event(places=3)
     register(event, "ona", "Ona", "Kolegė")
