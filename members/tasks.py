@@ -6,11 +6,12 @@ from allauth.usersessions.models import UserSession
 from celery import shared_task
 from django.contrib.sessions.models import Session
 from django.core.management import call_command
+from django.db.models import Exists, OuterRef, Q
 from django.utils import timezone
 
 from members.desk import steps
 from members.files import left_waiting
-from members.models import AccountChange, LogIn, Upload, User
+from members.models import AccountChange, LogIn, Member, Upload, User
 from members.organisation import confirming
 from members.people import voters
 from members.privacy import erasure
@@ -57,8 +58,16 @@ def forget_log_ins() -> None:
 
 @shared_task
 def forget_account_changes() -> None:
-    """Delete old records of how people changed their log-in: they hold the addresses from before."""
-    AccountChange.objects.filter(changed_at__lt=timezone.now() - AccountChange.KEPT).delete()
+    """Delete old records of how people changed their log-in: they hold the addresses from before.
+
+    An earlier address stays while a member's record names it. It is how the portal knows whose address that is, and so
+    keeps a removed person out.
+    """
+    old = AccountChange.objects.filter(changed_at__lt=timezone.now() - AccountChange.KEPT)
+    naming = Member.objects.filter(
+        Q(contact_email__iexact=OuterRef("old_address")) | Q(email__iexact=OuterRef("old_address"))
+    )
+    old.exclude(Exists(naming), what=AccountChange.What.EMAIL_CHANGED).delete()
 
 
 @shared_task

@@ -8,6 +8,7 @@ from django.utils.translation import gettext
 from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, lead_on, only_for
 from news.calls import answering as calls
 from news.events import answering as events
+from news.events.outsiders import addresses_of_outsiders
 from news.models import Post
 from news.respondents import Respondent, read_token
 
@@ -37,4 +38,5 @@ def may_know(person: Respondent, post: Post) -> bool:
     """Of a post for members only a link shows what its email said, and to nobody else but a guest who is still expected."""
     if not post.members_only or person.member():
         return True
-    return post.is_event and post.registrations.listed().filter(email=person.email).exists()
+    is_expected = post.is_event and post.registrations.listed().filter(email=person.email).exists()
+    return is_expected and person.email not in addresses_of_outsiders(post)

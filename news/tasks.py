@@ -7,7 +7,7 @@ from django.utils import timezone
 
 from news import emails
 from news.calls import emails as call_emails
-from news.events import registering
+from news.events import freeing, registering
 from news.models import Post
 
 FRESH = timedelta(days=7)  # an older post, dated back or imported, is no news
@@ -39,6 +39,12 @@ def mail_new_posts() -> int:
 def remind_of_events() -> None:
     """Remind those who have a place at tomorrow's events."""
     registering.remind()
+
+
+@shared_task
+def free_places_left_over() -> None:
+    """Free the places that people who are out still hold."""
+    freeing.free_places_left_over()
 
 
 @shared_task

@@ -36,6 +36,7 @@ from members.models import (
     YearlyConfirmation,
 )
 from members.organisation.forms import TAGS_MAX, refuse_joining_too_late
+from members.people.shutting_out import contact_replaced
 
 FIELDS = (
     "name", "legal_name", "kind", "company_code", "vat_code", "municipality", "address", "website", "email", "phone",
@@ -168,21 +169,29 @@ class Merge(Step):
         for certificate in revoked(kept, other):
             words = _("Both have a valid certificate: no. %(number)s will be revoked.")
             sentences.append(words % {"number": certificate.number})
+        if "contact_email" in self.fields:
+            sentences.append(
+                _(
+                    "A contact person whose address does not stay loses access, and places at events that admit no guests."
+                )
+            )
         if counts := moved(other):
             sentences.append(" ".join([_("These will move to the remaining member:"), "; ".join(counts)]))
         return Preview(sentences)
 
     def take(self, by: User) -> Any:
         self.preview()
-        merge(self.record, self.other, self.chosen(), by)
-        return self.done
+        consequences = merge(self.record, self.other, self.chosen(), by)
+        return " ".join([str(self.done), *consequences])
 
 
-def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> None:
+def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list[str]:
     """Make `other` a part of `kept`, which gets the `chosen` values and all that referred to the other; all or nothing.
 
-    The caller has locked the tables of members and roles before it read the two, and found no obstacles.
+    The caller has locked the tables of members and roles before it read the two, and found no obstacles. Returns what
+    became of a contact person who did not stay.
     """
+    contacts = [(member.contact_email, member.contact_name) for member in (kept, other)]
     with transaction.atomic():
         # What only one may have goes first. No file is touched: the logo may be the one that stays.
         logo = {"logo": ""} if "logo" in chosen else {}
@@ -217,3 +226,4 @@ def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> None
         kept.save()
         if areas is not None:
             kept.areas.set(areas)
+        return [sentence for address, name in contacts for sentence in contact_replaced(kept, address, name)]

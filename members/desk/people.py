@@ -25,11 +25,12 @@ from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.accounts import lost_factor
 from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
-from members.desk.representatives import RepresentativeInline
+from members.desk.representatives import RepresentativeInline, tell_consequences
 from members.desk.start_page import people_found
 from members.models import ErasureRequest, Member, Representative, User
 from members.people.addresses import may_be_corrected
 from members.people.forms import PersonForm
+from members.people.shutting_out import account_closed
 from members.permissions import signed_in
 from members.privacy.download import data_of
 from members.privacy.erasure import StillNeeded, anonymise, asked_for, effects, obstacles, open_request
@@ -78,7 +79,8 @@ class UserAdmin(DeskAdmin):
         return super().lookups(request) | {"language__exact"}
 
     def lock(self, object_id: str | None) -> None:
-        """The table of roles first: who is changing one may be waiting for this account, to see that it still has its rights."""
+        """The tables first: who is changing a role may be waiting for this account, to see that it still has its rights."""
+        lock_table(Member)  # a removal may clear a contact entry, and members are always locked before roles
         lock_table(Representative)
         super().lock(object_id)
 
@@ -152,7 +154,10 @@ class UserAdmin(DeskAdmin):
         does not come back unnoticed.
         """
         super().save_related(request, form, formsets, change)
+        for formset in formsets:
+            tell_consequences(request, formset.consequences)
         if not form.instance.is_active:
+            tell_consequences(request, account_closed(form.instance))
             form.instance.representations.filter(role=Representative.Role.VOTER).delete()
 
     def change_view(

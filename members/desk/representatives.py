@@ -2,13 +2,14 @@
 
 from typing import Any, ClassVar
 
-from django.contrib import admin
+from django.contrib import admin, messages
 from django.db import models
 from django.http import HttpRequest
 from django.utils.formats import date_format
 from django.utils.timezone import localtime
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.text.cleaning import single_marks
 from cluster_portal.desk.admin import StaffOnly
 from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import Representative
@@ -20,6 +21,12 @@ def may_vote_from(representative: Representative) -> str:
     """When a new voter may vote for the first time; empty for everybody else."""
     until = representative.waits_until
     return date_format(localtime(until), "DATETIME_FORMAT") if until else ""
+
+
+def tell_consequences(request: HttpRequest, sentences: list[str]) -> None:
+    """A record's page has no preview, so it says afterwards what became of those who lost access."""
+    for sentence in sentences:
+        messages.warning(request, single_marks(sentence))
 
 
 class RepresentativeInline(StaffOnly, admin.TabularInline):

@@ -17,6 +17,7 @@ from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.outbox import Letter, MailPreview
 from members import emails
 from members.models import Departure, Member, MembershipStep, Representative, User
+from members.people import shutting_out
 
 Kind, Status = MembershipStep.Kind, Member.Status
 
@@ -49,6 +50,11 @@ class MemberStep(Step):
         self.letters = self.email()
         if not self.letters:
             del self.fields["tells"]
+
+    @property
+    def ends_access(self) -> bool:
+        """Whether the member will not be active afterwards. The preview then names the places that are freed."""
+        return False
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
@@ -85,6 +91,8 @@ class MemberStep(Step):
 
     def preview(self) -> Preview:
         sentences = self.effects(self.record)
+        if self.ends_access:
+            sentences += shutting_out.preview(shutting_out.loss_of_membership(self.record))
         if self.announced:
             about = {
                 "person": self.announced.asked_by,
@@ -163,6 +171,8 @@ class EndOfFounding(MemberStep):
     @classmethod
     def effects(cls, member: Member) -> list[str]:
         count = member.representatives.filter(role=Representative.Role.VOTER).count()
+        staying = member.representatives.exclude(role=Representative.Role.VOTER).values("user")
+        removed = User.objects.filter(representations__member=member).exclude(pk__in=staying)
         lose = ngettext("%(count)d person loses the role of voter.", "%(count)d people lose the role of voter.", count)
         return [
             _("It stays a member, but has no vote on the applications that are put to the vote from now on."),
@@ -171,6 +181,7 @@ class EndOfFounding(MemberStep):
                 "already cast stays."
             ),
             lose % {"count": count} if count else _("Nobody has the role of voter in it."),
+            *(sentence for person in removed for sentence in shutting_out.preview_of_removal(member, person)),
             _("The pages, the directory and the open data no longer name it as a founder."),
             _(
                 "The change is kept in the member’s history with your name; to undo it, make it a founder and choose voters again."
@@ -181,7 +192,8 @@ class EndOfFounding(MemberStep):
     def make(cls, member: Member, day: date) -> None:
         member.is_founder = False
         member.save()
-        member.representatives.filter(role=Representative.Role.VOTER).delete()
+        with shutting_out.removing(member.representatives.all()):
+            member.representatives.filter(role=Representative.Role.VOTER).delete()
 
 
 class Appointment(MemberStep):
@@ -224,6 +236,10 @@ class StatusStep(MemberStep):
 
     sources: ClassVar[tuple[str, ...]]
     status: ClassVar[str]
+
+    @property
+    def ends_access(self) -> bool:
+        return self.status != Status.ACTIVE
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
@@ -330,7 +346,10 @@ def take_step(
             announced.save()
         else:
             step.save()
+            loss = shutting_out.loss_of_membership(locked)  # before the step, which may remove people
             STEPS[kind].make(locked, day)
+            if locked.status != Status.ACTIVE:
+                shutting_out.shut_out(loss)
             if announced:
                 announced.decide(Departure.Outcome.ACCEPTED, by)
                 announced.save()

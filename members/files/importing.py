@@ -18,6 +18,7 @@ from cluster_portal.country.lt.search import key_words
 from members.files.rows import Cells, Line, members_among
 from members.models import Member, MemberAddress
 from members.organisation.forms import refuse_joining_too_late
+from members.people.shutting_out import contact_replaced
 
 BATCH = 200  # rows that one statement writes
 
@@ -208,6 +209,10 @@ class Importer:
         for member in updated:
             member.updated_at = now
         Member.objects.bulk_update(updated, [*columns, "updated_at"], batch_size=BATCH)
+        for effect in self.effects:
+            before = {column: old for column, (old, _new) in effect.changes.items()}
+            name = before.get("contact_name", effect.member.contact_name)
+            contact_replaced(effect.member, before.get("contact_email", ""), name)
 
 
 def refused_day(member: Member, before: dict[str, Any]) -> dict[str, str]:

@@ -12,8 +12,10 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms.editing import SeenForm
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
+from members.people.access_list import listed_access
 from members.people.access_pages import InvitationForm, invite, offer, revoke
 from members.people.roles import is_last_owner, people_of, set_roles
+from members.people.shutting_out import preview_of_removal
 from members.people.voters import left_without_voter
 from members.permissions import acting_for, is_owner, organisations_of, signed_in
 
@@ -103,6 +105,7 @@ def people(request: HttpRequest, slug: str) -> HttpResponse:
         "member": member,
         "organisations": acting_for(person),
         "people": people_of(member),
+        "listed": listed_access(member),
         "decides": decides,
         "edits": organisations_of(person).filter(pk=member.pk).exists(),
         "form": form,
@@ -157,6 +160,7 @@ def remove_person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
         "leaves": leaves,
         "is_last_owner": is_last_owner(member, person),
         "voterless": left_without_voter(member.representatives.filter(user=person).values_list("pk", flat=True)),
+        "consequences": preview_of_removal(member, person),
         "why": why,
     }
     return render(request, "members/people/remove.html", context, status=422 if why else 200)

@@ -22,6 +22,14 @@ def people_with(address: str) -> QuerySet[User]:
     return User.objects.filter(Q(email__iexact=address) | Q(pk__in=confirmed.values("user")))
 
 
+def addresses_ever(user: User) -> set[str]:
+    """The person's confirmed addresses and those that the account had earlier, unless another representative has them now."""
+    confirmed = EmailAddress.objects.filter(user=user, verified=True).values_list("email", flat=True)
+    in_use = Representative.objects.exclude(user=user).values("user__email")
+    earlier = user.account_changes.exclude(old_address__in=in_use).values_list("old_address", flat=True)
+    return {address.lower() for address in (user.email, *confirmed, *earlier)}
+
+
 def release(address: str) -> None:
     """Take the address from the accounts to which it was added and not confirmed: whoever comes with it now may be its owner."""
     EmailAddress.objects.filter(email=address.lower(), verified=False).exclude(user__email=address.lower()).delete()

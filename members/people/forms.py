@@ -13,6 +13,7 @@ from cluster_portal.desk.admin import RecordSelect
 from members.models import Representative, User
 from members.people.addresses import people_with
 from members.people.roles import announcing
+from members.people.shutting_out import removing
 from members.people.voters import ask_about_voters, left_without_voter
 
 
@@ -105,6 +106,7 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
     """The roles on one page: no person votes twice. Those whom a change concerns get the email that members' own changes bring."""
 
     by: ClassVar[User]  # who saves the page
+    consequences: list[str]  # what saving did to those who were removed
 
     def add_fields(self, form: forms.ModelForm, index: int | None) -> None:
         """Each row shows the person or member that was read with it."""
@@ -130,7 +132,8 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
         ask_about_voters(self.data, [one for one in left_without_voter(gone) if one not in founders])
 
     def save(self, commit: bool = True) -> Any:
-        with announcing(Representative.objects.filter(**{self.fk.name: self.instance}), self.by):
+        roles = Representative.objects.filter(**{self.fk.name: self.instance})
+        with announcing(roles, self.by), removing(roles) as self.consequences:
             return super().save(commit)
 
 
@@ -141,7 +144,8 @@ class PersonForm(EditForm):
         labels = {"is_active": _("The account is active")}
         help_texts = {
             "is_active": _(
-                "Without it the person cannot log in, gets no email and loses the role of voter. Nothing else is deleted."
+                "Without it the person cannot log in, gets no email and loses the role of voter. They are no longer a "
+                "member’s contact person, and lose their places at coming events that admit no guests."
             ),
         }
 

@@ -19,6 +19,7 @@ from cluster_portal.desk.permissions import keeps_rights
 from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.models import Member, MemberInvitation, Representative, User
+from members.people.shutting_out import removing
 from members.people.voters import ask_about_voters, left_without_voter, tell_of_changes
 from members.permissions import is_owner
 
@@ -73,6 +74,7 @@ def set_roles(member: Member, person: User, roles: Collection[str], by: User, se
     """Let the person have these roles and no others. `sent` is the page's form, in which somebody may agree to leave a founder
     without a voter. Raises PermissionDenied or ValidationError.
     """
+    lock_table(Member)  # a removal may clear the contact entry, and members are always locked before roles
     lock_table(Representative)
     has = {row.role: row for row in member.representatives.select_for_update().filter(user=person)}
     given, gone = set(roles) - has.keys(), [has[role] for role in has.keys() - set(roles)]
@@ -92,7 +94,8 @@ def set_roles(member: Member, person: User, roles: Collection[str], by: User, se
         ask_about_voters(sent, left_without_voter([row.pk for row in gone]))
     if Role.VOTER in given and (words := MemberInvitation(organisation=member, role=Role.VOTER).obstacle(person)):
         raise ValidationError(words)
-    with announcing(member.representatives.filter(user=person), by):
+    theirs = member.representatives.filter(user=person)
+    with announcing(theirs, by), removing(theirs):
         Representative.objects.filter(pk__in=[row.pk for row in gone]).delete()
         for role in given:
             Representative.objects.create(member=member, user=person, role=role)

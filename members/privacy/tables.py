@@ -24,6 +24,7 @@ from cluster_portal.desk.models import SavedFilter
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import LEAVE_MARK, Content
 from members.models import Member, User
+from members.people import shutting_out
 
 
 @dataclass(frozen=True)
@@ -118,8 +119,17 @@ def erase_from_log(user: User) -> None:
 
 
 def clear_contact(user: User) -> None:
-    contact = Member.objects.filter(addressed("contact_email")(user))
-    contact.update(contact_name="", contact_email="", contact_phone="")
+    """The public email goes too: once the account is erased, nothing shows that it belongs to somebody who is out."""
+    shutting_out.clear_contact(shutting_out.with_contact_person(user))
+    Member.objects.filter(addressed("email")(user)).update(email="")
+
+
+def _contact_effects(user: User) -> list[str]:
+    words = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
+    return [
+        *(shutting_out.contact_cleared(member) for member in shutting_out.with_contact_person(user)),
+        *(words % {"member": member} for member in Member.objects.filter(addressed("email")(user))),
+    ]
 
 
 def invited(user: User) -> Q:
@@ -153,7 +163,11 @@ TABLES = [
     Kept("voting_right_history", "members.VoterEvent", _("History of your right to vote"), "pgh_created_at pgh_label member__name votes_from", stays=RECORD),
     Kept("invitations", "members.MemberInvitation", _("Invitations to act for members"), "invited_at organisation__name role email accepted_at revoked_at", invited),
     Kept("access_requests", "members.MemberAccessRequest", _("Your requests for access to members"), "asked_at asked_for message answered_at role", "person"),
-    Kept("contact_of_members", "members.Member", _("Members whose contact person you are"), "name contact_name contact_email contact_phone", addressed("contact_email"), erase=clear_contact),
+    Kept(
+        "contact_of_members", "members.Member", _("Members whose contact person you are"),
+        "name contact_name contact_email contact_phone", addressed("contact_email"),
+        erase=clear_contact, effects=_contact_effects,
+    ),
     Kept(
         "emails", "mail.OutgoingMail", _("Emails to you"), "created_at sent_at status to subject text", addressed("to"),
         # Without a code or a link that opens the account to whoever has the file, and without the link to unsubscribe

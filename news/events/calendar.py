@@ -16,8 +16,11 @@ CONFIRMED, CANCELLED = "CONFIRMED", "CANCELLED"
 
 
 def for_attendee(post: Post, status: str) -> bytes:
-    """With the link to join. It is published, and no REQUEST: a mail program would offer to decline, and the portal never hear of it."""
-    event = entry(post, status, post.online_url)
+    """With the link to join, unless it is cancelled.
+
+    It is published, and no REQUEST: a mail program would offer to decline, and the portal never hear of it.
+    """
+    event = entry(post, status, "" if status == CANCELLED else post.online_url)
     event.DTSTAMP = timezone.now()
     return calendar_of([event], method="CANCEL" if status == CANCELLED else "PUBLISH")
 

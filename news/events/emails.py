@@ -18,6 +18,7 @@ from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail, OutgoingM
 from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails
 from news.emails import UNCONFIRMED_REGISTRATION
 from news.events.calendar import CANCELLED, CONFIRMED, for_attendee
+from news.events.outsiders import addresses_of_outsiders
 from news.models import Post, Registration
 from news.respondents import Respondent
 
@@ -57,7 +58,7 @@ def by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
 
 def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key: str = "", **context: Any) -> None:
     """Each gets their own link, and the people whom they have named. `entry`: the status of the calendar's entry that is attached."""
-    people = by_address(post.registrations.filter(email__in=addresses))
+    people = by_address(post.registrations.filter(email__in={*addresses} - addresses_of_outsiders(post)))
     if not people:
         return
     if entry:
@@ -127,6 +128,13 @@ def registration_cancelled(post: Post, row: Registration) -> None:
         mails_to_registered(post).filter(to=row.email).exclude(kind__in=_NEVER_REPLACED).recall()
     entry = CANCELLED if was_last else _missed_entry(post, row.email)
     tell(post, "registration_cancelled", [row.email], entry, name=row.name)
+
+
+def places_withdrawn(post: Post, rows: list[Registration]) -> None:
+    """Tell those who are out, so that they do not come in vain. `rows` are as they were before they were cancelled."""
+    for address, theirs in by_address(rows).items():
+        entry = CANCELLED if any(row.has_place for row in theirs) else ""
+        tell(post, "place_withdrawn", [address], entry, names=", ".join(row.name for row in theirs))
 
 
 def reminder(post: Post, addresses: set[str]) -> None:

@@ -65,6 +65,10 @@ KINDS = [
         "registration_cancelled", _("Event: a registration is cancelled"), OWN_PAGE,
         given("name", _("whose registration it was"), "Ona Onaitė", "name"),
     ),
+    kind(
+        "place_withdrawn", _("Event: a registration is cancelled, because the person no longer represents a member"),
+        given("names", _("whose registration it was"), "Ona Onaitė", "names"),
+    ),
     kind("event_reminder", _("Event: the reminder on the day before"), *OF_REGISTERED),
     kind(
         "event_changed", _("Event: another time or venue"), *OF_REGISTERED,

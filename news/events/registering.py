@@ -10,11 +10,13 @@ from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.steps import StepRefused
 from members.people.represented import represented_by
 from news.emails import recall, renew_invitations
 from news.events import emails
 from news.events.namesakes import find_namesake, is_same_name
+from news.events.outsiders import registrations_of_outsiders
 from news.models import Post, Registration
 from news.respondents import Respondent
 
@@ -57,6 +59,7 @@ def register(
 
     Somebody who is on the list already keeps that registration and gets no second one. Raises RegistrationRefused.
     """
+    lock_for_share(represented_by(person.email))  # before the post, in the order in which a loss of access locks them
     post = locked(post.pk)
     if post.is_hidden or not post.is_event:
         raise RegistrationRefused(_("This event is no longer announced."))
@@ -124,9 +127,14 @@ def enter(post: Post, rows: list[Registration]) -> list[Registration]:
     return rows
 
 
+def in_line(post: Post) -> QuerySet[Registration]:
+    """Those on the waiting list who can be given a place, in their order."""
+    return post.registrations.waiting().exclude(pk__in=[row.pk for row in registrations_of_outsiders(post)])
+
+
 def fill_places(post: Post) -> list[Registration]:
     """Give the free places to those who have waited longest, and tell them; returns them. The caller holds the post."""
-    next_ones = list(post.registrations.waiting()[: post.free_places()]) if post.is_ahead else []
+    next_ones = list(in_line(post)[: post.free_places()]) if post.is_ahead else []
     set_status(next_ones, State.COMING)
     emails.moved_up(post, next_ones)
     return next_ones

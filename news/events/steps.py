@@ -15,6 +15,7 @@ from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.outbox import Recipient, forget_mails, willing
 from members.models import Member, User
 from news.events import emails, registering
+from news.events.outsiders import registrations_of_outsiders
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH, RegistrationQuerySet
 from news.respondents import Respondent
@@ -95,7 +96,7 @@ class RegistrationStep(EventStep):
     def successor(self, row: Registration) -> list[str]:
         """Who gets the place that this one gives up."""
         is_passed_on = self.record.is_ahead and row.status == Registration.State.COMING
-        first = list(self.record.registrations.waiting()[:1]) if is_passed_on else []
+        first = list(registering.in_line(self.record)[:1]) if is_passed_on else []
         words = gettext("The place goes to %(name)s, who is first on the waiting list.")
         return [words % {"name": one} for one in first] + unreachable(first)
 
@@ -104,12 +105,12 @@ class GivePlace(RegistrationStep):
     title = _("Give an extra place")
 
     def preview(self) -> Preview:
-        row = self.row(self.record.registrations.waiting())
+        row = self.row(registering.in_line(self.record))
         sentence = gettext("The event gets one more place, and it goes to %(name)s.") % {"name": row}
         return Preview([sentence, *unreachable([row])], recipients([row]))
 
     def take(self, by: User) -> str:
-        row = self.row(self.record.registrations.waiting())
+        row = self.row(registering.in_line(self.record))
         registering.give_extra_place(self.record, row)
         return gettext("Given a place: %(names)s.") % {"names": row}
 
@@ -177,13 +178,17 @@ class WriteToAttendees(WriteToRespondents):
         words = _(
             "The subject is the event’s title. Everybody gets an email of their own, with the text as you write it."
         )
-        rows = self.record.registrations.participants()
+        rows = self._addressed().participants()
         return Preview([words, *unreachable(rows)], recipients(rows))
 
     def take(self, by: User) -> str:
-        rows = self.record.registrations
+        rows = self._addressed()
         people = recipients(rows.listed() if self.cleaned_data.get("to_waiting") else rows.participants())
         return self.send(people, "news/emails/event_message", emails.key_of(self.record))
+
+    def _addressed(self) -> RegistrationQuerySet:
+        outsiders = [row.pk for row in registrations_of_outsiders(self.record)]
+        return self.record.registrations.exclude(pk__in=outsiders)
 
 
 class CancelEvent(EventStep):
