@@ -5,29 +5,26 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from hashlib import sha256
-from inspect import signature
 from pathlib import Path
 from typing import Any
 
-from django.apps import apps
 from django.conf import settings
 from django.core.management import BaseCommand, get_commands, load_command_class
 from django.urls import Resolver404, URLResolver, get_resolver, resolve
 from django.utils import translation
 from ninja import NinjaAPI
 
-from applications import exceptions
 from applications.ballot.forms import BallotForm
 from applications.form.filling import ConsentForm
 from applications.form.forms import SECTION_FORMS
-from applications.workflow.transitions import VERBS
 from cluster_portal.base.environment import WANTED
 from cluster_portal.identity.cluster_file import TABLES
 from cluster_portal.pages.api import api
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
+from tests.released import python_interface
+from tests.released.python_interface import OURS, is_ours
 
 ROOT = Path(__file__).resolve().parents[2]
-OURS = ("applications", "cluster_portal", "members", "news")
 FILE = Path(__file__).with_name("surface.txt")
 # What stands for an argument of an address where “1” is none that it takes
 ARGUMENTS = {"app_label": "members", "version": 8 * "0", "primary": 6 * "0", "signal": 6 * "0"}
@@ -45,7 +42,15 @@ def released() -> list[str]:
 def gone() -> list[str]:
     """What was released and is there no more."""
     there = surface()
-    return [line for line in released() if line not in there and not leads_on(line.removeprefix("address "))]
+    return [line for line in released() if line not in there and not _has_moved(line)]
+
+
+def _has_moved(line: str) -> bool:
+    """Whether the old name still works, as a redirect or a wrapper."""
+    kind, _space, name = line.partition(" ")
+    if kind == "address":
+        return leads_on(name)
+    return kind in ("function", "model", "refusal", "verb") and python_interface.is_importable(name)
 
 
 def leads_on(address: str) -> bool:
@@ -120,30 +125,6 @@ def options(said: str) -> set[str]:
     return set(re.findall(r"^  (?:-\w, )?(--[\w-]+|\w+)(?=[ \n])", said, re.M))
 
 
-def models() -> Iterator[str]:
-    """By the path that each is imported by; the fields of those that people fill."""
-    for app in (config for config in apps.get_app_configs() if is_ours(config.name)):
-        yield from (f"{app.name}.models.{name}" for name in getattr(app.models_module, "__all__", ()))
-        for model in app.get_models():
-            if getattr(app.models_module, model.__name__, None) is model and not hasattr(model, "pgh_tracked_model"):
-                path = f"{app.name}.models.{model.__name__}"
-                fields = () if path.startswith("cluster_portal") else model._meta.get_fields()
-                yield from (path, *(f"{path}.{field.name}" for field in fields if not field.auto_created))
-
-
-def verbs() -> Iterator[str]:
-    for name, verb in VERBS.items():
-        path = f"{verb.act.__module__}.{name}"
-        yield from (path, *(f"{path} {argument}" for argument in signature(verb.act).parameters))
-
-
-def refusals() -> Iterator[str]:
-    """What those who call a verb catch."""
-    for name, value in vars(exceptions).items():
-        if isinstance(value, type) and issubclass(value, exceptions.Refused):
-            yield f"{exceptions.__name__}.{name}"
-
-
 def migrations() -> Iterator[str]:
     """With the SQL that they read, and not what is written after each `migrate`."""
     for folder in OURS:
@@ -152,21 +133,20 @@ def migrations() -> Iterator[str]:
                 yield f"{path.relative_to(ROOT)} {sha256(path.read_bytes()).hexdigest()}"
 
 
-def is_ours(app: str) -> bool:
-    return app.partition(".")[0] in OURS
-
-
 KINDS = {
     "address": paths,
     "api": of_api,
     "cluster-file": cluster_file,
     "command": commands,
     "csv": lambda: (*CSV_COLUMNS, *PRIVATE_COLUMNS),
+    "email": python_interface.emails,
     "environment": lambda: WANTED,
     "field": form_fields,
+    "function": python_interface.functions,
     "make": lambda: re.findall(r"^([a-z]+):.*## ", (ROOT / "Makefile").read_text(), re.M),
     "migration": migrations,
-    "model": models,
-    "refusal": refusals,
-    "verb": verbs,
+    "model": python_interface.models,
+    "refusal": python_interface.refusals,
+    "task": python_interface.tasks,
+    "verb": python_interface.verbs,
 }

@@ -3,6 +3,7 @@
 import json
 import lzma
 import re
+from collections import Counter
 from collections.abc import Iterator
 from hashlib import sha256
 from pathlib import Path
@@ -16,7 +17,7 @@ from django.utils import translation
 from applications.minutes_words import words_of
 from applications.models import Minutes
 from cluster_portal.base.requests.emailed_links import NOT_VALID
-from cluster_portal.mail.models import Content
+from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.operations.backup import restoring
 from cluster_portal.operations.backup.archive import DUMP, checked
 from cluster_portal.operations.backup.database import postgres_major
@@ -25,6 +26,10 @@ from cluster_portal.operations.checks import CHECKS, OF_DATABASE, findings, work
 from cluster_portal.operations.checks.finding import State
 from members.accounts.second_factor import SecondFactorAdapter
 from members.models import User
+from news.calls import emails as call_emails
+from news.emails import mails_about
+from news.events.emails import mails_to_registered
+from news.models import Post
 from tests.operations.restorable import restorable
 
 ARCHIVES = sorted(Path(__file__).parent.glob("*.tar.xz"))
@@ -38,8 +43,8 @@ EMPTY = {
     "base_restoredcopy": "only a restored portal has a row",
     "mail_stoppage": "only while the mail server takes nothing",
 }
-# Who reads what at which address
-PAGES = {
+# Who reads what at which URL. These pages show the texts on any day, also after an event or a call has ended.
+PAGES_1_0_0 = {
     "nobody": {
         "/": ["Žaliosios dangos (pavyzdys)", "Klasterio diena gamykloje"],
         "/en/": ["Production Innovation Valley cluster", "The cluster’s day at a factory"],
@@ -63,6 +68,25 @@ PAGES = {
         "/admin/members/member/?q=beržo+detalės": ["Beržo mechanika (pavyzdys)", "Beržo detalės (pavyzdys)"],
     },
 }
+PICTURE = "/media/news/594e800916aa4ac5-1200x600.webp"
+FILE = "/naujienos/failai/1/"
+FOR_MEMBERS = "/naujienos/nariu-susirinkimo-protokolas/"
+PAGES_1_1_0 = {
+    "nobody": {
+        "/naujienos/suvirinimo-mokymai/": ["Mokysimės virinti aliuminį.", "Kaunas, Gamyklos g. 1"],
+        "/en/news/suvirinimo-mokymai/": ["Welding training", "We will weld aluminium."],
+        "/naujienos/bendras-stendas/": ["Ieškome partnerių bendram stendui."],
+    },
+    "member": {
+        FOR_MEMBERS: ["<strong>bendro stendo</strong>", PICTURE, "Susirinkimo salė", FILE, "Posėdžio protokolas.pdf"],
+        "/naujienos/bendras-stendas/": ["Galime pagaminti stendo rėmą."],
+    },
+    "coordinator": {
+        "/admin/news/post/7/change/": ["Rūta Žilė", "Ona Liepaitė", "Mary Smith", "Example Ltd", "Petras Klevas"],
+        "/admin/news/post/9/change/": ["Atvešime gaminių pavyzdžių.", "Skambino: prisidės įrankiais."],
+    },
+}
+PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0}
 
 
 def contents() -> dict[str, list[dict]]:
@@ -81,14 +105,17 @@ def lost(before: list[dict], now: list[dict]) -> list[dict]:
     return [row for row in before if row not in there]
 
 
-def lacking() -> Iterator[str]:
+def _client_of(person: str) -> Client:
+    client = Client()
+    if person != "nobody":
+        client.force_login(User.objects.get(email=f"{person}@example.org"), "django.contrib.auth.backends.ModelBackend")
+    return client
+
+
+def lacking(version: str) -> Iterator[str]:
     """What people no longer read."""
-    for person, pages in PAGES.items():
-        client = Client()
-        if person != "nobody":
-            client.force_login(
-                User.objects.get(email=f"{person}@example.org"), "django.contrib.auth.backends.ModelBackend"
-            )
+    for person, pages in PAGES[version].items():
+        client = _client_of(person)
         for path, words in pages.items():
             page = client.get(path, follow=True).content.decode()
             yield from (f"{path}: {text}" for text in words if text not in page)
@@ -106,8 +133,29 @@ def refused_links() -> Iterator[str]:
                 yield path
 
 
+def _check_what_came_with_1_1_0() -> None:
+    """The waiting list keeps its order, members' files stay theirs, and the emails are found by their event or call."""
+    event = Post.objects.get(slug="suvirinimo-mokymai")
+    assert [row.name for row in event.registrations.coming()] == ["Rūta Žilė", "Ona Liepaitė"]
+    assert [row.name for row in event.registrations.waiting()] == ["Mary Smith", "Petras Klevas"]
+
+    member = _client_of("member")
+    assert member.get(PICTURE).getvalue().startswith(b"RIFF")
+    assert member.get(FILE).getvalue().startswith(b"%PDF")
+    outsider = _client_of("applicant")
+    assert [outsider.get(path).status_code for path in (FOR_MEMBERS, PICTURE, FILE)] == [404, 404, 404]
+
+    call = Post.objects.get(slug="bendras-stendas")
+    to_interested = OutgoingMail.objects.filter(series=call_emails.key_of(call))
+    assert Counter(mail.status for mail in mails_about(event)) == {"sent": 8}
+    assert Counter(mail.status for mail in mails_about(call)) == {"sent": 8}
+    assert Counter(mail.status for mail in mails_to_registered(event)) == {"sent": 3, "queued": 5}
+    assert Counter(mail.status for mail in to_interested) == {"sent": 3, "queued": 3}
+
+
 @pytest.mark.parametrize("released", ARCHIVES, ids=lambda path: path.name)
 def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tmp_path, monkeypatch):
+    version = released.name.removesuffix(".tar.xz")
     archive, before, load = tmp_path / "released.tar", {}, restoring.load
     archive.write_bytes(lzma.decompress(released.read_bytes()))
     with archive.open("rb") as file:
@@ -129,7 +177,9 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             files = {name: sha256(uploads().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP}
             assert files == {name: manifest.parts[name][1] for name in files}
-            assert [*lacking(), *refused_links()] == []
+            assert [*lacking(version), *refused_links()] == []
+            if version != "1.0.0":  # Each archive is made from the one before it.
+                _check_what_came_with_1_1_0()
             assert all(
                 words_of(minutes, "lt") for minutes in Minutes.objects.all()
             )  # as an admission writes them again

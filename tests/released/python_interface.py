@@ -1,0 +1,145 @@
+"""The public Python interface, as lines of the surface: an import path, or a path and the name of one argument."""
+
+from collections.abc import Iterator
+from functools import partialmethod
+from inspect import Parameter, getattr_static, isfunction, ismethod, signature
+from pkgutil import resolve_name
+
+from django.apps import apps
+from django.db.models import Choices, Manager, Model
+from django.db.models.fields.related_descriptors import ForeignKeyDeferredAttribute
+
+from applications import exceptions
+from applications.workflow.transitions import VERBS, Verb
+from cluster_portal.celery import app as celery
+from cluster_portal.mail.kinds import KINDS
+
+OURS = ("applications", "cluster_portal", "members", "news")
+# The public functions and classes that are neither models nor verbs. Add whatever docs/ tell a programmer to use.
+FUNCTIONS = {
+    "applications.desk.steps": ["ApplicationStep"],
+    "applications.workflow.transitions": ["verb"],
+    "cluster_portal.base.forms.editing": ["EditForm"],
+    "cluster_portal.base.text.bilingual": ["Bilingual"],
+    "cluster_portal.base.text.cleaning": ["AddressField", "LineField", "LongTextField", "WebsiteField"],
+    "cluster_portal.base.uploads.files": ["RowFileField", "RowImageField"],
+    "cluster_portal.desk.admin": ["DeskAdmin.log_done"],
+    "cluster_portal.desk.permissions": ["keeps_rights", "works_on"],
+    "cluster_portal.desk.rows": ["Source"],
+    "cluster_portal.desk.start_page": ["Item", "Part"],
+    "cluster_portal.desk.steps": ["Preview", "Step", "Step.obstacle", "Step.preview", "Step.take", "StepRefused"],
+    "cluster_portal.identity.current": ["identity"],
+    "cluster_portal.mail.kinds": ["EmailKind", "Placeholder"],
+    "cluster_portal.mail.outbox": ["AttachedFile", "AttachedPdf", "Recipient", "queue_mails"],
+    "cluster_portal.page_cache.pages": ["public_page"],
+    "members.desk.steps": ["MemberStep"],
+    "news.events.registering": ["RegistrationRefused", "call_off", "cancel", "register"],
+    "news.publishing": ["publish", "take_back"],
+    "news.respondents": ["Respondent"],
+}
+
+
+def is_ours(module: str) -> bool:
+    return module.partition(".")[0] in OURS
+
+
+def is_importable(name: str) -> bool:
+    """Whether the path can be imported and takes the argument, if one follows it. A wrapper of what has moved counts."""
+    path, _space, argument = name.partition(" ")
+    try:
+        found = resolve_name(path)
+    except (AttributeError, ImportError):
+        return False
+    return not argument or argument in _arguments(found)
+
+
+def models() -> Iterator[str]:
+    """Yield every model by its path in the app's `models`, with its fields, attributes and manager methods."""
+    for app in apps.get_app_configs():
+        if not is_ours(app.name):
+            continue
+        exported = getattr(app.models_module, "__all__", ())
+        for name in {*exported, *(model.__name__ for model in app.get_models())}:
+            path = f"{app.name}.models.{name}"
+            if is_importable(path):
+                yield from _of_model(path, resolve_name(path))
+
+
+def verbs() -> Iterator[str]:
+    for name, verb in VERBS.items():
+        yield from _with_arguments(f"{verb.act.__module__}.{name}", verb)
+
+
+def refusals() -> Iterator[str]:
+    """Yield the exceptions that the caller of a verb catches."""
+    for name, value in vars(exceptions).items():
+        if isinstance(value, type) and issubclass(value, exceptions.Refused):
+            yield from _with_arguments(f"{exceptions.__name__}.{name}", value)
+
+
+def functions() -> Iterator[str]:
+    for module, names in FUNCTIONS.items():
+        for name in names:
+            yield from _with_arguments(f"{module}.{name}", resolve_name(f"{module}.{name}"))
+
+
+def tasks() -> Iterator[str]:
+    """Yield the names of Celery's tasks. A message that was queued before an upgrade calls its task by name."""
+    celery.loader.import_default_modules()
+    for name, task in celery.tasks.items():
+        if is_ours(name):
+            yield from _with_arguments(name, task.run)
+
+
+def emails() -> Iterator[str]:
+    """Yield the kinds of email with their placeholders, which the coordinator's own texts may use."""
+    for template, kind in KINDS.items():
+        yield template
+        yield from (f"{template} {placeholder.name}" for placeholder in kind.placeholders)
+
+
+def _of_model(path: str, value: object) -> Iterator[str]:
+    """Yield the lines of a model, or of another name that its package exports."""
+    yield from _of_attribute(path, value)
+    if isinstance(value, type) and issubclass(value, Model):
+        for name in _own_names(value):
+            # An abstract model refuses to give its manager, so the attribute may be missing.
+            if hasattr(value, name):
+                yield from _of_attribute(f"{path}.{name}", getattr(value, name))
+
+
+def _of_attribute(path: str, value: object) -> Iterator[str]:
+    yield from _with_arguments(path, value)
+    if isinstance(value, type) and issubclass(value, Choices):
+        yield from (f"{path}.{choice.name}" for choice in value)
+    if isinstance(value, Manager):
+        for name in _own_names(type(value)) | _own_names(type(value.all())):
+            if hasattr(value, name):
+                yield from _with_arguments(f"{path}.{name}", getattr(value, name))
+
+
+def _own_names(cls: type) -> set[str]:
+    """Return the public attributes that our code gives the class, without those that Django and pghistory derive."""
+    names = {name for base in cls.__mro__ if is_ours(base.__module__) for name in vars(base)}
+    names -= {"DoesNotExist", "Meta", "MultipleObjectsReturned"}
+    derived = partialmethod | ForeignKeyDeferredAttribute
+    public = {name for name in names if not name.startswith(("_", "pgh_event_model"))}
+    return {name for name in public if not isinstance(getattr_static(cls, name), derived)}
+
+
+def _with_arguments(path: str, value: object) -> Iterator[str]:
+    yield path
+    yield from (f"{path} {argument}" for argument in _arguments(value))
+
+
+def _arguments(value: object) -> list[str]:
+    """Return the names of the arguments of a function, a verb or a class. Other values have none."""
+    if isinstance(value, Verb):
+        return _arguments(value.act)
+    if isinstance(value, type):
+        # A named tuple takes its arguments in `__new__`. The constructors of other packages are not ours to keep.
+        return list(getattr(value, "_fields", _arguments(getattr_static(value, "__init__"))))
+    if not (isfunction(value) or ismethod(value)) or not is_ours(value.__module__):
+        return []
+    unnamed = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
+    return [name for name, of in signature(value).parameters.items() if name != "self" and of.kind not in unnamed]
