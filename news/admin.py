@@ -120,7 +120,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         if post.is_call and post.takes_answers:
             return gettext("Answers until %(day)s") % {"day": short_date(post.answer_by)}
         if post.is_call:
-            return Truncator(post.outcome).chars(80) or gettext("The call is closed")
+            return Truncator(post.outcome).chars(80) or gettext("The partner search is closed")
         return (pgettext("event", "Cancelled") if post.cancelled_at else post.starts_at) if post.is_event else None
 
     def view_on_site(self, post: Post) -> str | None:

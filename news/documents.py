@@ -5,11 +5,11 @@ from typing import Any
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
-from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
 from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, checked
@@ -48,7 +48,7 @@ class DocumentsField(forms.FileField):
 
 def as_choice(file: Document) -> SafeString:
     """With its time, which tells a corrected file from the old one of that name."""
-    moment = f"{timezone.localtime(file.uploaded_at):%Y-%m-%d %H:%M}"
+    moment = short_date(file.uploaded_at)
     return format_html('<span><a href="{}">{}</a> <small>{}</small></span>', file.get_absolute_url(), file.name, moment)
 
 

@@ -25,7 +25,7 @@ def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
         return render(request, NOTHING, {"why": NOT_VALID if token else OPEN_AGAIN, "typed": typed}, status=404)
     post = Post.objects.live().events_and_calls().filter(pk=key).first()
     if post is None or not may_know(person, post):
-        why = gettext("This event or call is no longer announced.")
+        why = gettext("This event or partner search is no longer announced.")
         return render(request, NOTHING, {"why": why, "typed": typed}, status=410)
     if account := person.account():
         only_for(account, request, typed)

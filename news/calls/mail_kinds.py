@@ -10,7 +10,7 @@ from cluster_portal.mail.models import Announcement
 from members.mail_kinds import given
 from news.mail_kinds import EXAMPLE, LINK, SUMMARY, page
 
-ANSWERED = _("You received this email because your organisation answered this call.")
+ANSWERED = _("You received this email because your organisation responded to this partner search.")
 
 
 def offers(context: Context) -> str:

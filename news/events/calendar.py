@@ -57,7 +57,7 @@ def _title(post: Post, status: str) -> str:
 
 def last_day(post: Post) -> icalendar.Event:
     """Of a call: a whole day, on which nobody is busy because of it."""
-    words = _("Last day to answer: %(title)s") if post.takes_answers else _("The call is closed: %(title)s")
+    words = _("Last day to answer: %(title)s") if post.takes_answers else _("The partner search is closed: %(title)s")
     day = post.answer_by
     return about(
         post, dtstart=day, dtend=day + timedelta(days=1), summary=words % {"title": post.title}, transp="TRANSPARENT"
