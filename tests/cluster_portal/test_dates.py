@@ -1,5 +1,6 @@
 """Days that cannot be are refused wherever one is entered."""
 
+import re
 from datetime import UTC, date, datetime, timedelta
 
 import pytest
@@ -73,3 +74,10 @@ def test_no_line_of_a_sentence_ends_within_a_moment():
 )
 def test_a_time_element_gets_a_value_that_html_allows(moment, written):
     assert Template("{% load days %}{{ moment|iso_time }}").render(Context({"moment": moment})) == written
+
+
+def test_no_template_writes_a_time_with_decimals(settings):
+    """HTML allows three decimals, and both `date:"c"` and `isoformat` write six."""
+    with_decimals = re.compile(r"""date:["']c["']|datetime="[^>]*isoformat""")
+    templates = (settings.BASE_DIR / "templates").rglob("*.html")
+    assert [path.name for path in templates if with_decimals.search(path.read_text())] == []

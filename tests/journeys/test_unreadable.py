@@ -19,7 +19,7 @@ def test_a_half_typed_date_stops_the_form_until_it_is_corrected(person, coordina
     last_day = desk.locator("[name=last_day]")
     last_day.press_sequentially("02")
     save = desk.get_by_role("button", name="Išsaugoti", exact=True)
-    save.click()
+    save.press("Enter")
     expect(last_day).to_be_focused()
     expect(desk.get_by_role("alert")).to_contain_text("Data įvesta ne visa")
     assert faults(desk) == []
@@ -27,6 +27,6 @@ def test_a_half_typed_date_stops_the_form_until_it_is_corrected(person, coordina
 
     last_day.fill(str(timezone.localdate(post.starts_at)))
     expect(desk.get_by_role("alert")).to_have_count(0)
-    save.click()
+    save.press("Enter")
     expect(desk.locator(".messagelist")).to_be_visible()
     assert Post.objects.get().last_day == timezone.localdate(post.starts_at)

@@ -152,6 +152,12 @@ def test_a_kept_file_expires_and_the_form_is_not_saved_without_it(desk, post):
     assert "a.pdf: Anksčiau pasirinktas failas nebesaugomas" in sent_again(desk, post, refused, title_lt="A").text
 
 
+def test_kept_files_count_towards_the_files_of_one_request(desk, post, settings):
+    refused = edit(desk, post, title_lt="", new_files=[pdf("a"), pdf("b")])
+    settings.DATA_UPLOAD_MAX_NUMBER_FILES = 1
+    assert sent_again(desk, post, refused, title_lt="A").status_code == 400
+
+
 def test_a_file_over_the_limit_needs_the_place_of_another(desk, post, settings):
     settings.ATTACHMENTS_MAX = 1
     old = factories.document(post)

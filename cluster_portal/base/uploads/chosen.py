@@ -12,7 +12,8 @@ from io import BytesIO
 from typing import Any, NamedTuple, NoReturn
 
 from django import forms
-from django.core.exceptions import ValidationError
+from django.conf import settings
+from django.core.exceptions import TooManyFilesSent, ValidationError
 from django.core.files.base import File
 from django.core.files.uploadedfile import SimpleUploadedFile, UploadedFile
 from django.http import HttpRequest
@@ -73,9 +74,13 @@ class ChosenFilesMiddleware(MiddlewareMixin):
     """Puts the files that a form has kept into `request.FILES`, so that no view needs to know of them."""
 
     def process_request(self, request: HttpRequest) -> None:
-        for name in request.POST:
-            if name.endswith("-kept") and request.user.is_authenticated:
-                _restore(request, name.removesuffix("-kept"))
+        tokens = {name: values for name, values in request.POST.lists() if name.endswith("-kept")}
+        if not tokens or not request.user.is_authenticated:
+            return
+        if sum(map(len, tokens.values())) > settings.DATA_UPLOAD_MAX_NUMBER_FILES:
+            raise TooManyFilesSent("Too many kept files.")  # Each one would be loaded into memory.
+        for name in tokens:
+            _restore(request, name.removesuffix("-kept"))
 
 
 def _restore(request: HttpRequest, field: str) -> None:
