@@ -7,7 +7,7 @@ import html
 import re
 from collections.abc import Sequence
 from functools import partial
-from typing import IO
+from io import BytesIO
 
 from django.core.files.uploadedfile import UploadedFile
 from django.http import HttpRequest, QueryDict
@@ -26,10 +26,10 @@ def with_extension(name: str, extensions: Sequence[str]) -> str:
     """The name with one of the extensions that fit its content: its own if that is among them, otherwise the first."""
     extension = extensions[0]
     stem = clean_line(name)
-    if own := _EXTENSION.search(stem):
-        stem = stem[: own.start()]
-        if own[1].lower() in extensions:
-            extension = own[1]
+    if typed := _EXTENSION.search(stem):
+        stem = stem[: typed.start()]
+        if typed[1].lower() in extensions:
+            extension = typed[1]
     stem = stem[:_STEM_MAX].lstrip(". ").rstrip()
     return f"{stem or 'file'}.{extension}"
 
@@ -46,7 +46,7 @@ class _Parser(MultiPartParser):
 
 
 def _parse(
-    request: HttpRequest, meta: dict[str, str], body: IO[bytes]
+    request: HttpRequest, meta: dict[str, str], body: BytesIO | HttpRequest
 ) -> tuple[QueryDict, MultiValueDict[str, UploadedFile]]:
     return _Parser(meta, body, request.upload_handlers, request.encoding).parse()
 
