@@ -11,9 +11,10 @@ from dataclasses import dataclass
 
 from django.db.models import QuerySet
 from django.db.models.functions import Lower
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from members.models import Member, Representative, User
+from members.models import Member, MemberInvitation, Representative, User
 from members.people.addresses import addresses_ever
 from members.people.represented import represented_by
 
@@ -74,7 +75,11 @@ def _person_removed(member: Member, person: User) -> list[str]:
     """Clear the contact entry of a person who no longer acts for the member, and shut them out. Returns what was done."""
     sentences = preview_of_removal(member, person)
     clear_contact(with_contact_person(person).filter(pk=member.pk))
-    shut_out(loss_of_person(member, person))
+    loss = loss_of_person(member, person)
+    # An invitation from before the removal would let the person back in.
+    invitations = MemberInvitation.objects.filter(organisation=member, accepted_at=None, revoked_at=None)
+    invitations.alias(address=Lower("email")).filter(address__in=loss.addresses).update(revoked_at=timezone.now())
+    shut_out(loss)
     return sentences
 
 
