@@ -1,4 +1,4 @@
-"""What applications tell of a member: by which decision it was admitted, and whether it can be merged with another."""
+"""What applications tell of a member: by which decision it was admitted, and whether it can be merged or removed."""
 
 from django.db.models import F
 from django.utils import timezone
@@ -41,3 +41,15 @@ def obstacle(kept: Member, other: Member) -> str:
     if Ballot.objects.filter(entitled=kept):
         return _("Both are founders with recorded votes, so they cannot be merged. End the membership of one instead.")
     return _("“%(name)s” has votes on record: let it be the one that stays.") % {"name": other}
+
+
+def why_no_mistake(member: Member) -> str:
+    """Return why the member cannot have been entered by mistake, or an empty string.
+
+    A merge moves the applications to the record that stays, so this holds for that record too.
+    """
+    if Application.objects.filter(member=member, status=Status.ADMITTED).exists():
+        return _("It was admitted by its application, so it is no mistake. If it has left, end its membership instead.")
+    if Ballot.objects.filter(entitled=member).exists():
+        return _("It was a founder during a vote, so it is no mistake. If it has left, end its membership instead.")
+    return ""

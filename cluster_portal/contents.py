@@ -38,6 +38,7 @@ import members.desk.colleagues
 import members.desk.log
 import members.desk.mailings
 import members.desk.merging
+import members.desk.mistakes
 import members.desk.people
 import members.desk.renaming
 import members.desk.reports
@@ -61,6 +62,7 @@ import news.events.mail_kinds
 import news.events.registering
 import news.events.reports
 import news.mail_kinds
+import news.mistakes
 import news.start_page
 from applications.models import Application, DecisionRule
 from cluster_portal.desk import entrance, log, navigation, rows, site, start_page
@@ -182,6 +184,9 @@ log.TRAILS += [
 members.desk.renaming.TITLED += news.start_page.SEARCHED
 members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
 members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer]
+members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
+members.desk.mistakes.EFFECTS += [news.mistakes.effects]
+members.desk.mistakes.DETACHERS += [news.mistakes.detach]
 
 # Reports, and the month's email
 

@@ -24,5 +24,5 @@ def in_words(topic: str) -> str:
     words, model = TOPICS[name]
     if model is None or not number.isdecimal():
         return str(words)
-    thing = model._default_manager.filter(pk=number).first()
+    thing = model._base_manager.filter(pk=number).first()
     return f"{words}: {thing}" if thing else _("%(what)s no. %(number)s, deleted") % {"what": words, "number": number}

@@ -38,6 +38,7 @@ from members.desk.filters import (
     OffersFilter,
     SeeksFilter,
 )
+from members.desk.mistakes import EnteredByMistake
 from members.desk.record_changes import ChangeAnswer
 from members.desk.renaming import Rename
 from members.desk.representatives import RepresentativeInline
@@ -144,8 +145,20 @@ class MemberAdmin(CertificateSteps):
         return member.get_absolute_url() if member.status == Member.Status.ACTIVE else None
 
     def has_change_permission(self, request: HttpRequest, obj: Member | None = None) -> bool:
-        """What was merged into another record is only looked at."""
-        return super().has_change_permission(request, obj) and (obj is None or obj.merged_into_id is None)
+        """A record that was merged into another, or entered by mistake, can only be read."""
+        is_closed = obj is not None and obj.status in (Member.Status.MERGED, Member.Status.MISTAKE)
+        return super().has_change_permission(request, obj) and not is_closed
+
+    def get_queryset(self, request: HttpRequest) -> models.QuerySet[Member]:
+        """The list shows what was entered by mistake only when it is filtered by that status."""
+        if request.GET.get("status__exact") == Member.Status.MISTAKE:
+            return Member.with_mistakes.all()
+        return super().get_queryset(request)
+
+    def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Member | None:
+        """A record that was entered by mistake keeps its page, to which the log leads."""
+        found = super().get_object(request, object_id, from_field)
+        return found or Member.with_mistakes.filter(pk=key_of(Member, object_id)).first()
 
     def get_search_results(self, request: HttpRequest, queryset: Any, search_term: str) -> tuple[Any, bool]:
         """As the directory searches, former members too; and by any part of a name, or of the contact person's name or email."""
@@ -158,8 +171,8 @@ class MemberAdmin(CertificateSteps):
         if not words:
             return queryset.none(), False
         queryset = queryset.annotate(words=array(words))
-        with_words = Member.objects.search_words(words).order_by().values("pk")
-        sought = Member.objects.sought(text).order_by().values("pk")
+        with_words = Member.with_mistakes.search_words(words).order_by().values("pk")
+        sought = Member.with_mistakes.sought(text).order_by().values("pk")
         found = queryset.filter(Q(pk__in=sought) | Q(pk__in=with_words))
         if found.exists():
             return found, False
@@ -181,6 +194,7 @@ class MemberAdmin(CertificateSteps):
             ),
             path("<int:pk>/rename/", wrap(partial(self.step_view, step=Rename)), name="members_member_rename"),
             path("<int:pk>/merge/", wrap(self.merge_view), name="members_member_merge"),
+            path("<int:pk>/mistake/", wrap(self.mistake_view), name="members_member_mistake"),
             *super().get_urls(),
         ]
 
@@ -215,6 +229,9 @@ class MemberAdmin(CertificateSteps):
             )
             messages.warning(request, words % {"old": member})
             return redirect("admin:members_member_change", member.merged_into.pk)
+        is_mistake = member is not None and member.status == Member.Status.MISTAKE
+        if request.method == "POST" and is_mistake and (typed := self.removed_meanwhile(request)):
+            return typed
         steps = legal_steps(member) if member and self.has_change_permission(request, member) else []
         invited = unrepresented().exclude(contact_email="").filter(pk__in=[member.pk] if member else [])
         context = {"steps": steps, "with_address": invited, **(extra_context or {})}
@@ -238,6 +255,14 @@ class MemberAdmin(CertificateSteps):
         if kind not in STEPS:
             raise Http404
         return self.step_view(request, pk, STEPS[kind])
+
+    def mistake_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """A second press of the button leads to the record, which says that the step has been taken."""
+        if request.method == "POST":
+            self.lock(str(pk))
+        if Member.with_mistakes.filter(pk=pk, status=Member.Status.MISTAKE).exists():
+            return redirect("admin:members_member_change", pk)
+        return self.step_view(request, pk, EnteredByMistake)
 
     def merge_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Asks which record is the same organisation's; the step then makes one of the two."""

@@ -50,9 +50,10 @@ def named(members: Iterable[tuple[Member, date]]) -> list[ReportRow]:
 def figures(year: int) -> list[ReportRow]:
     """How many members there are at the end of the year, as far as it has come, and how many messages they got in it."""
     day = min(date(year, 12, 31), timezone.localdate())
+    messages = ReceivedMessage.objects.filter(day__year=year, member__in=Member.objects.all())
     return [
         ReportRow(_("Members"), [Member.objects.on(day).count()], f"{reverse(LIST)}?on={day}"),
-        ReportRow(_("Messages through the portal"), [ReceivedMessage.objects.filter(day__year=year).count()]),
+        ReportRow(_("Messages through the portal"), [messages.count()]),
     ]
 
 

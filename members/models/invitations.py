@@ -165,7 +165,7 @@ class ForMember(Access):
         return Representative.Role.OWNER if self.role == MemberRole.SUCCESSOR else self.role
 
     def obstacle(self, person: User) -> str:
-        if self.organisation.status in (Member.Status.FORMER, Member.Status.MERGED):
+        if self.organisation.status not in (Member.Status.ACTIVE, Member.Status.SUSPENDED):
             return _("This organisation is no longer a member of the cluster.")
         roles = Representative.objects.filter(user=person)
         has = set(roles.filter(member=self.organisation).values_list("role", flat=True))

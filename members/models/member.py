@@ -113,6 +113,16 @@ class MemberQuerySet(SearchQuerySet):
         self.filter(Q(offers__overlap=names) | Q(seeks__overlap=names)).update(search_vector=None)
 
 
+class _WithoutMistakes(models.Manager["Member"]):
+    """Leaves out the records that were entered by mistake, so that no query has to remember them."""
+
+    def get_queryset(self) -> models.QuerySet["Member"]:
+        return super().get_queryset().exclude(status="mistake")
+
+
+MemberManager = _WithoutMistakes.from_queryset(MemberQuerySet)
+
+
 @pghistory.track(
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
@@ -130,6 +140,7 @@ class Member(Organisation):
         SUSPENDED = "suspended", _("suspended")
         FORMER = "former", _("former")
         MERGED = "merged", _("merged into another")
+        MISTAKE = "mistake", _("entered by mistake")
 
     slug = PageSlugField(_("address in the directory"), max_length=80, unique=True)
     number = models.PositiveIntegerField(_("member number"), unique=True)
@@ -161,7 +172,8 @@ class Member(Organisation):
 
     SLUG = "narys"  # of a name without a letter of the alphabet
 
-    objects = MemberQuerySet.as_manager()
+    objects = MemberManager()
+    with_mistakes = MemberQuerySet.as_manager()
     events: Any  # its history, made by pghistory
 
     class Meta:
@@ -183,7 +195,8 @@ class Member(Organisation):
             ),
             CheckConstraint(condition=Q(is_coordinator=False) | Q(is_founder=True), name="coordinator_is_founder"),
             CheckConstraint(
-                condition=Q(status__in=["active", "suspended", "former", "merged"]), name="member_status_known"
+                condition=Q(status__in=["active", "suspended", "former", "merged", "mistake"]),
+                name="member_status_known",
             ),
             CheckConstraint(
                 condition=Q(status="merged", merged_into__isnull=False) | ~Q(status="merged") & Q(merged_into=None),

@@ -13,7 +13,7 @@ from members.models.member import Member
 
 
 class MembershipStep(models.Model):
-    """A step in a membership: from which day, why, and by whom; made by `members/desk/steps.py`.
+    """A step in a membership: from which day, why, and by whom; made by the steps in `members/desk/`.
 
     `joined_on` is the day on which the membership began that the step was about: the member's own is another one once it has
     left and come back. The trigger `joining_corrected` keeps it right.
@@ -28,6 +28,7 @@ class MembershipStep(models.Model):
         FOUND = "found", _("Became a founder")
         END_FOUNDING = "end-founding", _("No longer a founder")
         COORDINATE = "coordinate", _("Became the coordinator")
+        MISTAKE = "mistake", _("Entered by mistake")
 
     OF_STATUS = (Kind.SUSPEND, Kind.RETURN, Kind.END, Kind.READMIT)
     WITH_REASON = (Kind.SUSPEND, Kind.END)
@@ -46,7 +47,17 @@ class MembershipStep(models.Model):
         constraints = [
             CheckConstraint(
                 condition=Q(
-                    kind__in=["admit", "suspend", "return", "end", "readmit", "found", "end-founding", "coordinate"]
+                    kind__in=[
+                        "admit",
+                        "suspend",
+                        "return",
+                        "end",
+                        "readmit",
+                        "found",
+                        "end-founding",
+                        "coordinate",
+                        "mistake",
+                    ]
                 ),
                 name="membership_step_known",
             ),

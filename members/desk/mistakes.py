@@ -1,0 +1,102 @@
+"""Taking an organisation that was never a member out of the register.
+
+Its record stays for the history, with a status that `Member.objects` leaves out. So no list or figure can count it.
+"""
+
+from collections.abc import Callable
+
+from django import forms
+from django.db import transaction
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.desk.steps import Preview, Step
+from members.certificates import revoke as revoke_certificate
+from members.models import Departure, Member, MembershipStep, RecordChange, User
+from members.people.invitations import revoke as revoke_invitation
+
+# The apps above add to these lists in `contents.py`. Each function is given the member.
+OBSTACLES: list[Callable[[Member], str]] = []  # Return why it cannot be a mistake, or an empty string.
+EFFECTS: list[Callable[[Member], list[str]]] = []  # Return what the preview says about the app's records.
+DETACHERS: list[Callable[[Member], None]] = []  # Take the member out of the app's records.
+
+
+class EnteredByMistake(Step):
+    """The caller locks the tables of members and roles before it reads the record."""
+
+    title = gettext_lazy("Entered by mistake")
+    button = gettext_lazy("Remove it from the register")
+    done = gettext_lazy("The organisation has been removed from the register. Its history is kept.")
+    is_final = True
+
+    prompts = {"reason": gettext_lazy("Give the reason: it stays on record.")}
+
+    reason = forms.CharField(label=gettext_lazy("Reason"), max_length=500)
+
+    @classmethod
+    def obstacle(cls, member: Member) -> str:
+        if member.is_founder:
+            return _("A founder cannot be removed as a mistake. If it has left, end its membership instead.")
+        for obstacle in OBSTACLES:
+            if why := obstacle(member):
+                return why
+        return ""
+
+    def preview(self) -> Preview:
+        member = self.record
+        sentences = [
+            _("Use this only for an organisation that was never a member. If it has left, end its membership instead."),
+            _("It disappears from the directory, the search, all lists and downloads, and the figures of every year."),
+        ]
+        if member.company_code:
+            words = _("The company code %(code)s is free again, for a new member, an import or an application.")
+            sentences.append(words % {"code": member.company_code})
+        if people := User.objects.filter(representations__member=member).distinct():
+            words = _("These people no longer represent it, and keep their accounts: %(people)s.")
+            sentences.append(words % {"people": ", ".join(map(str, people))})
+        sentences.append(_("Its invitations and waiting requests end, and its contact person is erased."))
+        for certificate in member.certificates.filter(revoked_at=None):
+            sentences.append(_("Certificate no. %(number)s will be revoked.") % {"number": certificate.number})
+        for effects in EFFECTS:
+            sentences += effects(member)
+        sentences.append(_("Its history is kept, with your name and the reason. This cannot be undone."))
+        return Preview(sentences)
+
+    @transaction.atomic
+    def take(self, by: User) -> str:
+        member = self.record
+        reason = self.cleaned_data["reason"]
+        MembershipStep.objects.create(
+            member=member, kind=MembershipStep.Kind.MISTAKE, day=timezone.localdate(), reason=reason, by=by
+        )
+        _end_what_waits(member, by)
+        for certificate in member.certificates.filter(revoked_at=None):
+            revoke_certificate(certificate, by)
+        member.representatives.all().delete()
+        _mark(member)
+        for detach in DETACHERS:
+            detach(member)
+        return str(self.done)
+
+
+def _end_what_waits(member: Member, by: User) -> None:
+    for invitation in member.memberinvitations.filter(accepted_at=None, revoked_at=None):
+        revoke_invitation(invitation, by)
+    member.memberaccessrequests.filter(answered_at=None).update(role="", answered_by=by, answered_at=timezone.now())
+    for request in (RecordChange.waiting_of(member), Departure.waiting_of(member)):
+        if request:
+            request.decide(request.Outcome.REFUSED, by)
+            request.save()
+    member.confirmations.filter(confirmed_at=None).delete()
+
+
+def _mark(member: Member) -> None:
+    """The history keeps the codes. The contact person goes, because a later erasure would not find this record."""
+    member.status = Member.Status.MISTAKE
+    member.company_code = ""
+    member.vat_code = ""
+    member.contact_name = ""
+    member.contact_email = ""
+    member.contact_phone = ""
+    member.save()
