@@ -11,8 +11,8 @@ def effects(member: Member) -> list[str]:
     for post in member.posts.all():
         words = _("The post “%(title)s” stays, without its link to the organisation. Check whether it is still true.")
         sentences.append(words % {"title": post.title})
-    if member.registrations.listed().exists():
-        sentences.append(_("Wherever its people stay on an event’s list, they count as guests."))
+    if member.registrations.listed().filter(post__admits_guests=True).exists():
+        sentences.append(_("At events that admit guests, its people stay on the list as guests."))
     if member.call_answers.standing().exists():
         sentences.append(_("Its answers to partner searches are withdrawn."))
     return sentences
@@ -21,5 +21,6 @@ def effects(member: Member) -> list[str]:
 def detach(member: Member) -> None:
     now = timezone.now()
     member.posts.update(member=None, updated_at=now)
-    member.registrations.update(member=None, organisation=member.name)
+    # At other events the registrations keep their member: that is how its people are known to be out.
+    member.registrations.filter(post__admits_guests=True).update(member=None, organisation=member.name)
     member.call_answers.standing().update(is_withdrawn=True, changed_at=now)

@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.desk.steps import Preview, Step
 from members.certificates import revoke as revoke_certificate
 from members.models import Departure, Member, MembershipStep, RecordChange, User
+from members.people import shutting_out
 from members.people.invitations import revoke as revoke_invitation
 
 # The apps above add to these lists in `contents.py`. Each function is given the member.
@@ -58,6 +59,7 @@ class EnteredByMistake(Step):
         sentences.append(_("Its invitations and waiting requests end, and its contact person is erased."))
         for certificate in member.certificates.filter(revoked_at=None):
             sentences.append(_("Certificate no. %(number)s will be revoked.") % {"number": certificate.number})
+        sentences += shutting_out.preview(shutting_out.loss_of_membership(member))
         for effects in EFFECTS:
             sentences += effects(member)
         sentences.append(_("Its history is kept, with your name and the reason. This cannot be undone."))
@@ -73,6 +75,7 @@ class EnteredByMistake(Step):
         _end_what_waits(member, by)
         for certificate in member.certificates.filter(revoked_at=None):
             revoke_certificate(certificate, by)
+        shutting_out.shut_out(shutting_out.loss_of_membership(member))
         member.representatives.all().delete()
         _mark(member)
         for detach in DETACHERS:

@@ -35,7 +35,7 @@ class CorrectionForm(EditForm):
         fields: Any = self.fields
         if fields.keys() >= {"name", "member"}:  # an erased one is only read
             fields["name"].required = True
-            fields["member"].queryset = Member.objects.filter(Q(status="active") | Q(pk=self.instance.member_id))
+            fields["member"].queryset = Member.with_mistakes.filter(Q(status="active") | Q(pk=self.instance.member_id))
 
     def clean(self) -> dict[str, Any]:
         typed, row = super().clean(), self.instance

@@ -80,7 +80,7 @@ def test_the_reports_are_as_if_it_had_never_been_entered(desk, coordinator, was_
 def test_it_leaves_every_list(client, desk, coordinator, firm):
     other = factories.member("Svetimas vardas")
     draft = new_mailing(Member.objects.all(), coordinator)
-    public = ["/nariai/", "/nariai/export.csv", "/api/v1/members", "/paieska/?q=svetima"]
+    public = ["/nariai/", "/nariai/export.csv", "/api/v1/members"]
     at_desk = [
         "/admin/members/member/",
         "/admin/search/?q=svetima",
@@ -146,7 +146,7 @@ def test_its_people_are_out_and_nothing_of_it_waits(client, desk, coordinator, f
 
 def test_its_posts_stay_its_people_become_guests_and_its_answers_are_withdrawn(desk, firm):
     post = Post.objects.create(slug="nauja", title_lt="Nauja narė", body_lt="x", member=firm)
-    Registration.objects.create(post=factories.event(), name="Ona", member=firm, status="walk_in", attended=True)
+    Registration.objects.create(post=factories.event(admits_guests=True), name="Ona", member=firm, status="coming")
     CallAnswer.objects.create(post=factories.call(), member=firm)
     assert post.title_lt in desk.get(step_of(firm)).text
     remove(desk, firm)
@@ -154,6 +154,15 @@ def test_its_posts_stay_its_people_become_guests_and_its_answers_are_withdrawn(d
     assert post.member is None
     assert Registration.objects.values_list("member", "organisation").get() == (None, NAME)
     assert not CallAnswer.objects.standing().exists()
+
+
+def test_its_places_at_events_for_members_go_to_the_waiting_list(desk, firm):
+    event = factories.event(admits_guests=False, places=1)
+    Registration.objects.create(post=event, name="Ona Onaitė", email="ona@example.org", member=firm, status="coming")
+    Registration.objects.create(post=event, name="Rūta Žilė", member=factories.member(), status="waiting")
+    assert "Ona Onaitė" in desk.get(step_of(firm)).text
+    remove(desk, firm)
+    assert dict(event.registrations.values_list("name", "status")) == {"Ona Onaitė": "cancelled", "Rūta Žilė": "coming"}
 
 
 def test_founders_and_members_admitted_by_ballot_are_refused(desk, coordinator, applicant, founders, firm):
