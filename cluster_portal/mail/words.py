@@ -42,6 +42,8 @@ GREETING = re.compile(
     r"hello|hi|dear|greetings|good (day|morning|afternoon|evening))(?![\w-])|[^\n.]{,60},(\s*\n|$)",
     re.IGNORECASE,
 )
+# A placeholder with a line of its own, quoted or not, stands for a passage that somebody wrote.
+PASSAGE = re.compile(rf"^>? ?{PLACEHOLDER.pattern} *$", re.MULTILINE)
 # What people type or paste may end its lines in other ways; templates and mail programs know only \n for certain.
 LINE_ENDS = re.compile("\r\n?|[\v\f\x1c-\x1e\x85\u2028\u2029]")
 
@@ -145,7 +147,7 @@ def compose(kind: EmailKind, language: str, context: Context, words: Words | Non
             "subject": subject,
             # Blanks that count, or the list would go on with the cluster's name and the subject.
             "beginning": Truncator(" ".join(said)).chars(BEGINNING_LENGTH).ljust(BEGINNING_LENGTH, "\u2007"),
-            "has_greeting": GREETING.match(text),
+            "has_greeting": _has_greeting(text, values),
             "paragraphs": shown,
             "language": language,
             "site_url": settings.SITE_URL,
@@ -159,6 +161,12 @@ def compose(kind: EmailKind, language: str, context: Context, words: Words | Non
             "text": render_to_string("mail/message.txt", frame).strip() + "\n",
             "html": render_to_string("mail/message.html", frame),
         }
+
+
+def _has_greeting(text: str, values: Mapping[str, str]) -> bool:
+    """Whether the email's text, or a passage that is put into it, begins with a greeting. The portal then adds none."""
+    passages = [text, *(values[name] for name in PASSAGE.findall(text))]
+    return any(GREETING.match(passage.lstrip("*_")) for passage in passages)
 
 
 def example(kind: EmailKind, language: str, words: Words) -> dict[str, str]:

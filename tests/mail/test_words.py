@@ -1,6 +1,7 @@
 """The words of the emails: how they are written, checked and laid out, and that the default ones hold."""
 
 import re
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -132,6 +133,29 @@ def test_what_somebody_wrote_says_where_its_links_lead():
 def test_the_portal_greets_only_where_the_writer_does_not(begins, greetings):
     mail = composed(f"{begins}We meet on 14 May.")
     assert (mail["text"].count("Hello,"), mail["html"].count("Hello,")) == (greetings, greetings)
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("template", "typed"),
+    [
+        ("news/emails/call_message", "text"),
+        ("news/emails/event_message", "text"),
+        ("news/emails/event_cancelled", "reason"),
+        ("news/emails/invitation", "summary"),
+        ("members/emails/message", "text"),
+        ("applications/emails/information_requested", "question"),
+    ],
+)
+@pytest.mark.parametrize("begins", ["Hello,\r\n", "**Hello,** all. ", ""])
+def test_an_email_greets_once_whether_or_not_the_passage_in_it_does(template, typed, begins):
+    kind = KINDS[template]
+    placeholders = tuple(
+        replace(one, example=f"{begins}We meet on Monday.") if one.name == typed else one for one in kind.placeholders
+    )
+    mail = words.example(replace(kind, placeholders=placeholders), "en", words.default_words(kind, "en"))
+    assert "We meet on Monday." in mail["text"]
+    assert mail["text"].count("Hello,") == 1
 
 
 @pytest.mark.django_db
