@@ -154,6 +154,11 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         super().save_model(request, obj, form, change)
         if form.save_files():
             self.log_done(request, obj, gettext_noop("Files were added or removed."))
+        if "slug" in form.changed_data and (former := Post.objects.formerly_at(obj.slug).first()):
+            words = gettext(
+                "“%(title)s” had this address before. Old links to it will lead to this post once this one is published."
+            )
+            messages.warning(request, words % {"title": former})
         if before and not obj.is_hidden and obj.members_only != before.members_only:
             self.change_readers(request, obj)
         if before and obj.is_event and form.has_changed():

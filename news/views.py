@@ -8,8 +8,9 @@ from django.contrib.auth.models import AnonymousUser
 from django.core.paginator import Paginator
 from django.db.models import Q
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
-from django.shortcuts import get_object_or_404, render
+from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
+from django.utils.cache import add_never_cache_headers
 from django.utils.translation import gettext
 from django.views.decorators.http import require_safe
 
@@ -24,6 +25,7 @@ from news.events import answering
 from news.events import views as events
 from news.models import Document, Post
 from news.respondents import logged_in
+from news.slugs import find_post
 from news.text import PICTURE
 
 PAGE_SIZE = 12
@@ -44,7 +46,11 @@ def post_list(request: HttpRequest) -> HttpResponse:
 @public_page()
 def post_detail(request: HttpRequest, slug: str) -> HttpResponse:
     """One post with its neighbours in time; what the visitor may not read answers 404, as if it were not there."""
-    post = get_object_or_404(Post.objects.visible_to(request.user).select_related("member__municipality"), slug=slug)
+    post = find_post(Post.objects.visible_to(request.user).select_related("member__municipality"), slug)
+    if post.slug != slug:
+        response = redirect(reverse("news:detail", args=[post.slug], query=request.GET), permanent=True)
+        add_never_cache_headers(response)  # The old slug may come back, and the next visitor may not read the post.
+        return response
     return render(request, "news/detail.html", post_context(post, request.user))
 
 

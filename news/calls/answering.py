@@ -22,6 +22,7 @@ from members.people.represented import represented_by
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.respondents import Respondent, logged_in
+from news.slugs import find_post
 
 PAGE = "news/calls/answer.html"
 
@@ -77,7 +78,7 @@ def panel(post: Post, user: Any, person: Respondent | None, sent: CallAnswerForm
 @unsent.keeps_typed
 def from_page(request: HttpRequest, slug: str) -> HttpResponseBase:
     """Where the form of the post's page is sent."""
-    post = get_object_or_404(Post.objects.visible_to(request.user), slug=slug, is_call=True)
+    post = find_post(Post.objects.visible_to(request.user).filter(is_call=True), slug)
     return answer(request, post, required(logged_in(request.user)), redirect(post), unsent.typed(request))
 
 

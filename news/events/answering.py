@@ -8,7 +8,7 @@ from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
 from django.core.exceptions import ValidationError
 from django.http import HttpRequest, HttpResponseBase
-from django.shortcuts import get_object_or_404, redirect, render
+from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.text import format_lazy
 from django.utils.translation import get_language, gettext
@@ -27,6 +27,7 @@ from news.events.registering import RegistrationRefused
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH
 from news.respondents import Respondent, logged_in
+from news.slugs import find_post
 
 PAGE = "news/events/registration.html"
 HOURLY = 30  # registrations of one address: each is an email
@@ -111,7 +112,7 @@ def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, 
 @csrf_exempt  # the post's page sets no cookie, and a stranger's form only sends an email
 def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
     """Where the form of the post's page is sent."""
-    post = get_object_or_404(Post.objects.visible_to(request.user), slug=slug, is_event=True)
+    post = find_post(Post.objects.visible_to(request.user).filter(is_event=True), slug)
     if person := logged_in(request.user):
         return csrf_protect(answer)(request, post, person, redirect(post))
     typed = request.POST.get("names", "")  # where the log-in has ended while the page was open

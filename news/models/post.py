@@ -4,6 +4,7 @@ from datetime import datetime
 from typing import Any
 
 import pghistory
+from django.apps import apps
 from django.conf import settings
 from django.contrib.auth.models import AnonymousUser
 from django.contrib.postgres.indexes import GinIndex
@@ -33,6 +34,11 @@ from news.models.event import EventDetails
 TEXTS = [f"{part}_{language}" for part in ("title", "summary", "body") for language in ("lt", "en")]
 
 
+def _published_editions() -> models.QuerySet:
+    """The rows of the posts' history in which a post was no draft, so that links to it may have gone out."""
+    return apps.get_model("news.PostEvent").objects.exclude(status=Post.Status.DRAFT)
+
+
 class PostQuerySet(SearchQuerySet):
     corrections = "post_words"
     title_field = "search_title"
@@ -56,6 +62,12 @@ class PostQuerySet(SearchQuerySet):
     def with_files_for(self, user: User | AnonymousUser) -> "PostQuerySet":
         """Those whose pictures and files the person may have: whoever writes posts needs those of drafts too."""
         return self.all() if works_on(user, DeskArea.NEWS) else self.visible_to(user)
+
+    def formerly_at(self, slug: str) -> "PostQuerySet":
+        """The posts that were once published under this slug and have another now. The latest holder comes first."""
+        held = _published_editions().filter(slug=slug)
+        last_held = held.filter(pgh_obj=OuterRef("pk")).order_by("-pgh_id").values("pgh_id")[:1]
+        return self.filter(pk__in=held.values("pgh_obj")).exclude(slug=slug).order_by(Subquery(last_held).desc())
 
     def newest_about(self, member: Member) -> "PostQuerySet":
         shown = (
@@ -311,8 +323,10 @@ class Post(EventDetails, CallDetails):
 
     @staticmethod
     def free_slug(title: str) -> str:
-        """An address for `title` that no post has."""
-        return free_slug(Post, title, "naujiena")
+        """A slug for `title` that no post has, and that no old link to another post uses."""
+        former = _published_editions().filter(pgh_obj__in=Post.objects.all()).values_list("slug", flat=True)
+        used = {*Post.objects.values_list("slug", flat=True), *former}
+        return free_slug(Post, title, "naujiena", used)
 
 
 class Picture(models.Model):
