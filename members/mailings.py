@@ -1,9 +1,8 @@
 """Sending an email of the coordinator's to chosen members: who gets it, whom it does not reach and why."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import astuple
+from dataclasses import astuple, replace
 from hashlib import sha256
-from typing import NamedTuple
 
 from django.conf import settings
 from django.db import transaction
@@ -12,25 +11,19 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.mail.kinds import KINDS
-from cluster_portal.mail.models import TEST, BadAddress, Subscription
-from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, closed_addresses, queue_mails, without_repeats
+from cluster_portal.mail.models import TEST, Announcement
+from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, queue_mails, without_repeats
 from cluster_portal.mail.words import Words, sendable
 from members.emails import to_people
 from members.models import Mailing, Member, MembershipStep, Representative, User
 from members.people.represented import listed_address, listed_addresses
+from members.reach import Reach, reach_among
 
 TEXT = "{text}"
 
 
 class MailingRefused(Exception):
     """The email cannot be sent so; the message is for the person."""
-
-
-class Reach(NamedTuple):
-    """Who gets an email, and the chosen members whom it does not reach, by why."""
-
-    recipients: list[Recipient]
-    left_out: dict[str, list[Member]]
 
 
 def gone(mailing: Mailing) -> QuerySet[Member]:
@@ -50,54 +43,42 @@ def people_of(member: Member, roles: list[str], listed: Mapping[int, str] | None
     if not roles:
         address = listed_address(member) if listed is None else listed.get(member.pk)
         if address:
-            people.append(Recipient(address, settings.LANGUAGE_CODE))
+            people.append(Recipient(address.lower(), settings.LANGUAGE_CODE))
     return without_repeats(people)
 
 
-def reach(mailing: Mailing, members: QuerySet[Member] | None = None) -> Reach:
-    """Everybody with a chosen role, or one person of each member, in the language in which they get it. `members` are those of
-    an email that is not saved.
-    """
-    closed, refused = closed_addresses(), set() if mailing.duty else Subscription.objects.refused("mailings")
-    bad = set(BadAddress.objects.values_list("address", flat=True))
-    has_left = set(gone(mailing).values_list("pk", flat=True)) if members is None else set()
-    chosen: list[Recipient] = []
-    left_out: dict[str, list[Member]] = {}
+def people_by_member(members: QuerySet[Member], roles: list[str] | None = None) -> dict[Member, list[Recipient]]:
+    """`people_of` for each of the members, with a fixed number of queries."""
+    listed = listed_addresses(members)
+    rows = members.prefetch_related("representatives__user")
+    return {member: people_of(member, roles or [], listed) for member in rows}
 
-    def obstacle_of(person: Recipient) -> str:
-        if person.email.lower() in closed:
-            return _("Their account is closed:")
-        if person.email.lower() in refused:
-            return _("They do not want such emails:")
+
+def reach(mailing: Mailing) -> Reach:
+    """Everybody with a chosen role, or else one person of each member, in the language in which they get it."""
+
+    def lacks_text(person: Recipient) -> str:
         if person.language not in mailing.languages and mailing.untranslated == Mailing.Untranslated.NOTHING:
             return _("There is no text in their language:")
         return ""
 
-    chosen_members = mailing.members.all() if members is None else members
-    listed = listed_addresses(chosen_members)
-    for member in chosen_members.prefetch_related("representatives__user"):
-        people = people_of(member, mailing.roles, listed)
-        willing = [person for person in people if not obstacle_of(person)]
-        willing.sort(key=lambda person: person.email.lower() in bad)
-        why = ""
-        if member.pk in has_left:
-            why, willing = _("They have left the cluster or were suspended since they were chosen:"), []
-        elif not people:
-            why = _("They have nobody to write to:")
-        elif not willing:
-            why = obstacle_of(people[0])
-        elif willing[0].email.lower() in bad:
-            why = _("They are sent the email, but their address has not accepted any lately:")
-        if why:
-            left_out.setdefault(why, []).append(member)
-        chosen += willing if mailing.roles else willing[:1]
-    return Reach(
-        [
-            person if person.language in mailing.languages else person._replace(language=mailing.languages[0])
-            for person in without_repeats(chosen)
-        ],
-        left_out,
+    has_left = _("They have left the cluster or were suspended since they were chosen:")
+    found = reach_among(
+        people_by_member(mailing.members.all(), mailing.roles),
+        "" if mailing.duty else Announcement.MAILINGS,
+        one_of_each=not mailing.roles,
+        excluded=dict.fromkeys(gone(mailing).values_list("pk", flat=True), has_left),
+        also_refuse=lacks_text,
     )
+    return replace(found, recipients=_in_languages_of(mailing, found.recipients))
+
+
+def _in_languages_of(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
+    """Those for whose language there is no text get the other one."""
+    return [
+        person if person.language in mailing.languages else person._replace(language=mailing.languages[0])
+        for person in people
+    ]
 
 
 def put_into(put: Callable[..., None], mailing: Mailing, to: list[Recipient], key: str = "", kind: str = "") -> None:
@@ -141,7 +122,7 @@ def obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
     return "" if recipients else _("Nobody would get it: choose other members or representatives.")
 
 
-def send(mailing: Mailing, by: User, shown: str | None = None, key: str = "") -> int:
+def send(mailing: Mailing, by: User, shown: str | None = None) -> int:
     """Send it to all at once; returns to how many. Raises MailingRefused, also where the email or who gets it is no longer what
     was `shown` (see `seen`).
     """
@@ -154,10 +135,16 @@ def send(mailing: Mailing, by: User, shown: str | None = None, key: str = "") ->
             raise MailingRefused(
                 _("The email, or who gets it, has changed since you looked. Nothing was sent: look at it again.")
             )
-        put_into(queue_mails, locked, recipients, key)
-        locked.sent_at, locked.sent_by = timezone.now(), by
-        locked.save(update_fields=["sent_at", "sent_by"])
+        send_to(locked, by, recipients)
     return len(recipients)
+
+
+def send_to(mailing: Mailing, by: User, people: list[Recipient], key: str = "") -> None:
+    """Queue it for these people and record it as sent, in the caller's transaction."""
+    put_into(queue_mails, mailing, _in_languages_of(mailing, people), key)
+    mailing.sent_at = timezone.now()
+    mailing.sent_by = by
+    mailing.save(update_fields=["sent_at", "sent_by"])
 
 
 def send_test(mailing: Mailing, to: User) -> None:

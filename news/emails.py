@@ -2,14 +2,12 @@
 
 import re
 from collections.abc import Callable
-from contextlib import suppress
 from datetime import timedelta
 from typing import Any
 from uuid import uuid4
 
 from django.conf import settings
 from django.core import signing
-from django.db import transaction
 from django.db.models import QuerySet
 from django.db.models.functions import Lower
 from django.urls import reverse
@@ -29,9 +27,10 @@ from cluster_portal.mail.models import (
 )
 from cluster_portal.mail.outbox import Recipient, queue_mails, willing, without_repeats
 from cluster_portal.mail.words import Words, filled, sendable
-from members.mailings import MailingRefused, Reach, new_mailing, reach, send
-from members.models import Mailing, Member, User
+from members.mailings import new_mailing, people_by_member, send_to
+from members.models import Member, User
 from members.people.represented import members_addresses
+from members.reach import Reach, reach_among
 from news.models import Post
 from news.respondents import Respondent
 
@@ -97,9 +96,12 @@ def invitation_to(post: Post) -> str:
 def to_subscribers(post: Post) -> None:
     """Those who may answer are invited; the others get the usual email."""
     if invitation_to(post):
-        is_for_all = post.is_event and post.admits_guests
-        invite(post, subscribers(post) if is_for_all else of_members(subscribers(post)))
+        invite(post, _invited_among(post, subscribers(post)))
     news_post(post)
+
+
+def _invited_among(post: Post, people: list[Recipient]) -> list[Recipient]:
+    return people if post.is_event and post.admits_guests else of_members(people)
 
 
 def of_members(people: list[Recipient]) -> list[Recipient]:
@@ -107,21 +109,43 @@ def of_members(people: list[Recipient]) -> list[Recipient]:
     return [to for to in people if to.email.lower() in inside]
 
 
-def one_of_each(members: QuerySet[Member]) -> Reach:
-    """Who of the members' people get an invitation, each in their own language."""
-    return reach(Mailing(text_lt="–", text_en="–"), members)
+def goes_to_everybody(post: Post) -> bool:
+    """Whether every representative of a member is emailed. Ordinary news goes to one person of each."""
+    return bool(invitation_to(post)) or post.members_only
+
+
+def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
+    """Who of these members' people get the email about the post now. Nobody gets it twice, or after answering."""
+    answered = post.answers.values_list("member", flat=True) if post.takes_answers else []
+    return reach_among(
+        people_by_member(members),
+        Announcement.MAILINGS,
+        one_of_each=not goes_to_everybody(post),
+        excluded=dict.fromkeys(answered, _("They have answered already:")),
+        already_told=_told(invitation_key(post) if post.takes_answers else post.topic),
+    )
 
 
 def to_matching(post: Post) -> None:
     """An open call, to the members that offer what it concerns."""
     if post.takes_answers:
-        invite(post, one_of_each(post.matching_members()).recipients, Announcement.MAILINGS)
+        invite(post, reach_of(post, post.matching_members()).recipients, Announcement.MAILINGS)
 
 
 def to_members(post: Post, by: User) -> None:
-    """To one person of each member, in the words of the email to the subscribers and the post's languages."""
+    """To all members: the invitation, or else the words of the subscribers' email in the post's languages."""
+    members = Member.objects.public()
+    people = reach_of(post, members).recipients
+    if not people:
+        return
     if invitation_to(post):
-        return invite(post, one_of_each(Member.objects.public()).recipients, Announcement.MAILINGS)
+        invite(post, people, Announcement.MAILINGS)
+    else:
+        send_to(new_mailing(members, by, **_as_mailing(post)), by, people, key=post.topic)
+
+
+def _as_mailing(post: Post) -> dict[str, str]:
+    """The subjects and texts of the `Mailing` that announces the post."""
     kind = KINDS[NEWS_POST]
     typed: dict[str, str] = {}
     for language, words in sendable(kind, dict(settings.LANGUAGES)).items():
@@ -134,8 +158,7 @@ def to_members(post: Post, by: User) -> None:
                 f"subject_{language}": filled(words.subject, values)[:SUBJECT_LENGTH],
                 f"text_{language}": filled(words.text, values),
             }
-    with suppress(MailingRefused), transaction.atomic():  # where there is nobody to send it to, no draft is left
-        send(new_mailing(Member.objects.public(), by, **typed), by, key=post.topic)
+    return typed
 
 
 def invite(post: Post, people: list[Recipient], announcement: str = Announcement.NEWS) -> None:
@@ -183,19 +206,30 @@ def _queued_with(key: str) -> OutgoingMailQuerySet:
     return OutgoingMail.objects.filter(occasion__in=[key, f"{key}:call"])
 
 
+def _told(key: str) -> set[str]:
+    return {*_queued_with(key).values_list(Lower("to"), flat=True)}
+
+
 def not_yet_told(key: str, people: list[Recipient]) -> list[Recipient]:
-    mailed = {*_queued_with(key).values_list(Lower("to"), flat=True)}
-    return [to for to in without_repeats(people) if to.email.lower() not in mailed]
+    told = _told(key)
+    return [to for to in without_repeats(people) if to.email.lower() not in told]
 
 
 def to_be_mailed(post: Post, *, is_mailed: bool, to_members: bool, to_matching: bool = False) -> int:
     """How many people will get an email about the post when it appears: those who have not got one before."""
-    people = willing(Announcement.NEWS, subscribers(post)) if is_mailed else []
+    if post.cancelled_at:
+        return 0
+    people: list[Recipient] = []
+    if is_mailed:
+        readers = willing(Announcement.NEWS, subscribers(post))
+        people += not_yet_told(post.topic, readers)
+        if invitation_to(post):
+            people += not_yet_told(invitation_key(post), _invited_among(post, readers))
     if to_members:
-        people += reach(Mailing(text_lt=post.title_lt), Member.objects.public()).recipients
+        people += reach_of(post, Member.objects.public()).recipients
     if to_matching and post.takes_answers:
-        people += one_of_each(post.matching_members()).recipients
-    return len(not_yet_told(invitation_key(post) if post.takes_answers else post.topic, people))
+        people += reach_of(post, post.matching_members()).recipients
+    return len(without_repeats(people))
 
 
 def mails_about(post: Post) -> OutgoingMailQuerySet:

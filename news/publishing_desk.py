@@ -22,7 +22,9 @@ from cluster_portal.base.forms.editing import SeenForm, digests
 from cluster_portal.desk.admin import DeskAdmin, key_of
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.models import OutgoingMail
+from members.models import Member
 from members.permissions import signed_in
+from members.reach import Reach
 from news import emails, publishing
 from news.calls.desk import as_called
 from news.events.desk import as_announced
@@ -63,6 +65,8 @@ class PublishForm(SeenForm):
         words = ngettext("Email it to %(count)d subscriber", "Email it to %(count)d subscribers", readers)
         self.fields["is_mailed"].label = words % {"count": readers}
         words = gettext("Email it to the members too, one person of each (recipients: %(count)d)")
+        if any(map(emails.goes_to_everybody, posts)):
+            words = gettext("Email it to the representatives of all members (recipients: %(count)d)")
         if any(post.offers and post.takes_answers for post in posts):
             words = gettext("Email it to all members, whatever they offer (recipients: %(count)d)")
         self.fields["to_members"].label = words % {"count": members}
@@ -131,20 +135,29 @@ class PublishingPages(DeskAdmin):
         posts = _chosen(request)
         hidden = list(posts.hidden())
         form = PublishForm(hidden, request.POST if request.method == "POST" else None)
-        if not works_on(request.user, DeskArea.MEMBERS):
+        may_email_all = works_on(request.user, DeskArea.MEMBERS)
+        if not may_email_all:
             del form.fields["to_members"]
         if TEST in request.POST:
             _send_test(request, posts)
         elif form.is_valid():
             _publish(request, posts, form)
             return _back_to(posts)
+        sentences = _before_publishing(hidden)
+        if not may_email_all and any(_is_for_every_member(post) and not post.to_members_by for post in hidden):
+            sentences.append(
+                gettext(
+                    "It is not emailed to all members. For that, ask a colleague who works on members to publish it."
+                )
+            )
         return self.confirm(
             request,
             posts[0],
             gettext("Publish"),
-            _before_publishing(hidden),
+            sentences,
             template="admin/news/post/publish.html",
             form=form,
+            reaches=_reaches(hidden, may_email_all),
             obstacles=[] if hidden else [gettext("It is published already.")],
             **_naming_all(posts),
         )
@@ -221,6 +234,23 @@ def _before_publishing(posts: Sequence[Post]) -> list[str]:
             if post.untranslated
         ),
     ]
+
+
+def _reaches(posts: Sequence[Post], may_email_all: bool) -> list[tuple[str, Reach]]:
+    """Each group of members that a post is emailed to, or can be, with a caption."""
+    found = []
+    for post in posts:
+        groups = {}
+        if post.takes_answers:
+            groups[gettext("Members whose offers match")] = post.matching_members()
+        if may_email_all and not post.cancelled_at:
+            groups[gettext("If you email all members")] = Member.objects.public()
+        elif post.to_members_by:
+            groups[gettext("All members")] = Member.objects.public()
+        for caption, members in groups.items():
+            about = f"{post}. " if len(posts) > 1 else ""
+            found.append((about + caption, emails.reach_of(post, members)))
+    return found
 
 
 def _who_sees(post: Post) -> str:

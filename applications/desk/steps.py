@@ -26,10 +26,12 @@ from cluster_portal.base.uploads.attachments import CheckedFileField, checked_fi
 from cluster_portal.desk.admin import key_of
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.kinds import KINDS
-from cluster_portal.mail.models import BadAddress
+from cluster_portal.mail.models import Announcement, BadAddress
 from cluster_portal.mail.outbox import Letter, MailPreview, without_repeats
 from cluster_portal.mail.words import Words, current, faults
+from members.mailings import people_by_member
 from members.models import Member
+from members.reach import Reach, reach_among
 from news.announcement import announcement
 from news.emails import news_post
 from news.models import Post
@@ -599,6 +601,10 @@ class Admit(ApplicationStep):
             ],
             letters=self.letters(),
         )
+
+    def reaches(self) -> list[tuple[str, Reach]]:
+        reach = reach_among(people_by_member(Member.objects.public()), Announcement.MEMBERS)
+        return [(gettext("The announcement to members"), reach)]
 
     @cached_property
     def to_come(self) -> tuple[Member, Post]:

@@ -195,17 +195,16 @@ class MailingAdmin(DeskAdmin):
 
     def before(self, mailing: Mailing) -> dict[str, Any]:
         """What the page says before it is sent."""
-        reached, left_out = reach(mailing)
-        letters = letters_to(mailing, reached)
-        count = mailing.members.count()
+        reached = reach(mailing)
+        letters = letters_to(mailing, reached.recipients)
         return {
-            "obstacle": obstacle(mailing, reached),
+            "obstacle": obstacle(mailing, reached.recipients),
             "letters": letters,
             "seen": seen(letters),
-            "people": len(reached),
-            "member_count": count,
-            "reached_count": count - sum(map(len, left_out.values())),
-            "left_out": left_out,
+            "people": len(reached.recipients),
+            "member_count": reached.member_count,
+            "reached_count": reached.reached_count,
+            "left_out": reached.left_out,
         }
 
     def outcome(self, mailing: Mailing) -> list[tuple[Any, str, int]]:

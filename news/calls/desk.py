@@ -51,8 +51,7 @@ def as_called(post: Post) -> list[str]:
     if not matching:
         return [day, *unknown]
     words = gettext("It is emailed to the members whose offers match (%(count)d): %(names)s")
-    left_out = [f"{why} {names(members)}" for why, members in emails.one_of_each(matching).left_out.items()]
-    return [day, words % {"count": len(matching), "names": names(matching)}, *left_out, *unknown]
+    return [day, words % {"count": len(matching), "names": names(matching)}, *unknown]
 
 
 def names(members: Iterable[Member]) -> str:

@@ -4,12 +4,14 @@ from datetime import datetime, time, timedelta
 
 from django.db import transaction
 from django.utils import timezone
+from django.utils.translation import gettext as _
 
 from cluster_portal.desk.permissions import DeskArea, staff
-from cluster_portal.mail.outbox import Recipient, queue_mails, willing
+from cluster_portal.mail.outbox import queue_mails
 from members.emails import to_people
-from members.mailings import people_of
+from members.mailings import people_by_member
 from members.models import Member
+from members.reach import Reach, reach_among
 from news.emails import absolute, not_yet_told
 from news.models import Post
 
@@ -22,15 +24,16 @@ def key_of(post: Post) -> str:
     return f"call:{post.pk}"
 
 
-def interested(post: Post) -> list[Recipient]:
-    """Of each active member that is interested, whoever answered; where that person has gone or is not known, another."""
-    answers = post.answers.standing().filter(member__status=Member.Status.ACTIVE)
-    chosen = []
-    for answer in answers.prefetch_related("member__representatives__user"):
-        people = willing("", people_of(answer.member, []))
-        people.sort(key=lambda person: person.email.lower() != answer.email)
-        chosen += [person._replace(name=answer.member.name) for person in people[:1]]
-    return willing("", chosen)
+def interested(post: Post) -> Reach:
+    """One person of each interested member: whoever answered, or a colleague if that person cannot be emailed."""
+    answered_by = dict(post.answers.standing().values_list("member", "email"))
+    people = people_by_member(Member.objects.filter(pk__in=answered_by))
+    for member, its_people in people.items():
+        its_people.sort(key=lambda person: person.email.lower() != answered_by[member.pk])
+        people[member] = [person._replace(name=member.name) for person in its_people]
+    gone = [member.pk for member in people if member.status != Member.Status.ACTIVE]
+    excluded = dict.fromkeys(gone, _("They have left the cluster or are suspended:"))
+    return reach_among(people, announcement="", one_of_each=True, excluded=excluded)
 
 
 @transaction.atomic

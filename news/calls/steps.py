@@ -10,11 +10,11 @@ from cluster_portal.desk.admin import key_of
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.models import Announcement
-from cluster_portal.mail.outbox import Recipient
 from members.models import Member, User
+from members.reach import Reach
 from news.calls import emails
 from news.calls.answering import give
-from news.emails import invitation_key, invite, not_yet_told, one_of_each
+from news.emails import invite, reach_of
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.writing import WriteToRespondents
@@ -33,6 +33,7 @@ class SendCall(CallStep):
 
     title = _("Email the call to more members")
     button = _("Send the email")
+    template = "admin/members/emailing_step.html"
     prompts = {"to": _("Choose who gets it.")}
 
     to = forms.ChoiceField(label=_("Who gets it"), widget=forms.RadioSelect)
@@ -44,14 +45,19 @@ class SendCall(CallStep):
             ("all", gettext("All members (recipients: %(count)d)")),
         ]
         field: Any = self.fields["to"]
-        counts = {name: len(self.recipients(self.record, name)) for name, _words in choices}
+        self.reach = {
+            "matching": reach_of(self.record, self.record.matching_members()),
+            "all": reach_of(self.record, Member.objects.public()),
+        }
+        counts = {name: len(reach.recipients) for name, reach in self.reach.items()}
         field.choices = [(name, words % {"count": counts[name]}) for name, words in choices if counts[name]]
         field.initial = "matching" if counts["matching"] else "all"
 
-    @staticmethod
-    def recipients(post: Post, to: str) -> list[Recipient]:
-        members = post.matching_members() if to == "matching" else Member.objects.public()
-        return not_yet_told(invitation_key(post), one_of_each(members.exclude(call_answers__post=post)).recipients)
+    def reaches(self) -> list[tuple[str, Reach]]:
+        return [
+            (gettext("Members whose offers match"), self.reach["matching"]),
+            (gettext("All members"), self.reach["all"]),
+        ]
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
@@ -59,17 +65,20 @@ class SendCall(CallStep):
             return why
         if not record.takes_answers:
             return gettext("The call is closed.")
-        return "" if cls.recipients(record, "all") else gettext("Every member that can be emailed has got it already.")
+        everybody = reach_of(record, Member.objects.public())
+        if everybody.recipients:
+            return ""
+        # The page shows only this where there is nobody to send it to, so it says why for each member.
+        reasons = [f"{why} {', '.join(map(str, members))}." for why, members in everybody.left_out.items()]
+        return " ".join([gettext("Every member that can be emailed has got it already."), *reasons])
 
     def preview(self) -> Preview:
-        return Preview(
-            [_("One person of each member gets the call. Those who have it already, or have answered, are left out.")]
-        )
+        return Preview([_("Every representative gets the call, unless they have opted out or have it already.")])
 
     def take(self, by: User) -> str:
         if self.cleaned_data["to"] == "all" and not works_on(by, DeskArea.MEMBERS):
             raise StepRefused(gettext("Only a colleague who works on the members can email all of them."))
-        people = self.recipients(self.record, self.cleaned_data["to"])
+        people = self.reach[self.cleaned_data["to"]].recipients
         invite(self.record, people, Announcement.MAILINGS)
         return gettext("Emails being sent: %(count)d.") % {"count": len(people)}
 
@@ -130,23 +139,24 @@ class RemoveAnswer(Step):
 
 class WriteToInterested(WriteToRespondents):
     title = _("Write to those who answered")
+    template = "admin/members/emailing_step.html"
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        return "" if emails.interested(record) else gettext("Nobody on the list has an email address.")
+        return "" if emails.interested(record).recipients else gettext("Nobody on the list has an email address.")
+
+    def reaches(self) -> list[tuple[str, Reach]]:
+        return [("", emails.interested(self.record))]
 
     def preview(self) -> Preview:
         words = _(
             "The subject is the call’s title. Everybody gets an email of their own, with the text as you write it."
         )
-        people = emails.interested(self.record)
-        members = self.record.answers.standing().values_list("member__name", flat=True)
-        left_out = ", ".join(name for name in members if name not in {to.name for to in people})
-        nobody = [gettext("These get no email of their own: %(names)s") % {"names": left_out}] if left_out else []
-        return Preview([words, *nobody], people)
+        return Preview([words], emails.interested(self.record).recipients)
 
     def take(self, by: User) -> str:
-        return self.send(emails.interested(self.record), "news/emails/call_message", emails.key_of(self.record))
+        people = emails.interested(self.record).recipients
+        return self.send(people, "news/emails/call_message", emails.key_of(self.record))
 
 
 # By the last part of their addresses

@@ -97,14 +97,12 @@ def test_whoever_was_told_of_it_while_it_was_closed_can_be_sent_the_link(desk, c
     assert subjects("alfa") == ["Stendas", "Ieškome partnerių: Stendas"]
 
 
-def test_publishing_names_whom_it_will_not_reach_and_is_not_put_off_past_the_last_day(desk):
+def test_publishing_names_who_matches_and_is_not_put_off_past_the_last_day(desk):
     factories.member("Tyli", offers=["pjovimas"])
     call = factories.call(status="draft", offers=["pjovimas", "pjovimaz"])
     refused = desk.post(f"/admin/news/post/publish/?post={call.pk}", {"at": "2027-05-15T00:00"})
     assert list(refused.context["step"].errors) == ["at"]
-    assert {"Alfa, Tyli", "Tyli", "pjovimaz"} <= {
-        line.rpartition(": ")[2] for line in refused.context["preview"].sentences
-    }
+    assert {"Alfa, Tyli", "pjovimaz"} <= {line.rpartition(": ")[2] for line in refused.context["preview"].sentences}
 
 
 def test_emails_that_have_not_left_get_the_new_day_or_stay_when_it_closes(desk):
