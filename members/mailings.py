@@ -10,6 +10,7 @@ from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import TEST, Announcement
 from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, queue_mails, without_repeats
@@ -118,7 +119,7 @@ def seen(letters: list[Letter]) -> str:
 def obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
     if mailing.sent_at:
         moment = timezone.localtime(mailing.sent_at)
-        return _("This email was sent already, on %(day)s.") % {"day": f"{moment:%Y-%m-%d %H:%M}"}
+        return _("This email was sent already, on %(day)s.") % {"day": short_date(moment)}
     return "" if recipients else _("Nobody would get it: choose other members or representatives.")
 
 

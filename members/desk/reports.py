@@ -11,6 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity
 from cluster_portal.operations.month import Counted
@@ -42,7 +43,7 @@ def who_left(year: int) -> list[ReportRow]:
 def named(members: Iterable[tuple[Member, date]]) -> list[ReportRow]:
     """The members in the order of their days."""
     return [
-        ReportRow(member.name, [str(day)], reverse("admin:members_member_change", args=[member.pk]))
+        ReportRow(member.name, [short_date(day)], reverse("admin:members_member_change", args=[member.pk]))
         for member, day in sorted(members, key=itemgetter(1))
     ]
 

@@ -7,7 +7,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.addresses import address
-from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.dates import day_until_now, short_date
 from cluster_portal.base.text.cleaning import LineField
 from members.models.member import Member
 
@@ -72,7 +72,7 @@ class MembershipStep(models.Model):
         ]
 
     def __str__(self) -> str:
-        return f"{self.get_kind_display()} ({self.day})"
+        return f"{self.get_kind_display()} ({short_date(self.day)})"
 
 
 class MemberAddress(models.Model):

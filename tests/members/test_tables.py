@@ -131,7 +131,7 @@ def test_letters_are_read_in_the_encodings_of_windows(encoding):
         ("website", "Tinklapis, Interneto svetainė, Internetinė svetainė, WWW, Web site"),
         ("contact_phone", "Tel. nr., Telefono nr., Telefono numeris, Mob."),
         ("employees", "Darb. sk., Darbuotojų skaičius, Darbuotojų sk. (2025 m.), Number of employees"),
-        ("founded", "Įkurta, Įkūrimo m., Įsteigimo metai, Established"),
+        ("founded", "Įkurta, Įkūrimo m., Įsteigimo metai, Established, Year of foundation"),
         ("joined_on", "Narys nuo, Įstojimo data, Priėmimo data, Member since"),
         ("", "Eil. Nr., Nr., #, No."),
         (
