@@ -82,7 +82,7 @@ REMINDER_PAUSE = timedelta(minutes=10)  # a second click on "remind" emails nobo
 
 def decided_already(application: Application) -> str:
     """Of several applications for one organisation the founders decide on one."""
-    if Application.objects.open().of_same_organisation(application).filter(ballot__isnull=False).exists():
+    if Application.objects.with_founders().of_same_organisation(application).exists():
         return _("The founders are already considering another application from this organisation.")
     return already_member(application)
 

@@ -2,7 +2,6 @@
 `members/people/invitations.py`.
 """
 
-from collections.abc import Callable
 from datetime import datetime, timedelta
 from typing import Any, ClassVar, Self
 
@@ -28,21 +27,39 @@ class Access(models.Model):
     organisation: Any
     role: Any
 
-    lock: Callable[[], None]  # let nobody else change who acts for the organisation until the transaction ends
-    hosts: Callable[[], models.QuerySet[User]]  # those of the organisation's people who say who else acts for it
-    # Why the person cannot have the role, in words for that person and the hosts; empty where nothing is in the way
-    obstacle: Callable[[User], str]
-    take_in: Callable[[User], None]  # give the person the role
-    outcome: Callable[[User], list[tuple[User, list[Any]]]]  # who has which roles then, of those whom it concerns
-
     class Meta:
         abstract = True
+
+    def lock(self) -> None:
+        """Let nobody else change who acts for the organisation until the transaction ends."""
+        raise NotImplementedError
 
     def locked(self) -> Self:
         """This row as it is now, after `lock`."""
         self.lock()
         rows: Any = type(self)._base_manager
         return rows.select_for_update(of=("self",)).select_related("organisation").get(pk=self.pk)
+
+    def hosts(self) -> models.QuerySet[User]:
+        """Return the organisation's people who decide who else acts for it."""
+        raise NotImplementedError
+
+    def obstacle(self, person: User) -> str:
+        """Tell the person and the hosts why the role cannot be given. The text is empty if it can."""
+        raise NotImplementedError
+
+    def take_in(self, person: User) -> None:
+        """Give the person the role."""
+        raise NotImplementedError
+
+    def outcome(self, person: User) -> list[tuple[User, list[Any]]]:
+        """Return the people whose roles change when this person is taken in, each with their new roles."""
+        raise NotImplementedError
+
+    @property
+    def abilities(self) -> str:
+        """Tell the future holder of the role what it allows."""
+        raise NotImplementedError
 
     @property
     def people_page(self) -> tuple[str, Any]:
@@ -89,6 +106,11 @@ class Invitation(Access):
         return self.email
 
     @property
+    def heading(self) -> str:
+        """Return the heading of the invitation's page."""
+        raise NotImplementedError
+
+    @property
     def expires_at(self) -> datetime:
         return self.invited_at + self.VALID
 
@@ -111,9 +133,6 @@ class AccessRequest(Access):
     answered_by = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, null=True, related_name="+")
     answered_at = models.DateTimeField(null=True)
 
-    roles: Callable[[], list[tuple[str, Any]]]  # what may be given, with words
-    get_absolute_url: Callable[[], str]  # where the person sees how it stands, and others answer
-
     class Meta:
         abstract = True
         constraints = [
@@ -124,6 +143,19 @@ class AccessRequest(Access):
 
     def __str__(self) -> str:
         return self.asked_for
+
+    def get_absolute_url(self) -> str:
+        """Return the URL of the page on which the person follows the request and others answer it."""
+        raise NotImplementedError
+
+    def roles(self) -> list[tuple[str, Any]]:
+        """Return the roles that may be given, each with its label."""
+        raise NotImplementedError
+
+    @classmethod
+    def waiting_for_coordinator(cls) -> "models.QuerySet[Any]":
+        """Return the requests that the coordinator has to answer."""
+        raise NotImplementedError
 
     @classmethod
     def late(cls, hosts: Exists) -> Q:

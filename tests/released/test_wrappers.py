@@ -29,7 +29,7 @@ def test_with_founders_gives_the_open_applications_that_have_a_ballot(coordinato
     assert set(Application.objects.with_founders()) == {under_way, approved}
 
 
-def test_an_application_awaits_a_founder_until_it_votes_itself_or_recuses_itself(applicant, coordinator, founders):
+def test_an_application_waits_for_a_founder_until_it_votes_itself_or_recuses_itself(applicant, coordinator, founders):
     application = factories.voting(applicant, coordinator)
     voted, recused, recorded, *silent = founders
     voting.cast_vote(application, voted.voter, "against")
