@@ -48,6 +48,7 @@ import members.directory.member_page
 import members.files.admin
 import members.mail_kinds
 import members.people.addresses
+import members.people.shutting_out
 import members.privacy.erasure
 import members.privacy.tables
 import members.retention
@@ -58,11 +59,13 @@ import news.calls.upkeep
 import news.cluster_file
 import news.erasure
 import news.events.admin
+import news.events.freeing
 import news.events.mail_kinds
 import news.events.registering
 import news.events.reports
 import news.mail_kinds
 import news.mistakes
+import news.recalling
 import news.start_page
 from applications.models import Application, DecisionRule
 from cluster_portal.desk import entrance, log, navigation, rows, site, start_page
@@ -250,6 +253,8 @@ members.people.addresses.MOVED_ALONG += [
     news.events.registering.change_address,
     news.calls.upkeep.change_address,
 ]
+members.people.shutting_out.PREVIEWS += [news.events.freeing.preview]
+members.people.shutting_out.CONSEQUENCES += [news.events.freeing.free_places, news.recalling.recall_mails_for_members]
 members.privacy.erasure.HOOKS += applications.erasure.HOOKS
 members.privacy.tables.TABLES += [*applications.erasure.TABLES, *news.erasure.TABLES]
 members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER, news.erasure.OF_MEMBER]

@@ -12,7 +12,7 @@ from news.models import Post
 
 def recall_mails_for_members(loss: Loss) -> None:
     """Emails to the participants of an event follow the registration instead (see `events/freeing.py`)."""
-    outside = [address for address in loss.addresses if not represented_by(address).exists()]
+    outside = [one for one in loss.addresses if not represented_by(one).exclude(pk=loss.member.pk).exists()]
     closed_topics = [post.topic for post in Post.objects.filter(members_only=True).only("pk")]
     for_members = (
         Q(announcement=Announcement.MAILINGS)

@@ -41,7 +41,7 @@ from members.desk.filters import (
 from members.desk.mistakes import EnteredByMistake
 from members.desk.record_changes import ChangeAnswer
 from members.desk.renaming import Rename
-from members.desk.representatives import RepresentativeInline
+from members.desk.representatives import RepresentativeInline, tell_consequences
 from members.desk.steps import STEPS, legal_steps
 from members.directory.highlight import former_name
 from members.directory.views import EXPORTS
@@ -51,8 +51,10 @@ from members.models import Member, MemberInvitation, Representative, Transfer
 from members.organisation.forms import MemberForm
 from members.organisation.history import editions
 from members.organisation.logo import scale_logo
+from members.people.access_list import everybody_with_access, why_without_access
 from members.people.access_pages import revoke
-from members.people.contact_persons import invite_contacts, outdated, to_invite, unrepresented
+from members.people.contact_persons import invite_contacts, outdated, to_invite, unrepresented, with_contact
+from members.people.shutting_out import contact_replaced
 from members.permissions import signed_in
 
 
@@ -233,8 +235,11 @@ class MemberAdmin(CertificateSteps):
         if request.method == "POST" and is_mistake and (typed := self.removed_meanwhile(request)):
             return typed
         steps = legal_steps(member) if member and self.has_change_permission(request, member) else []
-        invited = unrepresented().exclude(contact_email="").filter(pk__in=[member.pk] if member else [])
+        invited = with_contact(unrepresented()).filter(pk__in=[member.pk] if member else [])
         context = {"steps": steps, "with_address": invited, **(extra_context or {})}
+        if member:
+            context["with_access"] = everybody_with_access(member)
+            context["without_access"] = why_without_access(member)
         return super().change_view(request, object_id, form_url, context)
 
     def changeform_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:
@@ -247,6 +252,15 @@ class MemberAdmin(CertificateSteps):
         if "contact_email" in form.changed_data:
             for invitation in outdated({obj.pk: form.initial["contact_email"]}):
                 revoke(request, invitation)
+
+    def save_related(self, request: HttpRequest, form: Any, formsets: Any, change: bool) -> None:
+        """The roles are saved first, because the earlier contact person may have just been given one."""
+        super().save_related(request, form, formsets, change)
+        for formset in formsets:
+            tell_consequences(request, formset.consequences)
+        if "contact_email" in form.changed_data:
+            done = contact_replaced(form.instance, form.initial["contact_email"], form.initial["contact_name"])
+            tell_consequences(request, done)
 
     def history_of(self, record: Member) -> list[Edition]:
         return editions(record)
