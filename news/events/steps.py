@@ -12,7 +12,7 @@ from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.admin import key_of
 from cluster_portal.desk.steps import Preview, Step, StepRefused
-from cluster_portal.mail.outbox import Recipient, forget_mails, willing
+from cluster_portal.mail.outbox import Recipient, closed_addresses, forget_mails, willing
 from members.models import Member, User
 from news.events import emails, registering
 from news.events.outsiders import registrations_of_outsiders
@@ -29,9 +29,18 @@ def recipients(rows: Iterable[Registration]) -> list[Recipient]:
 
 
 def unreachable(rows: Iterable[Registration]) -> list[str]:
-    """A sentence about those whom no email reaches, where there are any."""
-    names = ", ".join(row.name for row in rows if row.name and not row.email)
-    return [gettext("No email address is known, so tell them yourself: %(names)s.") % {"names": names}] if names else []
+    """Sentences that name those whom no email reaches, and say why."""
+    closed = closed_addresses()
+    names: dict[str, list[str]] = {}
+    for row in rows:
+        if row.name and not row.email:
+            words = gettext("No email address is known, so tell them yourself: %(names)s.")
+        elif row.email in closed:
+            words = gettext("Their account is closed, so tell them yourself: %(names)s.")
+        else:
+            continue
+        names.setdefault(words, []).append(row.name)
+    return [words % {"names": ", ".join(group)} for words, group in names.items()]
 
 
 class EventStep(Step):

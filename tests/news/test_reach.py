@@ -10,6 +10,7 @@ from news import emails
 from news.models import CallAnswer, Post
 from news.tasks import mail_new_posts
 from tests import factories
+from tests.news.events.people import register
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("members")]
 EVERYBODY = ["alfa", "kolega", "kontaktas", "viesas"]
@@ -118,3 +119,11 @@ def test_an_admission_names_the_members_that_its_announcement_misses(desk, appli
     application = factories.approved(applicant, coordinator, founders)
     page = desk.get(reverse("admin:applications_application_admit", args=[application.pk]))
     assert reaches(page) == [["7 iš 9", *LEFT_OUT]]
+
+
+def test_a_letter_to_participants_names_those_whose_account_is_closed(desk):
+    event = factories.event()
+    for who in ("alfa", "kolega"):
+        register(event, who)
+    User.objects.filter(email="kolega@example.org").update(is_active=False)
+    assert "praneškite jiems patys: Kolega." in desk.get(f"/admin/news/post/{event.pk}/write/").text
