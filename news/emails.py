@@ -178,10 +178,12 @@ def invite(post: Post, people: list[Recipient], announcement: str = Announcement
 
 
 def renew_invitations(post: Post) -> None:
-    """Write those that have not left again, with the event's new time or venue, or the call's new terms."""
-    waiting = mails_about(post).filter(status=OutgoingMail.Status.QUEUED, confidential=True)
-    old = list(waiting.select_for_update(skip_locked=True))
-    give_up(OutgoingMail.objects.filter(pk__in=[mail.pk for mail in old]))
+    """Write those not known to have arrived again, with the event's new time or venue, or the call's new terms."""
+    unsent = mails_about(post).exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
+    old = list(unsent.filter(confidential=True, recalled=False).select_for_update())
+    replaced = OutgoingMail.objects.filter(pk__in=[mail.pk for mail in old])
+    replaced.recall()
+    replaced.free_keys()
     for announcement in {mail.announcement for mail in old}:
         invite(
             post, [Recipient(mail.to, mail.language) for mail in old if mail.announcement == announcement], announcement

@@ -107,7 +107,7 @@ class OutgoingMailQuerySet(models.QuerySet):
         return self.recall()
 
     def free_keys(self) -> None:
-        """Let these emails be queued anew: their rows no longer count as the email of their occasion."""
+        """Let these emails be queued again: their rows no longer count as the email of their occasion."""
         self.update(key=Concat(models.Value("taken back:"), Cast("pk", models.CharField())), occasion="")
 
 

@@ -60,6 +60,8 @@ def names(members: Iterable[Member]) -> str:
 
 def keep_emails_true(post: Post, before: Post) -> None:
     """Those that have not left say what the call says now, or do not leave."""
+    if not post.takes_answers or post.answer_by != before.answer_by:
+        OutgoingMail.objects.filter(topic=post.topic, kind="closes").recall()
     if before.takes_answers and not post.takes_answers:
         emails.recall(post)
     elif post.takes_answers and any(getattr(post, name) != getattr(before, name) for name in TERMS):

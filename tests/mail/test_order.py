@@ -12,10 +12,12 @@ from cluster_portal.mail import claims, delivery, outbox
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail
 from cluster_portal.mail.outbox import Recipient
 from news import emails
+from news.calls.desk import keep_emails_true
 from news.events import registering
+from news.tasks import remind_of_calls
 from tests import factories
 from tests.mail.sink import queued, state
-from tests.news.events.moments import NOW
+from tests.news.events.moments import NOW, at
 from tests.news.events.people import register
 
 pytestmark = pytest.mark.django_db
@@ -30,8 +32,16 @@ def no_demo(settings):
 
 
 @pytest.fixture
-def event(monkeypatch):
-    monkeypatch.setattr("django.utils.timezone.now", lambda: NOW)
+def clock_in_may(monkeypatch):
+    def set_to(moment):
+        monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
+
+    set_to(NOW)
+    return set_to
+
+
+@pytest.fixture
+def event(clock_in_may):
     return factories.event(online_url="https://meet.example.org/a")
 
 
@@ -144,6 +154,33 @@ def test_a_failed_invitation_is_not_sent_again_to_a_cancelled_event(sink, event)
     deliver(sink, REFUSED)
     registering.call_off(event, "")
     assert outbox.resend(OutgoingMail.objects.all()) == 0
+
+
+@pytest.mark.parametrize("outcome", ["queued", "failed"])
+def test_an_invitation_that_is_being_sent_during_a_change_is_replaced(sink, event, outcome):
+    emails.invite(event, [Recipient(ONA, "en")])
+    mail = claims.claim()
+    move(event, "Utena")
+    assert claims.claim() is None
+    delivery.DeliveryRun(None).record(delivery.Attempt(mail, outcome))
+    outbox.resend(OutgoingMail.objects.all())
+    deliver(sink)
+    [message] = inbox(sink)
+    assert "Venue: Utena" in message.get_body(["plain"]).get_content()
+
+
+def test_a_closed_call_is_neither_sent_nor_reminded_of(sink, clock_in_may, coordinator):
+    call = factories.call()
+    emails.invite(call, [Recipient(ONA, "en")])
+    clock_in_may(at(7, 9))
+    remind_of_calls()
+    assert OutgoingMail.objects.count() == 2
+    deliver(sink, DEFERRED)
+    before = copy(call)
+    call.answer_by = at(6, 0).date()
+    keep_emails_true(call, before)
+    deliver(sink)
+    assert sink.received == []
 
 
 def test_a_deferred_letter_still_arrives_and_before_the_cancellation(sink, event):
