@@ -23,6 +23,7 @@ from members.people.represented import represented_by
 from news.emails import DAY, may_ask, to_strangers
 from news.events import emails, registering
 from news.events.namesakes import is_same_name
+from news.events.outsiders import addresses_of_outsiders
 from news.events.registering import RegistrationRefused
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH
@@ -86,6 +87,8 @@ def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, 
     if person is None:
         return {"free": free, "obstacle": registering.why_closed(post), "form": AskForLinkForm(data)}
     mine = list(post.registrations.listed().filter(email=person.email))
+    if mine and person.email in addresses_of_outsiders(post):
+        mine = []
     of_organisation = post.registrations.listed().filter(member__in=represented_by(person.email))
     colleagues = list(of_organisation.exclude(email=person.email).exclude(name=""))
     name = person.name or ("" if mine else person.known_name())  # a guest's second link brings a second name

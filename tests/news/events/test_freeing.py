@@ -1,0 +1,285 @@
+"""People who lose access lose their places at events that admit no guests, and the emails that wait for them."""
+
+from datetime import timedelta
+
+import pytest
+from django.core.management import call_command
+from django.test import Client
+from django.urls import reverse
+from django.utils import timezone
+
+from members.desk.merging import merge
+from members.desk.steps import end_confirmed, take_step
+from members.models import AccountChange, Departure, Member, MemberInvitation, Representative, User
+from members.people.invitations import invite
+from members.people.roles import set_roles
+from members.privacy.erasure import anonymise
+from members.tasks import forget_account_changes
+from news.emails import to_members
+from news.events import emails, registering
+from news.models import Post, Registration
+from news.tasks import free_places_left_over
+from tests import factories
+from tests.forms import filled_in
+from tests.news.calls.answers import link, logged_in
+from tests.news.events.people import mails, register, statuses, subjects
+from tests.news.test_access import move_account, represent, with_access
+
+pytestmark = pytest.mark.django_db
+JOIN = "https://meet.example.org/slapta"
+
+
+@pytest.fixture
+def meeting():
+    return factories.event(admits_guests=False, places=1, online_url=JOIN)
+
+
+@pytest.fixture
+def alfa():
+    """Ona is its editor and its contact person. Its main representative has an address of their own."""
+    member = factories.member("Alfa", contact_email="Ona@example.org", contact_name="Ona Onaitė")
+    represent(member, "vadovas", "owner")
+    represent(member, "ona", first_name="Ona", last_name="Onaitė")
+    return member
+
+
+@pytest.fixture
+def beta():
+    return factories.member("Beta", contact_email="benas@example.org")
+
+
+def ona() -> User:
+    return User.objects.get(first_name="Ona")
+
+
+def was_sent_the_link(who: str) -> bool:
+    return any(JOIN in mail.text or JOIN.encode() in bytes(mail.content.file or b"") for mail in mails(who))
+
+
+def save_at_desk(desk, page: str, **changes):
+    typed = {**filled_in(desk.get(page), "_save"), **changes}
+    return desk.post(page, {name: value for name, value in typed.items() if value is not None}, follow=True)
+
+
+def remove_on_people_page(alfa, desk):
+    logged_in("vadovas").post(reverse("organisation-person-remove", args=["alfa", ona().pk]))
+
+
+def leave(alfa, desk):
+    set_roles(alfa, ona(), [], ona())
+
+
+def remove_on_members_record(alfa, desk):
+    page = reverse("admin:members_member_change", args=[alfa.pk])
+    role = str(ona().representations.get().pk)
+    row = next(name for name, value in filled_in(desk.get(page), "email").items() if "-id" in name and value == role)
+    answer = save_at_desk(desk, page, **{row.replace("-id", "-DELETE"): "on"})
+    assert "„Mokymai“" in answer.content.decode()
+
+
+def remove_on_persons_record(alfa, desk):
+    save_at_desk(desk, reverse("admin:members_user_change", args=[ona().pk]), **{"representations-0-DELETE": "on"})
+
+
+def close_account(alfa, desk):
+    save_at_desk(desk, reverse("admin:members_user_change", args=[ona().pk]), is_active=None)
+
+
+def erase(alfa, desk):
+    anonymise(ona())
+
+
+def end_founding(alfa, desk):
+    Member.objects.filter(pk=alfa.pk).update(is_founder=True)
+    ona().representations.update(role="voter")
+    take_step(alfa, "end-founding", reason="Sutarta")
+
+
+@pytest.mark.parametrize("has_moved", [False, True])
+@pytest.mark.parametrize(
+    "remove",
+    [
+        remove_on_people_page,
+        leave,
+        remove_on_members_record,
+        remove_on_persons_record,
+        close_account,
+        erase,
+        end_founding,
+    ],
+)
+def test_every_way_of_removing_a_person_clears_the_contact_and_passes_their_place_on(
+    remove, has_moved, alfa, beta, meeting, desk
+):
+    [hers] = register(meeting, "ona")
+    register(meeting, "benas")
+    if has_moved:
+        move_account("ona", "nauja")
+    remove(alfa, desk)
+    alfa.refresh_from_db()
+    hers.refresh_from_db()
+    assert (alfa.contact_email, alfa.contact_name) == ("", "")
+    assert hers.status == "cancelled"
+    assert statuses(meeting)["Benas"] == "coming"
+    assert was_sent_the_link("benas")
+
+
+def test_an_invitation_from_before_the_removal_is_revoked(alfa):
+    invite(MemberInvitation(organisation=alfa, email="ona@example.org", role="owner"), alfa.owners().get())
+    set_roles(alfa, ona(), [], ona())
+    assert not MemberInvitation.objects.get().is_waiting
+
+
+def test_a_person_who_keeps_another_role_loses_nothing(alfa, meeting):
+    register(meeting, "ona")
+    represent(alfa, "ona", "owner")
+    set_roles(alfa, ona(), ["owner"], ona())
+    assert statuses(meeting) == {"Ona": "coming"}
+    assert Member.objects.get().contact_email
+
+
+def test_the_removal_page_names_who_loses_a_place_and_which_colleagues_keep_theirs(alfa):
+    meeting = factories.event(admits_guests=False, online_url=JOIN)
+    register(meeting, "ona", "Jonas Jonaitis", "Ona Onaitė")
+    page = f"/en/my-organisation/alfa/people/{ona().pk}/remove/"
+    shown = logged_in("vadovas").get(page).content.decode()
+    assert "go to the waiting list: Ona Onaitė." in shown
+    assert "no more emails about it: Jonas Jonaitis." in shown
+    logged_in("vadovas").post(page)
+    assert list(meeting.registrations.active().values_list("name", "email")) == [("Jonas Jonaitis", "")]
+    assert "Registracija atšaukta" in subjects("ona")
+    assert not was_sent_the_link("ona")
+
+
+@pytest.mark.parametrize("kind", ["suspend", "end"])
+def test_a_step_out_of_the_cluster_names_and_frees_the_places_of_all_its_people(kind, alfa, beta, desk):
+    meeting = factories.event(places=3, online_url=JOIN)
+    register(meeting, "svecias")
+    Post.objects.update(admits_guests=False)
+    register(meeting, "ona", "Ona", "Jonas")
+    registering.add_by_hand(meeting, Registration(name="Rūta Žilė", member=alfa, language="lt"))
+    register(meeting, "benas")
+    for_all = factories.event("atviras")
+    begun = factories.event("prasidejes", admits_guests=False)
+    register(for_all, "ona")
+    register(begun, "ona")
+    Post.objects.filter(pk=begun.pk).update(starts_at=timezone.now() - timedelta(hours=1))
+    page = reverse("admin:members_member_step", args=[alfa.pk, kind])
+    assert "Ona, Jonas, Rūta Žilė." in desk.get(page).content.decode()
+    desk.post(page, {**filled_in(desk.get(page), "reason"), "reason": "Nemoka"})
+    assert set(meeting.registrations.active().values_list("name", "status")) == {
+        ("Svecias", "coming"),
+        ("Benas", "coming"),
+    }
+    assert statuses(for_all) == statuses(begun) == {"Ona": "coming"}
+
+
+def test_an_end_that_was_confirmed_for_a_later_day_frees_the_places_on_that_day(alfa, meeting, coordinator):
+    register(meeting, "ona")
+    tomorrow = timezone.localdate() + timedelta(days=1)
+    Departure.objects.create(member=alfa, day=tomorrow, reason="Išeiname", asked_by=ona())
+    take_step(alfa, "end", coordinator, tomorrow, "Išeina")
+    assert statuses(meeting) == {"Ona": "coming"}
+    Departure.objects.update(confirmed_day=timezone.localdate())
+    end_confirmed()
+    assert statuses(meeting) == {"Ona": "cancelled"}
+
+
+def test_a_person_who_represents_two_members_keeps_the_place_until_both_are_gone(alfa, beta, meeting):
+    represent(beta, "ona")
+    register(meeting, "ona")
+    take_step(alfa, "end", reason="Išeina")
+    assert list(meeting.registrations.values_list("status", "member")) == [("coming", beta.pk)]
+    take_step(beta, "suspend", reason="Nemoka")
+    assert statuses(meeting) == {"Ona": "cancelled"}
+
+
+@pytest.mark.parametrize("way", ["desk", "import", "merge"])
+def test_a_replaced_contact_person_loses_the_place(way, beta, meeting, desk, coordinator, tmp_path):
+    register(meeting, "benas")
+    if way == "desk":
+        save_at_desk(desk, reverse("admin:members_member_change", args=[beta.pk]), contact_email="kitas@example.org")
+    elif way == "import":
+        file = tmp_path / "nariai.csv"
+        file.write_text("name,contact_email\nBeta,kitas@example.org\n")
+        call_command("import_members", str(file))
+    else:
+        merge(factories.member(contact_email="kitas@example.org"), beta, {}, coordinator)
+    assert statuses(meeting) == {"Benas": "cancelled"}
+
+
+@pytest.mark.parametrize("how", ["ended", "removed"])
+def test_who_was_left_on_the_list_by_an_earlier_version_gets_neither_a_place_nor_the_link(how, alfa, beta, meeting):
+    represent(beta, "cezaris")
+    [first] = register(meeting, "benas")
+    register(meeting, "ona")
+    register(meeting, "cezaris")
+    if how == "ended":
+        Member.objects.filter(pk=alfa.pk).update(status="former")
+    else:
+        ona().representations.all().delete()
+    registering.cancel(meeting, first.pk)
+    assert statuses(meeting) == {"Benas": "cancelled", "Ona": "waiting", "Cezaris": "coming"}
+
+    Post.objects.update(places=2)
+    meeting.registrations.filter(name="Ona").update(status="coming")
+    emails.reminder(meeting, {"ona@example.org"})
+    assert not was_sent_the_link("ona")
+    assert JOIN in Client().get(link(meeting, "cezaris"), follow=True).content.decode()
+    assert JOIN not in Client().get(link(meeting, "ona"), follow=True).content.decode()
+    Post.objects.update(members_only=True, status="members")
+    assert Client().get(link(meeting, "ona"), follow=True).status_code == 410
+
+    free_places_left_over()
+    assert statuses(meeting) == {"Benas": "cancelled", "Ona": "cancelled", "Cezaris": "coming"}
+
+
+@pytest.mark.parametrize("is_closed_early", [False, True])
+@pytest.mark.parametrize("step", ["members_member_end", "members_member_mistake"])
+def test_a_waiting_email_for_members_is_not_sent_to_somebody_who_is_out(step, is_closed_early, beta, coordinator, desk):
+    """An open call goes out as an invitation and a closed one as a mailing. Jonas represents a second member."""
+    gama = factories.member("Gama")
+    represent(gama, "jonas")
+    delta = factories.member("Delta")
+    represent(delta, "jonas")
+    to_members(factories.call(members_only=True, is_closed_early=is_closed_early), coordinator)
+    assert len(mails("benas")) == 1
+    for member in (beta, gama):
+        page = reverse(f"admin:{step}", args=[member.pk])
+        desk.post(page, {**filled_in(desk.get(page), "reason"), "reason": "Sutarta"})
+    assert mails("benas") == []
+    assert any("Stendas" in subject for subject in subjects("jonas"))
+
+
+def test_an_erased_persons_address_does_not_get_in_as_the_public_email():
+    alfa = factories.member("Alfa", email="Ona@example.org")
+    anonymise(represent(alfa, "ona"))
+    assert with_access(alfa) == set()
+
+
+def test_an_earlier_address_is_remembered_while_a_member_names_it(alfa):
+    Representative.objects.filter(user=ona()).delete()
+    move_account("ona", "nauja")
+    AccountChange.objects.update(changed_at=timezone.now() - AccountChange.KEPT * 2)
+    forget_account_changes()
+    assert with_access(alfa) == {"vadovas"}
+    Member.objects.update(contact_email="")
+    forget_account_changes()
+    assert not AccountChange.objects.exists()
+
+
+def test_the_people_page_and_the_desk_list_the_contact_address_only_while_it_has_access(alfa, desk):
+    record = reverse("admin:members_member_change", args=[alfa.pk])
+    people = reverse("organisation-people", args=["alfa"])
+    Member.objects.update(contact_email="biuras@example.org", email="info@example.org")
+    listed = [(one.address, one.why) for one in desk.get(record).context["with_access"]]
+    assert listed == [
+        ("vadovas@example.org", "pagrindinis atstovas"),
+        ("ona@example.org", "redaktorius"),
+        ("biuras@example.org", "kontaktinis adresas"),
+    ]
+    assert "biuras@example.org" in logged_in("ona").get(people).content.decode()
+    Member.objects.update(contact_email="ona@example.org")
+    ona().representations.all().delete()
+    assert "ona@example.org" not in logged_in("vadovas").get(people).content.decode()
+    assert "Kontaktinis adresas prieigos neturi" in desk.get(record).content.decode()
