@@ -12,7 +12,7 @@ def effects(member: Member) -> list[str]:
         words = _("The post “%(title)s” stays, without its link to the organisation. Check whether it is still true.")
         sentences.append(words % {"title": post.title})
     if member.registrations.listed().filter(post__admits_guests=True).exists():
-        sentences.append(_("At events that admit guests, its people stay on the list as guests."))
+        sentences.append(_("At events that admit guests, its participants stay on the list as guests."))
     if member.call_answers.standing().exists():
         sentences.append(_("Its answers to partner searches are withdrawn."))
     return sentences
