@@ -8,6 +8,7 @@ from typing import Any
 from django.conf import settings
 from django.urls import reverse
 from django.utils.formats import date_format
+from django.utils.functional import lazy
 from django.utils.text import Truncator
 from django.utils.translation import gettext_lazy as _
 
@@ -98,6 +99,12 @@ def voter_changes(context: Context) -> str:
             about["moment"] = short_date(change.votes_from)
             lines.append(_("New voter: %(person)s; may vote from %(moment)s.") % about)
     return "\n".join([*lines, changed_by(context)])
+
+
+def _example_of_a_new_voter() -> str:
+    """Called lazily, so that the example is in the language of the email and not in that of the server."""
+    about = {"person": "Vardenė Pavardenė (vardas@example.org)", "moment": _MOMENT}
+    return _("New voter: %(person)s; may vote from %(moment)s.") % about
 
 
 def role_changes(context: Context) -> str:
@@ -253,9 +260,7 @@ KINDS = [
          given("when", _("from when the person may vote"), _MOMENT, "votes_from"), CONTACTS),
     kind("members/emails/voters_changed", _("To founders: a founder’s voters have changed"), MEMBER,
          Placeholder("changes", _("who votes from now on, and who no longer does"),
-                     _("New voter: %(person)s; may vote from %(moment)s.")
-                     % {"person": "Vardenė Pavardenė (vardas@example.org)", "moment": _MOMENT},
-                     voter_changes, required=True), CONTACTS),
+                     lazy(_example_of_a_new_voter, str)(), voter_changes, required=True), CONTACTS),
     kind("members/emails/invitation", _("Invitation to act for an organisation"), *INVITATION, reason=GAVE_ADDRESS),
     kind("members/emails/people_changed", _("To an organisation’s representatives: who acts for it has changed"), *PEOPLE_CHANGED),
     kind("members/emails/access_asked", _("To an organisation’s representatives: somebody asks for access"),

@@ -22,6 +22,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.history import Edition
 from cluster_portal.country.lt.search import array, query_words, searched
 from cluster_portal.desk.admin import DeskAdmin, key_of
@@ -125,8 +126,7 @@ class MemberAdmin(CertificateSteps):
 
     @admin.display(description=_("joined on"), ordering="joined_on")
     def joined(self, member: Member) -> str:
-        """By its figures, as dates stand in tables."""
-        return member.joined_on.isoformat() if member.joined_on else ""
+        return short_date(member.joined_on)
 
     def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
         """No page but the list offers it: a member is not made in passing, where one is chosen."""
