@@ -58,8 +58,8 @@ def test_who_finds_no_place_waits_without_entry_or_link_and_moves_up_in_order():
     for name in ("Ona", "Ona", "Jonas"):
         registering.cancel(event, event.registrations.get(name=name).pk)
     assert statuses(event) == {"Ona": "cancelled", "Jonas": "cancelled", "Kolegė": "coming", "Petras": "coming"}
-    assert subjects("ona") == [CONFIRMED, "Registracija atšaukta"]
-    assert subjects("petras") == ["On the waiting list", "You have a place"]
+    assert subjects("ona") == ["Registracija atšaukta"]
+    assert subjects("petras") == ["You have a place"]
     assert "Ją gauna: Kolegė." in mails("jonas")[1].text
     assert [bool(entry(mail)) for mail in mails("jonas")] == [True, True, False]  # the colleague still comes
 
