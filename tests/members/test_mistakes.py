@@ -158,7 +158,9 @@ def test_its_posts_stay_its_people_become_guests_and_its_answers_are_withdrawn(d
 
 def test_its_places_at_events_for_members_go_to_the_waiting_list(desk, firm):
     event = factories.event(admits_guests=False, places=1)
-    Registration.objects.create(post=event, name="Ona Onaitė", email="ona@example.org", member=firm, status="coming")
+    Registration.objects.create(
+        post=event, name="Ona Onaitė", email="ona@example.org", language="lt", member=firm, status="coming"
+    )
     Registration.objects.create(post=event, name="Rūta Žilė", member=factories.member(), status="waiting")
     assert "Ona Onaitė" in desk.get(step_of(firm)).text
     remove(desk, firm)
