@@ -213,8 +213,8 @@ def _told(key: str) -> set[str]:
 
 
 def not_yet_told(key: str, people: list[Recipient]) -> list[Recipient]:
-    told = _told(key)
-    return [to for to in without_repeats(people) if to.email.lower() not in told]
+    addresses = _told(key)
+    return [to for to in without_repeats(people) if to.email.lower() not in addresses]
 
 
 def to_be_mailed(post: Post, *, is_mailed: bool, to_members: bool, to_matching: bool = False) -> int:

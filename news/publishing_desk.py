@@ -3,6 +3,7 @@
 import json
 from collections.abc import Iterable, Sequence
 from datetime import datetime
+from typing import TypedDict
 from urllib.parse import urlencode
 
 from django import forms
@@ -194,9 +195,14 @@ def _chosen(request: HttpRequest) -> PostQuerySet:
     return posts
 
 
-def _naming_all(posts: PostQuerySet) -> dict[str, object]:
+class _Several(TypedDict, total=False):
+    also: list[Post]
+    back: str
+
+
+def _naming_all(posts: PostQuerySet) -> _Several:
     """The context with which the page of a step names several posts, and leads back to their list."""
-    others = posts[1:]
+    others = list(posts)[1:]
     return {"also": others, "back": reverse("admin:news_post_changelist")} if others else {}
 
 

@@ -36,7 +36,11 @@ def identity() -> Identity:
 def _read() -> Identity:
     # PostgreSQL stores an updated row in another place (ctid) or under another transaction's number (xmin).
     version = Func(template="concat(ctid, xmin)", output_field=TextField())
-    return Identity.objects.annotate(row_version=version).first() or Identity.unnamed()
+    found = Identity.objects.annotate(version=version).first()
+    if found is None:
+        return Identity.unnamed()
+    found.row_version = found.version
+    return found
 
 
 def last_known() -> Identity:

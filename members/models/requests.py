@@ -4,6 +4,7 @@ from datetime import timedelta
 from typing import Any, Self
 
 from django.conf import settings
+from django.contrib.auth.base_user import AbstractBaseUser
 from django.db import models
 from django.db.models import CheckConstraint, Q, UniqueConstraint
 from django.utils import timezone
@@ -15,7 +16,6 @@ from cluster_portal.base.forms.changes import Change, changes, own_field
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowImageField
 from members.models.member import Member, logo_url
-from members.models.people import User
 
 
 class RequestQuerySet(models.QuerySet):
@@ -65,7 +65,7 @@ class MemberRequest(models.Model):
         self.decide(self.Outcome.TAKEN_BACK, by)
         self.save()
 
-    def take_back(self, by: User) -> None:
+    def take_back(self, by: AbstractBaseUser) -> None:
         """Withdraw the request. Version 1.0.0 released this name."""
         self.withdraw(by)
 

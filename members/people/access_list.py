@@ -48,7 +48,7 @@ def why_without_access(member: Member) -> list[str]:
     if member.contact_email and listed != member.contact_email:
         sentences.append(
             _(
-                "The contact address has no access: its owner was removed as a representative, or their account is "
+                "The contact address has no access: that person was removed as a representative, or their account is "
                 "closed. Enter another address, or make the person a representative again."
             )
         )

@@ -61,7 +61,7 @@ def is_out(address: str, member: str = "pk") -> Q:
     )
     still_there = _open_roles().filter(user=OuterRef("user"), member=OuterRef(OuterRef(member)))
     removed = apps.get_model("members.RepresentativeEvent").objects.filter(theirs, ~Exists(still_there))
-    closed = User.objects.alias(address=Lower("email")).filter(address=wanted, is_active=False)
+    closed = User.objects.alias(lower_email=Lower("email")).filter(lower_email=wanted, is_active=False)
     return _in_history(removed, "member", member) | Q(Exists(closed))
 
 
@@ -91,6 +91,6 @@ def _is_typed_by_representative() -> Q:
 
 def _in_history(events: QuerySet, field: str, member: str) -> Q:
     """The condition that one of the events concerns the member, or a record that was merged into it."""
-    own = events.filter(**{field: OuterRef(member)})
+    direct = events.filter(**{field: OuterRef(member)})
     merged = events.filter(**{f"{field}__merged_into": OuterRef(member)})
-    return Q(Exists(own)) | Q(Exists(merged))
+    return Q(Exists(direct)) | Q(Exists(merged))

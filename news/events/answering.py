@@ -175,9 +175,11 @@ def take_registration(
 ) -> None:
     if not within("registrations", person.email, HOURLY, 3600):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
-    rows = registering.register(post, person, names, get_language(), organisation)
-    new = [row.name.casefold() for row in rows]
-    if known := [name for name in names if name.casefold() not in new]:
+    theirs = post.registrations.active().filter(email=person.email)
+    earlier = list(theirs.values_list("pk", flat=True))
+    registering.register(post, person, names, get_language(), organisation)
+    rows = list(theirs.exclude(pk__in=earlier))  # The new ones, and those that have moved to this address.
+    if known := [name for name in names if not any(is_same_name(name, row.name) for row in rows)]:
         words = gettext("Already on the list: %(names)s. To register a namesake, add a middle name or an initial.")
         messages.info(request, words % {"names": ", ".join(known)})
     if names := [row.name for row in rows if row.status == Registration.State.COMING]:

@@ -85,9 +85,10 @@ def as_workbook(post: Post) -> bytes:
     return workbook([[title(Registration._meta.get_field(name)) for name in columns], *rows])
 
 
-def _keys(values: list[str]) -> set[int | None]:
+def _keys(values: list[str]) -> set[int]:
     """Read primary keys from a form. One field may hold several, separated by spaces."""
-    return {key_of(Registration, key) for value in values for key in value.split()}
+    keys = [key_of(Registration, word) for word in " ".join(values).split()]
+    return {key for key in keys if key is not None}
 
 
 class EventPages(DeskAdmin):

@@ -23,10 +23,10 @@ def colleagues_of(addresses: Collection[str], name: str) -> dict[Post, list[Regi
 
     colleagues = {}
     for post, rows in by_event.items():
-        own = named_like(name or rows[0].email.partition("@")[0], rows)
-        if not own and not name:
-            own = named_like(rows[0].name, rows)
-        others = [row for row in rows if row not in own and row.status != Registration.State.CANCELLED]
+        personal = named_like(name or rows[0].email.partition("@")[0], rows)
+        if not personal and not name:
+            personal = named_like(rows[0].name, rows)
+        others = [row for row in rows if row not in personal and row.status != Registration.State.CANCELLED]
         if others:
             colleagues[post] = others
     return colleagues

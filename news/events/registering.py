@@ -18,6 +18,7 @@ from news.events import emails
 from news.events.namesakes import find_namesake, is_same_name
 from news.events.outsiders import registrations_of_outsiders
 from news.models import Post, Registration
+from news.models.registration import RegistrationQuerySet
 from news.respondents import Respondent
 
 State = Registration.State
@@ -127,7 +128,7 @@ def enter(post: Post, rows: list[Registration]) -> list[Registration]:
     return rows
 
 
-def in_line(post: Post) -> QuerySet[Registration]:
+def in_line(post: Post) -> RegistrationQuerySet:
     """Those on the waiting list who can be given a place, in their order."""
     return post.registrations.waiting().exclude(pk__in=[row.pk for row in registrations_of_outsiders(post)])
 

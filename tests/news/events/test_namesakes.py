@@ -59,7 +59,8 @@ def test_whom_a_colleague_registered_sees_it_and_keeps_that_place(aedilis, clien
 
     answer = client.post("/renginiai/mokymai/registracija/", {"names": "Rūta Žilė\nJonas Bitė"}, follow=True)
 
-    assert "Jau yra sąraše: Rūta Žilė, Jonas Bitė." in answer.text
+    assert "Registracija patvirtinta: Ruta Zile." in answer.text
+    assert "Jau yra sąraše: Jonas Bitė." in answer.text
     assert listed(event) == [("Jonas Bitė", "jonas@example.org"), ("Ruta Zile", "ruta@example.org")]
 
 
