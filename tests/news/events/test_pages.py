@@ -160,7 +160,7 @@ def test_a_guest_who_has_cancelled_is_not_told_to_confirm(client):
     event = factories.event()
     (ona,) = register(event, "ona")
     page = client.post(own_page(client, event), {"cancel": ona.pk}, follow=True).text
-    assert "Persigalvojote?" in page
+    assert "Apsigalvojote?" in page
     assert "dar nesate" not in page.lower()
 
 
