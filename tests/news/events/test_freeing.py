@@ -127,7 +127,7 @@ def test_every_way_of_removing_a_person_clears_the_contact_and_passes_their_plac
 def test_an_invitation_from_before_the_removal_is_revoked(alfa):
     invite(MemberInvitation(organisation=alfa, email="ona@example.org", role="owner"), alfa.owners().get())
     set_roles(alfa, ona(), [], ona())
-    assert not MemberInvitation.objects.get().is_waiting
+    assert MemberInvitation.objects.get().revoked_at is not None
 
 
 def test_a_person_who_keeps_another_role_loses_nothing(alfa, meeting):
