@@ -24,8 +24,11 @@ def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
     except signing.BadSignature:
         return render(request, NOTHING, {"why": NOT_VALID if token else OPEN_AGAIN, "typed": typed}, status=404)
     post = Post.objects.live().events_and_calls().filter(pk=key).first()
-    if post is None or not may_know(person, post):
+    if post is None:
         why = gettext("This event or partner search is no longer announced.")
+        return render(request, NOTHING, {"why": why, "typed": typed}, status=410)
+    if not may_know(person, post):
+        why = gettext("This link no longer works: the post is for members only, and your email address has no access.")
         return render(request, NOTHING, {"why": why, "typed": typed}, status=410)
     if account := person.account():
         only_for(account, request, typed)

@@ -11,7 +11,7 @@ from cluster_portal.country.lt.search import bare
 from cluster_portal.desk.rows import Source
 from members.models import Member
 from news.models import CallAnswer, Post, Registration
-from news.models.event import ONLINE_WORDS
+from news.models.event import ONLINE_VENUE
 
 PAGE = "admin:news_post_change"
 LINK_DUE = timedelta(days=7)
@@ -36,7 +36,7 @@ def unticked() -> QuerySet:
 def without_link() -> QuerySet:
     """Online events of the coming week whose link to join is still missing."""
     soon = Post.objects.live().upcoming().filter(starts_at__lt=timezone.now() + LINK_DUE)
-    return soon.filter(Q(venue="") | Q(venue__iregex=ONLINE_WORDS), online_url="")
+    return soon.filter(Q(venue="") | Q(venue__iregex=ONLINE_VENUE), online_url="")
 
 
 def answered() -> QuerySet:

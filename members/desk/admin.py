@@ -52,7 +52,7 @@ from members.models import Member, MemberInvitation, Representative, Transfer
 from members.organisation.forms import MemberForm
 from members.organisation.history import editions
 from members.organisation.logo import scale_logo
-from members.people.access_list import everybody_with_access, why_without_access
+from members.people.access_list import everybody_with_access, losses_on_removal, why_without_access
 from members.people.access_pages import revoke
 from members.people.contact_persons import invite_contacts, outdated, to_invite, unrepresented, with_contact
 from members.people.shutting_out import contact_replaced
@@ -238,7 +238,9 @@ class MemberAdmin(CertificateSteps):
         invited = with_contact(unrepresented()).filter(pk__in=[member.pk] if member else [])
         context = {"steps": steps, "with_address": invited, **(extra_context or {})}
         if member:
-            context["with_access"] = everybody_with_access(member)
+            with_access = everybody_with_access(member)
+            context["with_access"] = with_access
+            context["losses"] = losses_on_removal(member, with_access)
             context["without_access"] = why_without_access(member)
         return super().change_view(request, object_id, form_url, context)
 

@@ -7,6 +7,7 @@ from django.utils.translation import gettext as _
 from members.models import Member
 from members.people.represented import listed_address
 from members.people.roles import people_of
+from members.people.shutting_out import Loss, preview
 
 
 class AccessHolder(NamedTuple):
@@ -37,6 +38,12 @@ def everybody_with_access(member: Member) -> list[AccessHolder]:
     if listed := listed_access(member):
         found.append(listed)
     return found
+
+
+def losses_on_removal(member: Member, holders: list[AccessHolder]) -> list[tuple[AccessHolder, list[str]]]:
+    """Say what each person would lose with their access. The desk's form has no preview, so its page shows this."""
+    losses = [(one, preview(Loss(member, {one.address.lower()}, one.name))) for one in holders]
+    return [(one, sentences) for one, sentences in losses if sentences]
 
 
 def why_without_access(member: Member) -> list[str]:

@@ -65,6 +65,12 @@ def is_out(address: str, member: str = "pk") -> Q:
     return _in_history(removed, "member", member) | Q(Exists(closed))
 
 
+def was_removed(address: str, member: Member) -> bool:
+    """Whether the address belongs to somebody who is out of this member."""
+    asked = Member.objects.filter(pk=member.pk).annotate(asked=Value(address, TextField()))
+    return asked.filter(is_out("asked")).exists()
+
+
 def _open_roles() -> QuerySet[Representative]:
     return Representative.objects.filter(user__is_active=True)
 

@@ -76,6 +76,7 @@ def set_roles(member: Member, person: User, roles: Collection[str], by: User, se
     """
     lock_table(Member)  # a removal may clear the contact entry, and members are always locked before roles
     lock_table(Representative)
+    Member.objects.select_for_update().get(pk=member.pk)  # A vote locks this row before the voter's role.
     has = {row.role: row for row in member.representatives.select_for_update().filter(user=person)}
     given, gone = set(roles) - has.keys(), [has[role] for role in has.keys() - set(roles)]
     gives_up = by == person and (not given or (given == {Role.EDITOR} and Role.OWNER in has))

@@ -14,6 +14,9 @@ from django.db.models.functions import Lower
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.text.cleaning import bare_words
+from cluster_portal.mail.models import OutgoingMail
+from members.emails import invitation_key
 from members.models import Member, MemberInvitation, Representative, User
 from members.people.addresses import addresses_ever
 from members.people.represented import represented_by
@@ -23,13 +26,15 @@ from members.people.represented import represented_by
 class Loss:
     """These addresses, in lower case, lose their access for the member.
 
-    They belong to one person, who is called `name`, unless the whole membership stops being active.
+    They belong to one person, who is called `name`, unless the whole membership stops being active. If that person
+    keeps their access under a `new_address`, their places follow them there.
     """
 
     member: Member
     addresses: set[str]
     name: str = ""
     is_whole_membership: bool = False
+    new_address: str = ""
 
 
 # Each describes in sentences what a loss will do. It changes nothing.
@@ -60,7 +65,7 @@ def preview_of_removal(member: Member, person: User) -> list[str]:
 
 
 def contact_cleared(member: Member) -> str:
-    words = _("This person is no longer the contact person of “%(member)s”: the name, address and phone are cleared.")
+    words = _("This person’s name, email address and phone are cleared from the contact entry of “%(member)s”.")
     return words % {"member": member}
 
 
@@ -78,7 +83,9 @@ def _person_removed(member: Member, person: User) -> list[str]:
     loss = loss_of_person(member, person)
     # An invitation from before the removal would let the person back in.
     invitations = MemberInvitation.objects.filter(organisation=member, accepted_at=None, revoked_at=None)
-    invitations.alias(address=Lower("email")).filter(address__in=loss.addresses).update(revoked_at=timezone.now())
+    theirs = invitations.alias(address=Lower("email")).filter(address__in=loss.addresses)
+    OutgoingMail.objects.filter(series__in=[invitation_key(invitation) for invitation in theirs]).recall()
+    theirs.update(revoked_at=timezone.now())
     shut_out(loss)
     return sentences
 
@@ -104,6 +111,9 @@ def account_closed(person: User) -> list[str]:
 def contact_replaced(member: Member, address: str, name: str) -> list[str]:
     """Shut out the member's earlier contact person, unless their address still has access. Returns what was done."""
     if not address or represented_by(address).filter(pk=member.pk).exists():
+        return []
+    if name and member.contact_email and bare_words(name) == bare_words(member.contact_name):
+        shut_out(Loss(member, {address.lower()}, name, new_address=member.contact_email.lower()))
         return []
     loss = Loss(member, {address.lower()}, name)
     sentences = preview(loss)

@@ -91,7 +91,10 @@ def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, 
         mine = []
     of_organisation = post.registrations.listed().filter(member__in=represented_by(person.email))
     colleagues = list(of_organisation.exclude(email=person.email).exclude(name=""))
-    name = person.name or ("" if mine else person.known_name())  # a guest's second link brings a second name
+    cancelled = post.registrations.filter(email=person.email, status=Registration.State.CANCELLED).last()
+    name = person.name  # A guest's second link brings a second name.
+    if not (name or mine):
+        name = person.known_name() or (cancelled.name if cancelled else "")
     is_new = not any(is_same_name(name, row.name) for row in mine)
     form = RegistrationForm(
         data, initial={"names": name if is_new else "", "organisation": mine[-1].comes_from if mine else ""}
@@ -106,7 +109,7 @@ def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, 
         "mine": mine,
         "colleagues": colleagues,
         "is_listed_by_other": any(is_same_name(person.known_name(), row.name) for row in colleagues),
-        "has_cancelled": not mine and post.registrations.filter(email=person.email).exists(),
+        "has_cancelled": bool(cancelled) and not mine,
         "may_join": not post.cancelled_at and any(row.has_place for row in mine),
     }
 

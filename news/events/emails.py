@@ -23,7 +23,7 @@ from news.models import Post, Registration
 from news.respondents import Respondent
 
 # What a cancellation does not replace. An earlier one names another person, or takes the entry out of the calendar.
-_NEVER_REPLACED = [LETTER, "registration_cancelled"]
+_NEVER_REPLACED = [LETTER, "registration_cancelled", "place_withdrawn"]
 
 
 def key_of(post: Post) -> str:
@@ -158,15 +158,22 @@ def differences(before: Post, post: Post) -> list[str]:
 
 def _link_change(before: Post, post: Post) -> str:
     if not before.online_url:
-        return _("The link to join online is now available to those who have a place.")
+        return _("The link to join online is now available.")
     if not post.online_url:
         return _("The earlier link to join online is no longer valid.")
     return _("The link to join online has changed.")
 
 
-def event_changed(post: Post, before: Post) -> None:
+def event_changed(post: Post, before: Post) -> list[Registration]:
+    """Tell everybody whom the change concerns, and return them. A new link alone is no news to those who wait."""
     changes = lazy(lambda: "\n".join(differences(before, post)), str)()  # in each recipient's language
+    concerned = list(post.registrations.listed())
+    if before.when == post.when and before.address == post.address:
+        mails_to_registered(post).filter(kind=REMINDER).recall()
+        tell(post, "event_changed", with_a_place(post), CONFIRMED, changes=changes)
+        return [row for row in concerned if row.has_place]
     tell_all(post, "event_changed", CONFIRMED, changes=changes)
+    return concerned
 
 
 def event_cancelled(post: Post, reason: str) -> None:

@@ -34,14 +34,15 @@ def colleagues_of(addresses: Collection[str], name: str) -> dict[Post, list[Regi
 
 def effects(addresses: Collection[str], name: str) -> list[str]:
     """Describe what `forget` will leave, for the preview."""
+    return [colleagues_stay(post, rows) for post, rows in colleagues_of(addresses, name).items()]
+
+
+def colleagues_stay(post: Post, rows: list[Registration]) -> str:
     words = _(
         "Colleagues registered from this address stay on the list of “%(title)s”, but get no more emails about it: "
         "%(names)s."
     )
-    return [
-        words % {"title": post.title, "names": ", ".join(row.name for row in rows)}
-        for post, rows in colleagues_of(addresses, name).items()
-    ]
+    return words % {"title": post.title, "names": ", ".join(row.name for row in rows)}
 
 
 @transaction.atomic

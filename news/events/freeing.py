@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -12,7 +12,8 @@ from members.models import Member
 from members.people.represented import represented_by
 from members.people.shutting_out import Loss, loss_of_membership
 from news.events import emails, registering
-from news.events.forgetting import colleagues_of
+from news.events.forgetting import colleagues_of, colleagues_stay
+from news.events.namesakes import is_same_name
 from news.events.outsiders import registrations_of_outsiders
 from news.models import Post, Registration
 from news.respondents import Respondent
@@ -23,6 +24,8 @@ class _Outcome:
     """What a loss does to the registrations for one event."""
 
     freed: list[Registration] = field(default_factory=list)
+    # In the removed person's name, but made by a colleague or the coordinator.
+    made_by_others: list[Registration] = field(default_factory=list)
     # Registered by the removed person. They still belong to the member, so they stay, without that person's address.
     colleagues: list[Registration] = field(default_factory=list)
     # Registered from an address that has access for a second member. They now count for that one.
@@ -30,21 +33,24 @@ class _Outcome:
 
 
 def preview(loss: Loss) -> list[str]:
-    freed = _("These registrations for “%(title)s” are cancelled, and any places go to the waiting list: %(names)s.")
-    colleagues = _(
-        "Colleagues registered from this address stay on the list of “%(title)s”, but get no more emails about it: "
-        "%(names)s."
+    freed = _(
+        "These registrations for “%(title)s” are cancelled for good, and any places go to the waiting list: %(names)s."
     )
     sentences = []
     for post, outcome in _outcomes(loss).items():
-        for words, rows in [(freed, outcome.freed), (colleagues, outcome.colleagues)]:
-            if rows:
-                sentences.append(words % {"title": post.title, "names": ", ".join(map(str, rows))})
+        if rows := outcome.freed + outcome.made_by_others:
+            sentences.append(freed % {"title": post.title, "names": ", ".join(map(str, rows))})
+        if outcome.colleagues:
+            sentences.append(colleagues_stay(post, outcome.colleagues))
     return sentences
 
 
 @transaction.atomic
 def free_places(loss: Loss) -> None:
+    if loss.new_address:
+        for address in loss.addresses:
+            registering.change_address(address, loss.new_address)
+        return
     registering.locked_for(_concerned(loss))
     for post, outcome in _outcomes(loss).items():
         for row, member in outcome.moved.items():
@@ -55,6 +61,9 @@ def free_places(loss: Loss) -> None:
         Registration.objects.filter(pk__in=[row.pk for row in outcome.colleagues]).update(email="")
         registering.set_status(outcome.freed, Registration.State.CANCELLED)
         emails.places_withdrawn(post, outcome.freed)
+        registering.set_status(outcome.made_by_others, Registration.State.CANCELLED)
+        for row in outcome.made_by_others:
+            emails.registration_cancelled(post, row)
         registering.fill_places(post)
 
 
@@ -89,7 +98,13 @@ def _at_coming_events() -> QuerySet[Registration]:
 def _concerned(loss: Loss) -> QuerySet[Registration]:
     """A whole membership takes everybody along, also those whom the coordinator added by hand. Guests have no member."""
     rows = _at_coming_events().filter(member=loss.member)
-    return rows if loss.is_whole_membership else rows.filter(email__in=loss.addresses)
+    if loss.is_whole_membership:
+        return rows
+    staying = loss.member.representatives.exclude(user__email__in=loss.addresses).select_related("user")
+    if any(is_same_name(role.user.get_full_name(), loss.name) for role in staying):
+        return rows.filter(email__in=loss.addresses)
+    by_name = [row.pk for row in rows if is_same_name(row.name, loss.name)]
+    return rows.filter(Q(email__in=loss.addresses) | Q(pk__in=by_name))
 
 
 def _outcomes(loss: Loss) -> dict[Post, _Outcome]:
@@ -98,7 +113,9 @@ def _outcomes(loss: Loss) -> dict[Post, _Outcome]:
     outcomes: dict[Post, _Outcome] = {}
     for row in _concerned(loss).select_related("post").order_by("post__starts_at", "pk"):
         outcome = outcomes.setdefault(row.post, _Outcome())
-        if second_member := represented_by(row.email).exclude(pk=loss.member.pk).first():
+        if not loss.is_whole_membership and row.email not in loss.addresses:
+            outcome.made_by_others.append(row)
+        elif second_member := represented_by(row.email).exclude(pk=loss.member.pk).first():
             outcome.moved[row] = second_member
         elif row in colleagues.get(row.post, []):
             outcome.colleagues.append(row)

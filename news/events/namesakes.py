@@ -15,6 +15,18 @@ def is_same_name(one: str, other: str) -> bool:
     return words == sorted(bare_words(other))
 
 
+def without_repeats(names: Iterable[str]) -> list[str]:
+    """Keep the first of the names that were typed twice. First names alone count as two if their letters differ."""
+    kept: list[str] = []
+    for name in names:
+        is_full_name = len(bare_words(name)) > 1
+        if not any(
+            name.casefold() == other.casefold() or (is_full_name and is_same_name(name, other)) for other in kept
+        ):
+            kept.append(name)
+    return kept
+
+
 def find_namesake(post: Post, row: Registration, members: Collection[int] = ()) -> Registration | None:
     """Return another registration of the same person, preferring one under the same email address.
 
@@ -34,26 +46,35 @@ def find_namesake(post: Post, row: Registration, members: Collection[int] = ()) 
 def _is_from_same_place(row: Registration, other: Registration) -> bool:
     if row.member_id and other.member_id:
         return row.member_id == other.member_id
-    if _organisation(row) and _organisation(other):
-        return _organisation(row) == _organisation(other)
+    if row.comes_from and other.comes_from:
+        return is_same_organisation(row, other)
     if row.email and other.email:
         return False
     # An organisation and an address are missing, so only the name can decide. A first name alone is too common.
     return len(bare_words(row.name)) > 1 or (row.email, row.comes_from) == (other.email, other.comes_from)
 
 
+def is_same_organisation(row: Registration, other: Registration) -> bool:
+    """Compare the names of two registrations' organisations, regardless of legal forms and spelling."""
+    return _organisation(row) == _organisation(other)
+
+
 def _organisation(row: Registration) -> list[str]:
     return [word for word in bare_words(row.comes_from) if word not in LEGAL_FORMS]
 
 
-def named_like(name: str, rows: Iterable[Registration]) -> list[Registration]:
-    """Return the registrations whose name is this one or, failing that, a shorter or longer form of it.
+def named_like(name: str, rows: list[Registration]) -> list[Registration]:
+    """Return the registrations that fit a name best.
 
-    “Ona”, “O. Onaitė” and “Ona Marija Onaitė” are all forms of “Ona Onaitė”.
+    Best is the same name. Next is a shorter or longer form, such as “O. Onaitė” for “Ona Onaitė”. Last is the earliest
+    registration that shares a word with it, because people use pet names and change their surnames.
     """
-    rows = list(rows)
-    exact = [row for row in rows if is_same_name(name, row.name)]
-    return exact or [row for row in rows if _is_part_of(name, row.name) or _is_part_of(row.name, name)]
+    if same := [row for row in rows if is_same_name(name, row.name)]:
+        return same
+    if forms := [row for row in rows if _is_part_of(name, row.name) or _is_part_of(row.name, name)]:
+        return forms
+    words = set(bare_words(name))
+    return [row for row in rows if words.intersection(bare_words(row.name))][:1]
 
 
 def _is_part_of(short: str, long: str) -> bool:

@@ -12,10 +12,10 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.steps import StepRefused
-from members.people.represented import represented_by
+from members.people.represented import represented_by, was_removed
 from news.emails import recall, renew_invitations
 from news.events import emails
-from news.events.namesakes import find_namesake, is_same_name
+from news.events.namesakes import find_namesake, is_same_name, is_same_organisation, without_repeats
 from news.events.outsiders import registrations_of_outsiders
 from news.models import Post, Registration
 from news.models.registration import RegistrationQuerySet
@@ -71,14 +71,14 @@ def register(
     members = set(represented_by(person.email).values_list("pk", flat=True))
     new = []
     taken_over = []
-    for name in {name.casefold(): name for name in names}.values():
+    for name in without_repeats(names):
         row = Registration(name=name, email=person.email, language=language, member=member)
         if member is None:
             row.organisation = organisation
         known = find_namesake(post, row, members)
         if known is None:
             new.append(row)
-        elif _may_take_over(person, members, known) and known not in taken_over:
+        elif _may_take_over(person, members, row, known) and known not in taken_over:
             taken_over.append(known)
 
     added = len(new) + len(taken_over)
@@ -96,13 +96,17 @@ def register(
     return enter(post, new) if new else []
 
 
-def _may_take_over(person: Respondent, members: set[int], row: Registration) -> bool:
-    """Whether a registration that somebody else made moves to this person's address, so that its emails reach them."""
-    if row.email == person.email:
+def _may_take_over(person: Respondent, members: set[int], typed: Registration, known: Registration) -> bool:
+    """Whether a registration that somebody else made moves to this person's address, so that its emails reach them.
+
+    One without an address moves to whoever names its organisation. One with an address moves only to a member's
+    representative or contact person of that name.
+    """
+    if known.email == person.email:
         return False
-    if not row.email:
-        return row.member_id is None or row.member_id in members
-    return row.member_id in members and is_same_name(person.known_name(), row.name)
+    if known.email:
+        return bool(members) and is_same_name(person.known_name(), known.name)
+    return known.member_id in members or not known.comes_from or is_same_organisation(typed, known)
 
 
 @transaction.atomic
@@ -111,6 +115,10 @@ def add_by_hand(post: Post, row: Registration) -> Registration:
     post = locked(post.pk)
     if find_namesake(post, row):
         raise RegistrationRefused(_("%(name)s is on the list already.") % {"name": row})
+    if row.member and not post.admits_guests and was_removed(row.email, row.member):
+        # In the member's name the registration would be cancelled again, so the person comes as a guest.
+        row.organisation = row.member.name
+        row.member = None
     return enter(post, [row])[0]
 
 
@@ -182,8 +190,7 @@ def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registra
         if differences or before.terms != post.terms:
             renew_invitations(post)
         if differences:
-            emails.event_changed(post, before)
-            concerned = list(post.registrations.listed())
+            concerned = emails.event_changed(post, before)
     return concerned, fill_places(post)
 
 

@@ -16,8 +16,11 @@ from cluster_portal.base.text.cleaning import LineField, WebsiteField
 
 PLACES_MAX = 1000
 ONLINE_URL_LENGTH = 2000  # Outlook wraps a Teams link into one of 700 characters or more.
-# A venue that contains one of these words says by itself that the event is online. PostgreSQL reads the pattern too.
-ONLINE_WORDS = r"nuotol|internetu|online|virtual|teams|zoom|google meet|webex"
+# A venue that consists of nothing but these words says that the event is online. PostgreSQL reads the pattern too.
+ONLINE_VENUE = (
+    r"^\W*((nuotoliu|nuotolinis|nuotoliniu būdu|internetu|virtualiai|online|teams|zoom|google meet|webex"
+    r"|ms|microsoft|per|via|platforma|platformoje|renginys)\W*)+$"
+)
 
 
 class EventDetails(models.Model):
@@ -78,27 +81,22 @@ class EventDetails(models.Model):
         return gettext("%(time)s (Lithuanian time)") % {"time": day_and_hour(start) + until}
 
     @property
-    def _venue_says_online(self) -> bool:
-        return bool(re.search(ONLINE_WORDS, self.venue, re.IGNORECASE))
-
-    @property
     def address(self) -> str:
-        """The venue, unless it is a single word such as “Online”."""
-        if self._venue_says_online and " " not in self.venue:
-            return ""
-        return self.venue
+        """The venue, unless it only says something like “Online” or “MS Teams”."""
+        return "" if re.match(ONLINE_VENUE, self.venue, re.IGNORECASE) else self.venue
 
     @property
     def is_online(self) -> bool:
-        """Whether people can join online. An event without a venue is online, even before its link is known."""
-        return bool(self.online_url) or not self.venue or self._venue_says_online
+        """Whether people can join online. An event without an address is online, even before its link is known."""
+        return bool(self.online_url) or not self.address
 
     @property
     def where(self) -> str:
         place = self.venue or gettext("Online")
         if self.is_online and not self.online_url and not (self.cancelled_at or self.is_over):
             return gettext("%(venue)s (link to follow)") % {"venue": place}
-        if self.venue and self.online_url and not self._venue_says_online:
+        says_online = re.search(r"\b(nuotoliu|online)\b", self.venue, re.IGNORECASE)
+        if self.address and self.online_url and not says_online:
             return gettext("%(venue)s, or online") % {"venue": place}
         return place
 

@@ -54,6 +54,8 @@ def test_a_single_email_waits_however_long_the_limit_lasts(sink, settings, answe
         "554 5.7.1 <ona@example.org>: Recipient address rejected: Policy: too many messages, slow down",
         "454 Throttling failure: Maximum sending rate exceeded",
         "452 4.5.3 Too many recipients",
+        "550 Account has reached its daily cap of messages",
+        "550 5.7.1 You have reached your hourly allowance",
         "550 Viršytas siunčiamų laiškų limitas",
     ],
 )
@@ -74,6 +76,10 @@ def test_limits_in_other_words_are_recognised(stage, answer):
         (About.ADDRESS, "450 4.2.1 The user is receiving mail at a rate that prevents delivery"),
         (About.MAIL, "552 Message size exceeds fixed limit"),
         (About.MAIL, "552 Requested mail action aborted: exceeded storage allocation"),
+        (About.ADDRESS, "552 5.2.2 Mailbox full, quota exceeded. Try sending again later"),
+        (About.MAIL, "550 5.7.1 Access is limited to internal senders"),
+        (About.MAIL, "550 5.7.1 Spam score exceeded threshold"),
+        (About.MAIL, "554 5.7.1 Message rejected: too many links"),
         (About.MAIL, "554 5.4.6 Too many hops"),
     ],
 )

@@ -8,11 +8,14 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.base.database import lock_for_share
 from members.desk.merging import merge
 from members.desk.steps import end_confirmed, take_step
 from members.models import AccountChange, Departure, Member, MemberInvitation, Representative, User
 from members.people.invitations import invite
 from members.people.roles import set_roles
+from members.people.shutting_out import preview_of_removal
+from members.permissions import keeps_vote
 from members.privacy.erasure import anonymise
 from members.tasks import forget_account_changes
 from news.emails import to_members
@@ -24,6 +27,7 @@ from tests.forms import filled_in
 from tests.news.calls.answers import link, logged_in
 from tests.news.events.people import mails, register, statuses, subjects
 from tests.news.test_access import move_account, represent, with_access
+from tests.processes import after
 
 pytestmark = pytest.mark.django_db
 JOIN = "https://meet.example.org/slapta"
@@ -206,6 +210,65 @@ def test_a_replaced_contact_person_loses_the_place(way, beta, meeting, desk, coo
     else:
         merge(factories.member(contact_email="kitas@example.org"), beta, {}, coordinator)
     assert statuses(meeting) == {"Benas": "cancelled"}
+
+
+def test_a_contact_person_whose_address_is_corrected_keeps_the_place(beta, meeting, desk):
+    Member.objects.update(contact_name="Benas Benaitis")
+    register(meeting, "benas")
+    save_at_desk(desk, reverse("admin:members_member_change", args=[beta.pk]), contact_email="benas@beta.lt")
+    assert list(meeting.registrations.values_list("email", "status")) == [("benas@beta.lt", "coming")]
+
+
+@pytest.mark.parametrize("address", ["vadovas@example.org", ""])
+def test_a_removed_person_loses_the_place_that_somebody_else_took_for_her(alfa, beta, meeting, address):
+    registering.add_by_hand(meeting, Registration(name="Ona Onaite", member=alfa, email=address, language="lt"))
+    register(meeting, "benas")
+    assert any("Ona Onaite" in sentence for sentence in preview_of_removal(alfa, ona()))
+    set_roles(alfa, ona(), [], ona())
+    assert statuses(meeting) == {"Ona Onaite": "cancelled", "Benas": "coming"}
+    assert ("Registracija atšaukta" in subjects("vadovas")) == bool(address)
+
+
+def test_the_members_page_at_the_desk_says_beforehand_which_places_a_removal_frees(alfa, meeting, desk):
+    register(meeting, "ona")
+    page = desk.get(reverse("admin:members_member_change", args=[alfa.pk])).text
+    assert "Jei ona@example.org neteks prieigos:" in page
+    assert "Iš sąrašo išbraukiami: Ona." in page
+    assert "Jei vadovas@example.org" not in page
+
+
+def test_a_removed_person_whom_the_coordinator_adds_comes_as_a_guest(alfa, meeting):
+    set_roles(alfa, ona(), [], ona())
+    registering.add_by_hand(meeting, Registration(name="Ona", member=alfa, email="ona@example.org", language="lt"))
+    free_places_left_over()
+    assert (statuses(meeting), was_sent_the_link("ona")) == ({"Ona": "coming"}, True)
+
+
+def test_cancelling_the_event_leaves_the_email_about_a_withdrawn_place(beta, meeting):
+    register(meeting, "benas")
+    take_step(beta, "suspend", reason="Nemoka")
+    registering.call_off(meeting, "")
+    assert "Registracija atšaukta" in subjects("benas")
+
+
+def test_a_letter_to_the_participants_names_those_who_have_left(alfa, beta, desk):
+    meeting = factories.event(admits_guests=False)
+    register(meeting, "benas")
+    register(meeting, "ona")
+    Member.objects.filter(pk=beta.pk).update(status="suspended")
+    assert "laiško negaus: Benas." in desk.get(f"/admin/news/post/{meeting.pk}/write/").text
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_vote_that_is_under_way_ends_before_its_voter_is_removed(founders):
+    founder = founders[0]
+    may_vote = []
+    after(
+        lambda: lock_for_share(Member.objects.filter(pk=founder.pk)),
+        lambda: set_roles(founder, founder.voter, [], founder.voter),
+        then=lambda: may_vote.append(keeps_vote(founder.voter, founder)),
+    )
+    assert (may_vote, founder.voter.representations.exists()) == ([True], False)
 
 
 @pytest.mark.parametrize("how", ["ended", "removed"])

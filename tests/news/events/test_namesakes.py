@@ -73,13 +73,23 @@ def test_neither_a_colleague_nor_the_coordinator_adds_her_again(aedilis):
     assert (listed(event), subjects("jonas")) == ([("Rūta Žilė", "ruta@example.org")], [])
 
 
-def test_guests_are_recognised_by_their_organisation_and_take_over_nobody(aedilis):
+def test_a_guest_gets_the_emails_of_her_place_only_by_naming_its_organisation(aedilis):
     event = factories.event()
-    registering.add_by_hand(event, Registration(name="Rūta Žilė", member=aedilis))
-    registering.register(event, Respondent("a@example.org"), ["Ona Onaitė"], "lt", "Kolegija")
-    for name, organisation in (("Ona Onaitė", "kolegija"), ("Rūta Žilė", "Aedilis")):
-        assert registering.register(event, Respondent("b@example.org"), [name], "lt", organisation) == []
-    assert listed(event) == [("Rūta Žilė", ""), ("Ona Onaitė", "a@example.org")]
+    registering.add_by_hand(event, Registration(name="Eglė Eglaitė", member=aedilis))
+    for who, organisation in (("svetimas", ""), ("egle", "UAB Aedilis"), ("kitas", "Aedilis")):
+        assert registering.register(event, Respondent(f"{who}@example.org"), ["Eglė Eglaitė"], "lt", organisation) == []
+    assert listed(event) == [("Eglė Eglaitė", "egle@example.org")]
+
+
+def test_a_representative_gets_the_place_that_was_taken_in_her_name_as_a_guest(aedilis):
+    event = factories.event()
+    registering.register(event, Respondent("namai@example.org"), ["Rūta Žilė"], "lt", "Aedilis")
+    register(event, "ruta", "Rūta Žilė")
+    assert listed(event) == [("Rūta Žilė", "ruta@example.org")]
+
+
+def test_a_name_that_is_typed_twice_gets_one_place():
+    assert len(register(factories.event(), "ona", "Rūta Žilė", "Ruta Zile", "Žilė Rūta")) == 1
 
 
 def test_a_namesake_from_elsewhere_gets_a_place_and_sees_no_other_name(aedilis, client):
@@ -109,6 +119,15 @@ def test_erasing_a_person_leaves_the_places_of_their_colleagues(desk, own_name):
         ("Jonas Bitė", "", "coming"),
         ("Petras", "petras@example.org", "coming"),
     ]
+
+
+@pytest.mark.parametrize(("typed", "is_hers"), [("Onutė Onaitė", True), ("Ona Petrienė", True), ("Eglė Bitė", False)])
+def test_a_pet_name_or_another_surname_is_erased_too(typed, is_hers):
+    ona = factories.person("o@example.org", first_name="Ona", last_name="Onaitė")
+    event = factories.event()
+    register(event, "o", "Jonas Bitė", typed)
+    anonymise(ona)
+    assert ((typed, "") not in listed(event), ("Jonas Bitė", "") in listed(event)) == (is_hers, True)
 
 
 def test_a_guest_whose_name_is_unknown_is_taken_to_have_registered_first():

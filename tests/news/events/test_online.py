@@ -21,7 +21,9 @@ LINK = "https://meet.example.org/a"
         ("Nuotoliu", LINK, "Nuotoliu", True),
         ("MS Teams", LINK, "MS Teams", True),
         ("Kaunas", LINK, "Kaunas arba nuotoliu", True),
+        ("Kaunas ir nuotoliu", LINK, "Kaunas ir nuotoliu", True),
         ("Kaunas", "", "Kaunas", False),
+        ("Nuotolinių studijų centras, Vilnius", "", "Nuotolinių studijų centras, Vilnius", False),
     ],
 )
 def test_the_page_and_the_api_say_where_it_is(desk, client, venue, link, where, is_online):
@@ -43,7 +45,7 @@ def test_a_link_that_comes_later_reaches_everybody_who_has_or_gets_a_place(desk,
     assert "Nuotoliniai renginiai be nuorodos" not in desk.get("/admin/").text
     assert (LINK in mails("ona")[-1].text, entry(mails("ona")[-1])["location"]) == (True, LINK)
     assert "Pasikeitė vieta" not in mails("ona")[-1].text
-    assert not any(LINK in mail.text for mail in mails("jonas"))
+    assert [LINK in mail.text for mail in mails("jonas")] == [False]
     registering.cancel(event, ona.pk)
     assert LINK in mails("jonas")[-1].text
 

@@ -161,7 +161,8 @@ def test_a_guest_who_has_cancelled_is_not_told_to_confirm(client):
     (ona,) = register(event, "ona")
     page = client.post(own_page(client, event), {"cancel": ona.pk}, follow=True).text
     assert "Apsigalvojote?" in page
-    assert "dar nesate" not in page.lower()
+    assert "Registracija dar nebaigta" not in page
+    assert "Ona</textarea>" in page
 
 
 def test_the_menu_leads_to_the_events_for_those_who_may_see_one(client, desk):
