@@ -27,6 +27,7 @@ import cluster_portal.operations.checks
 import cluster_portal.operations.mail_kinds
 import cluster_portal.operations.retention_page
 import cluster_portal.operations.start_page
+import cluster_portal.pages.context
 import cluster_portal.reports.pages
 import members.accounts.adapter
 import members.accounts.second_factor
@@ -71,7 +72,7 @@ from applications.models import Application, DecisionRule
 from cluster_portal.desk import entrance, log, navigation, rows, site, start_page
 from cluster_portal.desk.navigation import Page
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.identity import cluster_file
+from cluster_portal.identity import cluster_file, current
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail import kinds, topics
 from cluster_portal.mail.models import OutgoingMail, Subscription, Wording
@@ -228,6 +229,7 @@ topics.TOPICS |= {
 
 # Public pages
 
+current.READ_ALONG["events_are_for_members"] = cluster_portal.pages.context.events_are_for_members
 members.directory.member_page.FACTS |= {
     "decision": applications.member_facts.decision,
     "posts": Post.objects.newest_about,

@@ -14,7 +14,6 @@ from news.models import CallAnswer, Post, Registration
 from news.models.event import ONLINE_VENUE
 
 PAGE = "admin:news_post_change"
-LINK_DUE = timedelta(days=7)
 
 
 def found(words: str) -> QuerySet:
@@ -33,10 +32,12 @@ def unticked() -> QuerySet:
     return over.filter(pk__in=expected.values("post")).exclude(pk__in=present.values("post"))
 
 
-def without_link() -> QuerySet:
-    """Online events of the coming week whose link to join is still missing."""
-    soon = Post.objects.live().upcoming().filter(starts_at__lt=timezone.now() + LINK_DUE)
-    return soon.filter(Q(venue="") | Q(venue__iregex=ONLINE_VENUE), online_url="")
+def coming_events() -> QuerySet:
+    """Each has a `label`, which reminds the coordinator of an online event's missing link."""
+    lacks_link = Q(online_url="") & (Q(venue="") | Q(venue__iregex=ONLINE_VENUE))
+    words = _("the link to join is missing")
+    reminder = Case(When(lacks_link, then=Value(f" – {words}")), default=Value(""))
+    return Post.objects.live().upcoming().annotate(label=Concat("title_lt", reminder, output_field=TextField()))
 
 
 def answered() -> QuerySet:
@@ -53,15 +54,6 @@ WAITING = [
     Source(
         "calls-answered", _("Calls with answers"), lambda person: answered(), PAGE, label="title_lt", moment="moved_at",
         hint=_("Read the answers. In the end write what came of it, or mark it as seen if nothing did"),
-    ),
-    Source(
-        "events-without-link",
-        _("Online events without a link"),
-        lambda person: without_link(),
-        PAGE,
-        label="title_lt",
-        moment="published_at",
-        hint=_("Enter the link to join: everybody who has a place is then emailed it"),
     ),
     Source(
         "events-unticked", _("Events without attendance"), lambda person: unticked(), PAGE, label="title_lt",
@@ -84,7 +76,7 @@ WAITING = [
     ),
 ]  # fmt: skip
 DATES = [
-    Source("events", _("Event"), lambda person: Post.objects.live().upcoming(), PAGE, label="title_lt", moment="starts_at"),
+    Source("events", _("Event"), lambda person: coming_events(), PAGE, label="label", moment="starts_at"),
     Source("calls", _("Last day of a call"), lambda person: Post.objects.live().open_calls(), PAGE, label="title_lt", moment="answer_by"),
     Source(
         "posts-scheduled", _("Appears in the news"),

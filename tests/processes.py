@@ -129,6 +129,7 @@ def database_url() -> str:
 @contextmanager
 def s3_bucket():
     """An S3 server on the loopback with an empty bucket while the block runs; gives its STORAGE_URL."""
+    from moto.s3.models import s3_backends
     from moto.server import ThreadedMotoServer  # only here: it takes a second
 
     logging.getLogger("werkzeug").setLevel(logging.WARNING)  # it writes a line for every request
@@ -141,6 +142,7 @@ def s3_bucket():
         yield f"s3://key:secret@{host}:{port}/portal?tls=0&region=us-east-1"
     finally:
         server.stop()
+        s3_backends.reset()  # The buckets live in this process, so the next server would find them.
 
 
 def in_procfile(name: str, *options: str) -> list[str]:

@@ -3,13 +3,13 @@
 Everything that names the cluster asks here. A preview shows the portal as it would be under another identity.
 """
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any
 
 from django.db import connection
-from django.db.models import Func, TextField
+from django.db.models import Func, Subquery, TextField
 from django.db.models.signals import post_save
 from django.dispatch import receiver
 
@@ -18,6 +18,9 @@ from cluster_portal.identity.models import Identity
 # Empty until it is asked for; no list outside of `read_once`.
 _shown: ContextVar[list[Identity] | None] = ContextVar("identity shown", default=None)
 _last: list[Identity] = []  # as this process saw it last
+# What else the frame of every page needs, by attribute name. It is read in the identity's query, which saves each page
+# a query of its own. `contents.py` fills it.
+READ_ALONG: dict[str, Callable[[], Subquery]] = {}
 
 
 def identity() -> Identity:
@@ -36,7 +39,8 @@ def identity() -> Identity:
 def _read() -> Identity:
     # PostgreSQL stores an updated row in another place (ctid) or under another transaction's number (xmin).
     version = Func(template="concat(ctid, xmin)", output_field=TextField())
-    found = Identity.objects.annotate(version=version).first()
+    along = {name: subquery() for name, subquery in READ_ALONG.items()}
+    found = Identity.objects.annotate(version=version, **along).first()
     if found is None:
         return Identity.unnamed()
     found.row_version = found.version

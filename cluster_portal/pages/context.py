@@ -2,6 +2,7 @@
 
 from django.conf import settings
 from django.contrib.auth.models import AnonymousUser
+from django.db.models import Subquery
 from django.http import HttpRequest
 from django.urls import translate_url
 from django.utils import translation
@@ -42,7 +43,16 @@ def portal(request: HttpRequest) -> dict:
     }
 
 
+def events_are_for_members() -> Subquery:
+    """True if all events and calls are for members only, false if one is public, and null if there is none."""
+    posts = Post.objects.live().events_and_calls()
+    return Subquery(posts.order_by("members_only").values("members_only")[:1])
+
+
 def _has_events(request: HttpRequest) -> bool:
     """Whether the menu leads to the events. A request that was refused early has no user."""
+    are_for_members = getattr(at_hand(), "events_are_for_members", None)
+    if not are_for_members:
+        return are_for_members is not None
     user = getattr(request, "user", AnonymousUser())
-    return Post.objects.visible_to(user).events_and_calls().exists()
+    return user.is_authenticated and Post.objects.visible_to(user).events_and_calls().exists()

@@ -188,7 +188,7 @@ class WriteToAttendees(WriteToRespondents):
             "The subject is the event’s title. Everybody gets an email of their own, with the text as you write it."
         )
         rows = self._addressed().participants()
-        sentences = [words, *unreachable(rows)]
+        sentences = [str(words), *unreachable(rows)]
         if outsiders := registrations_of_outsiders(self.record):
             left_out = gettext("They no longer represent an active member, so they get no email: %(names)s.")
             sentences.append(left_out % {"names": ", ".join(map(str, outsiders))})

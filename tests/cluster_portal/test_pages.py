@@ -385,6 +385,6 @@ def test_the_frame_to_copy_is_sound_whatever_the_cluster_is_called(client, db):
 
 def test_a_search_for_one_word_that_finds_nothing_asks_for_another(client, db):
     one, several = (client.get("/paieska/", {"q": q}).content.decode() for q in ("zzzzqqq", "zzzzqqq wwwwxxx"))
-    assert "Įrašykite kitą žodį;" in one
+    assert "Įrašykite kitą arba trumpesnį žodį." in one
     assert "Įrašykite mažiau žodžių" not in one
-    assert "Įrašykite mažiau žodžių;" in several
+    assert "Įrašykite mažiau žodžių arba" in several

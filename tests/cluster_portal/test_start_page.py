@@ -90,6 +90,7 @@ def test_the_start_page_asks_the_same_however_much_waits(desk, django_assert_max
             factories.voting(factories.person(), factories.person(is_staff=True))
 
     add(1)
+    desk.get("/admin/")  # The first request of a process also fills Django's cache of content types.
     with django_assert_max_num_queries(50) as few:
         desk.get("/admin/")
     add(WAITING_SHOWN + 1)

@@ -94,7 +94,7 @@ def test_all_of_it_works_without_scripts_and_across_a_lost_session(person, appli
     page.fill("[name=legal_name]", "UAB „Alfa“")
     page.select_option("[name=municipality]", "LT-25")
     page.context.clear_cookies(name="sessionid")
-    save = page.get_by_role("button", name="Išsaugoti ir tęsti")
+    save = page.get_by_role("button", name="Išsaugoti ir tęsti", exact=True)
     save.click()
     expect(page.locator("main")).to_contain_text("tai, ką įrašėte, bus formoje")
     log_in(page, applicant)

@@ -36,7 +36,7 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     page.wait_for_url("**/prasymai/naujas/")
 
     # It applies, step by step; a wrong check digit asks to look again and loses nothing.
-    save = page.get_by_role("button", name="Išsaugoti ir tęsti")
+    save = page.get_by_role("button", name="Išsaugoti ir tęsti", exact=True)
     page.fill("[name=company_code]", "123456789")
     page.fill("[name=first_name]", "Rasa")
     page.fill("[name=last_name]", "Vadovė")

@@ -84,7 +84,7 @@ def test_what_is_typed_is_kept_and_tags_are_chosen_from_what_others_use(person, 
     draft.refresh_from_db()
     assert draft.offers == ["tekinimas", "lazerinis pjovimas"]
     page.locator("[name=summary_lt]").fill("Gaminame ir taisome.")
-    page.get_by_role("button", name="Išsaugoti ir tęsti").click()  # before that is kept
+    page.get_by_role("button", name="Išsaugoti ir tęsti", exact=True).click()  # before that is kept
     page.wait_for_url(re.compile(r"/review/$"))
     draft.refresh_from_db()
     assert draft.summary_lt == "Gaminame ir taisome."

@@ -180,7 +180,8 @@ def test_a_correction_is_shown_below_the_post_with_its_day_in_both_languages(des
     today = f"{timezone.localdate():%Y-%m-%d}"
     shown = " ".join(re.sub("<[^>]*>", "", client.get("/naujienos/a/").content.decode()).split())
     assert f"Pataisyta 2026-01-02: pataisyta dataPataisyta {today}: pataisytas vardas" in shown
-    assert f'Corrected <span lang="en">{today}: a name' in client.get("/en/news/a/").content.decode()
+    in_words = f"{timezone.localdate().day} {timezone.localdate():%B %Y}"
+    assert f'Corrected <span lang="en">{in_words}: a name' in client.get("/en/news/a/").content.decode()
 
 
 def test_an_announcement_that_is_saved_as_it_stands_has_not_changed(desk):

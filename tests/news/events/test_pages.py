@@ -168,6 +168,8 @@ def test_a_guest_who_has_cancelled_is_not_told_to_confirm(client):
 def test_the_menu_leads_to_the_events_for_those_who_may_see_one(client, desk):
     factories.event(members_only=True, admits_guests=False)
     assert ['href="/renginiai/"' in visitor.get("/apie/").text for visitor in (client, desk)] == [False, True]
+    factories.event("viesas")
+    assert 'href="/renginiai/"' in client.get("/apie/").text
 
 
 @pytest.mark.parametrize("path", ["/", "/nariai/alfa/", "/naujienos/", "/paieska/?q=mokymai"])
