@@ -7,7 +7,7 @@ from django.utils.translation import gettext as _
 from members.models import Member
 from members.people.represented import listed_address
 from members.people.roles import people_of
-from members.people.shutting_out import Loss, preview
+from members.people.shutting_out import Loss, loss_of_membership, preview
 
 
 class AccessHolder(NamedTuple):
@@ -42,6 +42,8 @@ def everybody_with_access(member: Member) -> list[AccessHolder]:
 
 def losses_on_removal(member: Member, holders: list[AccessHolder]) -> list[tuple[AccessHolder, list[str]]]:
     """Say what each person would lose with their access. The desk's form has no preview, so its page shows this."""
+    if not preview(loss_of_membership(member)):
+        return []  # Usually nobody has anything to lose, and asking once saves several queries for each person.
     losses = [(one, preview(Loss(member, {one.address.lower()}, one.name))) for one in holders]
     return [(one, sentences) for one, sentences in losses if sentences]
 
