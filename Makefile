@@ -30,8 +30,9 @@ dev: run  ## the same with Django's debug pages; an edit of the code or a templa
 test: $(VENV)/dev.stamp catalogue packages  ## run the tests (PYTEST_ARGS="-k ballot" chooses some)
 	@exec $(BIN)/python -m pytest -n auto --maxprocesses 4 --dist worksteal $(PYTEST_ARGS)
 
+# The containers share this process's control group, and one that stops breaks another's services. So they take turns.
 drill: $(VENV)/dev.stamp packages  ## install, upgrade and restore the portal on real servers, in containers (as root, with CI=1)
-	@exec $(BIN)/python -m pytest -n 2 -rs --noconftest tests/deploy/drill.py
+	@exec $(BIN)/python -m pytest -rs --noconftest tests/deploy/drill.py
 
 lint: $(VENV)/dev.stamp catalogue packages  ## run the linters, type checks and the check of the Lithuanian catalogue
 	@$(BIN)/ruff check .
