@@ -240,12 +240,17 @@ def kind(name: str, title, *placeholders: Placeholder, **fields: Any) -> EmailKi
 
 
 KINDS = [
-    kind("application_submitted", _("To the applicant: the application has been received"), VOTING_TIME, APPLICATION, comes_first=True),
+    kind(
+        "application_submitted",
+        _("To the applicant: the application has been received"),
+        VOTING_TIME,
+        APPLICATION,
+        comes_first=True,
+    ),
     kind("application_waiting", _("To the coordinator: a new application"), DESK),
     kind("applicant_asks", _("To the coordinator: an applicant asks"), *ASKED),
     kind("draft_reminder", _("To the applicant: your application is not finished"), APPLICATION),
-    kind("information_requested", _("To the applicant: a question"), *QUESTION, APPLICATION,
-         comes_first=True),
+    kind("information_requested", _("To the applicant: a question"), *QUESTION, APPLICATION, comes_first=True),
     kind("answer_reminder", _("To the applicant: a reminder of the question"), *QUESTION, APPLICATION),
     kind("application_answered", _("To the coordinator: the applicant’s answer"), ANSWER, DESK),
     kind("please_vote", _("To founders: please vote"), *CALL, comes_first=True),
@@ -253,8 +258,9 @@ KINDS = [
     kind("voting_extended", _("To founders: there is more time to vote"), WHY, *CALL),
     kind("voting_reopened", _("To founders: please vote again"), WHY, *CALL),
     kind("vote_recorded", _("To founders: a vote was recorded for them"), *RECORDED, ENDS, *CALL),
-    kind("vote_receipt", _("To founders: the receipt of a vote or recusal"), FOUNDER, ACTION, STANCE, DONE_BY,
-         ENDS, VOTE),
+    kind(
+        "vote_receipt", _("To founders: the receipt of a vote or recusal"), FOUNDER, ACTION, STANCE, DONE_BY, ENDS, VOTE
+    ),
     kind("vote_withdrawn", _("To founders: the vote or recusal is withdrawn"), *TAKEN_BACK, ENDS, VOTE),
     kind("result_approved", _("To founders: approved"), *OUTCOME, BALLOT, comes_first=True),
     kind("result_rejected", _("To founders: not approved"), *OUTCOME, BALLOT),
@@ -267,25 +273,47 @@ KINDS = [
     kind("founders_rejected", _("To the coordinator: the founders have not approved"), *OUTCOME, DESK),
     kind("voting_lapsed", _("To the coordinator: no quorum"), *OUTCOME, DESK),
     kind("all_recused", _("To the coordinator: all founders have recused themselves"), MINUTES, DESK),
-    kind("application_rejected", _("To the applicant: the application was not approved"), REASON, APPLICATION,
-         comes_first=True),
+    kind(
+        "application_rejected",
+        _("To the applicant: the application was not approved"),
+        REASON,
+        APPLICATION,
+        comes_first=True,
+    ),
     kind("application_closed", _("To the applicant: closed without a decision"), *CLOSED_WHY, APPLICATION),
     kind("draft_expires", _("To the applicant: the draft will be erased"), APPLICATION),
     kind("application_reopened", _("To the applicant: the application is considered again"), APPLICATION),
     kind("withdrawn_for_applicant", _("To the applicant: withdrawn at its request"), WITHDRAWAL, APPLICATION),
     kind("application_withdrawn", _("To the coordinator: the application was withdrawn"), DESK),
     kind("voting_cancelled", _("To founders: the application was withdrawn"), BALLOT),
-    kind("member_welcome", _("To the applicant: welcome to the cluster"), NUMBER, MY_ORGANISATION, MEMBER, POST,
-         comes_first=True),
+    kind(
+        "member_welcome",
+        _("To the applicant: welcome to the cluster"),
+        NUMBER,
+        MY_ORGANISATION,
+        MEMBER,
+        POST,
+        comes_first=True,
+    ),
     kind(
         "member_announcement",
         _("To all representatives: a new member"),
-        TITLE, SUMMARY, NUMBER, POST, MEMBER,
+        TITLE,
+        SUMMARY,
+        NUMBER,
+        POST,
+        MEMBER,
         announcement=Announcement.MEMBERS,
         reason=GAVE_ADDRESS,
     ),
-    EmailKind("applications/emails/invitation", _("Invitation to work on an application"), INVITATION, reason=GAVE_ADDRESS),
-    EmailKind("applications/emails/people_changed", _("To an applicant and its colleagues: who works on the application has changed"), PEOPLE_CHANGED),
+    EmailKind(
+        "applications/emails/invitation", _("Invitation to work on an application"), INVITATION, reason=GAVE_ADDRESS
+    ),
+    EmailKind(
+        "applications/emails/people_changed",
+        _("To an applicant and its colleagues: who works on the application has changed"),
+        PEOPLE_CHANGED,
+    ),
     EmailKind("applications/emails/rule_changed", _("To founders: the decision rule has changed"), (RULE, CHANGED_BY)),
-]  # fmt: skip
+]
 TOPICS: Topics = {"application": (_("Application"), Application), "rule": (_("Decision rule"), None)}

@@ -63,14 +63,24 @@ def erase_contacts(kept: timedelta) -> int:
 
 RULES = [
     Rule(
-        "drafts", _("Drafts of applications"),
-        _("The applicant gets an email a week before and can keep the draft by opening and saving it."), 180, 60, 730,
-        lambda kept: to_erase(kept).count(), erase_drafts,
+        "drafts",
+        _("Drafts of applications"),
+        _("The applicant gets an email a week before and can keep the draft by opening and saving it."),
+        180,
+        60,
+        730,
+        lambda kept: to_erase(kept).count(),
+        erase_drafts,
         tell_of_erasure,
     ),
     Rule(
-        "contacts", _("Contact persons and files in applications that have ended"),
-        _("What the organisation wrote, the decision and the history stay; so do the files of members."), 1095, 365, 3650,
-        lambda kept: old_contacts(kept).count(), erase_contacts,
+        "contacts",
+        _("Contact persons and files in applications that have ended"),
+        _("What the organisation wrote, the decision and the history stay; so do the files of members."),
+        1095,
+        365,
+        3650,
+        lambda kept: old_contacts(kept).count(),
+        erase_contacts,
     ),
-]  # fmt: skip
+]

@@ -20,9 +20,14 @@ class UsedFilesConfig(StaticFilesConfig):
     """Leaves out of a collection Bootstrap's some forty builds that no page names: compressing them takes longer than all the rest."""
 
     ignore_patterns = [
-        *StaticFilesConfig.ignore_patterns, "bootstrap-*", "*.rtl.*", "bootstrap.css*", "bootstrap.js*",
-        "bootstrap.bundle.js*", "bootstrap.esm.*",
-    ]  # fmt: skip
+        *StaticFilesConfig.ignore_patterns,
+        "bootstrap-*",
+        "*.rtl.*",
+        "bootstrap.css*",
+        "bootstrap.js*",
+        "bootstrap.bundle.js*",
+        "bootstrap.esm.*",
+    ]
 
 
 class NewFilesCompressor(Compressor):

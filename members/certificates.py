@@ -34,9 +34,15 @@ def issue(member: Member, by: User) -> Certificate:
         number = next_number(Certificate, "sequence", year=now.year)  # locks the table: one certificate a member
         member.certificates.filter(revoked_at=None).update(revoked_at=now, revoked_by=by)
         return Certificate.objects.create(
-            member=member, year=now.year, sequence=number, name=member.legal_name or member.name,
-            company_code=member.company_code, joined_on=member.joined_on, issued_at=now, issued_by=by,
-        )  # fmt: skip
+            member=member,
+            year=now.year,
+            sequence=number,
+            name=member.legal_name or member.name,
+            company_code=member.company_code,
+            joined_on=member.joined_on,
+            issued_at=now,
+            issued_by=by,
+        )
 
 
 def revoke(certificate: Certificate, by: User) -> bool:

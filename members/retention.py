@@ -27,12 +27,23 @@ def ended(kept: timedelta) -> list[QuerySet[Any]]:
 
 RULES = [
     Rule(
-        "log-ins", _("Log-ins"), _("Who logged in from where, and who was refused."), 180, 30, 365,
-        lambda kept: old_log_ins(kept).count(), lambda kept: old_log_ins(kept).delete()[0],
+        "log-ins",
+        _("Log-ins"),
+        _("Who logged in from where, and who was refused."),
+        180,
+        30,
+        365,
+        lambda kept: old_log_ins(kept).count(),
+        lambda kept: old_log_ins(kept).delete()[0],
     ),
     Rule(
-        "invitations", _("Invitations and requests for access"),
-        _("The addresses that were invited, and who asked. Whoever acts for an organisation stays in its history."), 365, 30, 1095,
-        lambda kept: sum(rows.count() for rows in ended(kept)), lambda kept: sum(rows.delete()[0] for rows in ended(kept)),
+        "invitations",
+        _("Invitations and requests for access"),
+        _("The addresses that were invited, and who asked. Whoever acts for an organisation stays in its history."),
+        365,
+        30,
+        1095,
+        lambda kept: sum(rows.count() for rows in ended(kept)),
+        lambda kept: sum(rows.delete()[0] for rows in ended(kept)),
     ),
-]  # fmt: skip
+]

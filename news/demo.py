@@ -39,11 +39,16 @@ def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -
     emails.to_matching(post)
     CallAnswer.objects.bulk_create(
         CallAnswer(
-            post=post, member=members[member], text=text, name=f"{name} (pavyzdys)", email=f"{member}@example.org",
-            is_shared=post.shares_answers, changed_at=post.published_at,
+            post=post,
+            member=members[member],
+            text=text,
+            name=f"{name} (pavyzdys)",
+            email=f"{member}@example.org",
+            is_shared=post.shares_answers,
+            changed_at=post.published_at,
         )
         for name, (member, text) in zip(ATTENDEES, answers.items(), strict=False)
-    )  # fmt: skip
+    )
 
 
 def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> None:
@@ -52,10 +57,16 @@ def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> No
     post = example_post(slug=slug, is_event=True, starts_at=start, ends_at=start + timedelta(hours=3), **entry)
     Registration.objects.bulk_create(
         Registration(
-            post=post, name=f"{name} (pavyzdys)", email=f"dalyvis{place}@example.org", language="lt",
-            member=members[place % len(members)] if place else None, organisation="" if place else "Pavyzdinė kolegija",
+            post=post,
+            name=f"{name} (pavyzdys)",
+            email=f"dalyvis{place}@example.org",
+            language="lt",
+            member=members[place % len(members)] if place else None,
+            organisation="" if place else "Pavyzdinė kolegija",
             status=Registration.State.WAITING if post.places and place >= post.places else Registration.State.COMING,
-            attended=post.is_over and place != 1, created_at=post.published_at, changed_at=post.published_at,
+            attended=post.is_over and place != 1,
+            created_at=post.published_at,
+            changed_at=post.published_at,
         )
         for place, name in enumerate(ATTENDEES)
-    )  # fmt: skip
+    )

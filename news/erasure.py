@@ -48,17 +48,23 @@ def forget(address: str) -> int:
 
 TABLES = [
     Kept(
-        "registrations", "news.Registration", _("Your registrations for events"),
-        "created_at post__title_lt name email member__name organisation status attended", addressed("email"),
+        "registrations",
+        "news.Registration",
+        _("Your registrations for events"),
+        "created_at post__title_lt name email member__name organisation status attended",
+        addressed("email"),
         erase=lambda user: forgetting.forget(addresses(user), user.get_full_name()),
         effects=lambda user: forgetting.effects(addresses(user), user.get_full_name()),
     ),
     Kept(
-        "call_answers", "news.CallAnswer", _("Your answers to calls"),
-        "changed_at post__title_lt member__name name email text is_shared is_withdrawn", addressed("email"),
+        "call_answers",
+        "news.CallAnswer",
+        _("Your answers to calls"),
+        "changed_at post__title_lt member__name name email text is_shared is_withdrawn",
+        addressed("email"),
         erase=lambda user: upkeep.erase(CallAnswer.objects.filter(addressed("email")(user))),
     ),
-]  # fmt: skip
+]
 OF_MEMBER = Excerpt(
     "call_answers",
     "news.CallAnswer",
@@ -73,8 +79,15 @@ WITHOUT_PERSONAL_DATA = {
 }
 RULES = [
     Rule(
-        "registrations", _("Registrations for events and answers to calls"),
-        _("Counted from the end of the event or call. Names, addresses and answers are erased; which members took part stays."),
-        730, 30, 3650, lambda kept: old_registrations(kept).count() + old_answers(kept).count(), erase_old,
+        "registrations",
+        _("Registrations for events and answers to calls"),
+        _(
+            "Counted from the end of the event or call. Names, addresses and answers are erased; which members took part stays."
+        ),
+        730,
+        30,
+        3650,
+        lambda kept: old_registrations(kept).count() + old_answers(kept).count(),
+        erase_old,
     )
-]  # fmt: skip
+]

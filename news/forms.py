@@ -63,9 +63,21 @@ class PostForm(EditForm):
     class Meta:
         model = Post
         fields = (
-            "title_lt", "title_en", "summary_lt", "summary_en", "body_lt", "body_en", "corrections_lt", "corrections_en",
-            "members_only", *EVENT_FIELDS, *CALL_FIELDS, *LATER_FIELDS, "member", "slug",  # last, for it locks the table
-        )  # fmt: skip
+            "title_lt",
+            "title_en",
+            "summary_lt",
+            "summary_en",
+            "body_lt",
+            "body_en",
+            "corrections_lt",
+            "corrections_en",
+            "members_only",
+            *EVENT_FIELDS,
+            *CALL_FIELDS,
+            *LATER_FIELDS,
+            "member",
+            "slug",  # last, for it locks the table
+        )
         labels = {
             "title_lt": _("Title"),
             "summary_lt": _("Summary"),

@@ -52,40 +52,75 @@ def answered() -> QuerySet:
 
 WAITING = [
     Source(
-        "calls-answered", _("Calls with answers"), lambda person: answered(), PAGE, label="title_lt", moment="moved_at",
+        "calls-answered",
+        _("Calls with answers"),
+        lambda person: answered(),
+        PAGE,
+        label="title_lt",
+        moment="moved_at",
         hint=_("Read the answers. In the end write what came of it, or mark it as seen if nothing did"),
     ),
     Source(
-        "events-unticked", _("Events without attendance"), lambda person: unticked(), PAGE, label="title_lt",
-        moment="ends_at", hint=_("Mark who was there: the yearly report counts them"),
+        "events-unticked",
+        _("Events without attendance"),
+        lambda person: unticked(),
+        PAGE,
+        label="title_lt",
+        moment="ends_at",
+        hint=_("Mark who was there: the yearly report counts them"),
     ),
     Source(
-        "posts-without-english", _("News posts without English"),
-        lambda person: Post.objects.published().filter(Q(title_en="") | Q(body_en="")), PAGE, label="title_lt",
-        moment="published_at", hint=_("English pages show the Lithuanian text until there is one"),
+        "posts-without-english",
+        _("News posts without English"),
+        lambda person: Post.objects.published().filter(Q(title_en="") | Q(body_en="")),
+        PAGE,
+        label="title_lt",
+        moment="published_at",
+        hint=_("English pages show the Lithuanian text until there is one"),
     ),
     Source(
-        "posts-misnamed", _("News posts with a member’s former name"), lambda person: Post.objects.misnamed(), PAGE,
-        label="title_lt", moment="renamed_at",
+        "posts-misnamed",
+        _("News posts with a member’s former name"),
+        lambda person: Post.objects.misnamed(),
+        PAGE,
+        label="title_lt",
+        moment="renamed_at",
         hint=_("The member has another name now: correct the post, or mark it as seen if the old name is right there"),
     ),
     Source(
-        "posts-of-gone", _("Scheduled posts about organisations that are not active members"),
-        lambda person: Post.objects.scheduled().exclude(member=None).exclude(member__status=Member.Status.ACTIVE), PAGE,
-        label="title_lt", moment="updated_at", hint=_("Unpublish the post, or mark it as seen if it should appear"),
+        "posts-of-gone",
+        _("Scheduled posts about organisations that are not active members"),
+        lambda person: Post.objects.scheduled().exclude(member=None).exclude(member__status=Member.Status.ACTIVE),
+        PAGE,
+        label="title_lt",
+        moment="updated_at",
+        hint=_("Unpublish the post, or mark it as seen if it should appear"),
     ),
-]  # fmt: skip
+]
 DATES = [
     Source("events", _("Event"), lambda person: coming_events(), PAGE, label="label", moment="starts_at"),
-    Source("calls", _("Last day of a call"), lambda person: Post.objects.live().open_calls(), PAGE, label="title_lt", moment="answer_by"),
     Source(
-        "posts-scheduled", _("Appears in the news"),
-        lambda person: Post.objects.scheduled(), PAGE,
-        label="title_lt", moment="published_at",
+        "calls",
+        _("Last day of a call"),
+        lambda person: Post.objects.live().open_calls(),
+        PAGE,
+        label="title_lt",
+        moment="answer_by",
     ),
-]  # fmt: skip
+    Source(
+        "posts-scheduled",
+        _("Appears in the news"),
+        lambda person: Post.objects.scheduled(),
+        PAGE,
+        label="title_lt",
+        moment="published_at",
+    ),
+]
 SEARCHED = [Source("posts", _("News posts"), found, PAGE, label="title_lt", moment="published_at")]
 REGISTRATIONS = Source(
-    "registrations", _("Registrations for events"), registrations_found, "admin:news_registration_change",
+    "registrations",
+    _("Registrations for events"),
+    registrations_found,
+    "admin:news_registration_change",
     label=Concat("name", Value(" – "), "post__title_lt", output_field=TextField()),
-)  # fmt: skip
+)

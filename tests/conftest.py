@@ -25,9 +25,14 @@ os.environ.setdefault("DJANGO_ALLOW_ASYNC_UNSAFE", "1")  # playwright's loop run
 def pytest_configure(config: pytest.Config) -> None:
     """Start the services, or as a worker take a share of them, and load Django with them."""
     for name in (
-        "DATABASE_OWNER_URL", "EMAIL_URL", "SENTRY_DSN", "STORAGE_URL", "SITE_URL", "CSRF_TRUSTED_ORIGINS",
+        "DATABASE_OWNER_URL",
+        "EMAIL_URL",
+        "SENTRY_DSN",
+        "STORAGE_URL",
+        "SITE_URL",
+        "CSRF_TRUSTED_ORIGINS",
         "DEFAULT_FROM_EMAIL",
-    ):  # fmt: skip
+    ):
         os.environ.pop(name, None)
     os.environ.update(
         DEBUG="0",

@@ -115,18 +115,27 @@ def event(slug: str = "mokymai", **fields) -> Post:
     """A published training of three hours, in ten days."""
     start = fields.pop("starts_at", None) or timezone.now().replace(second=0, microsecond=0) + timedelta(days=10)
     usual = {
-        "title_lt": "Mokymai", "body_lt": "Tekstas", "status": "published", "published_at": timezone.now() - timedelta(hours=1),
-        "ends_at": start + timedelta(hours=3), "venue": "Kaunas", "admits_guests": True,
-    }  # fmt: skip
+        "title_lt": "Mokymai",
+        "body_lt": "Tekstas",
+        "status": "published",
+        "published_at": timezone.now() - timedelta(hours=1),
+        "ends_at": start + timedelta(hours=3),
+        "venue": "Kaunas",
+        "admits_guests": True,
+    }
     return Post.objects.create(slug=slug, is_event=True, starts_at=start, **{**usual, **fields})
 
 
 def call(slug: str = "stendas", **fields) -> Post:
     """A published call that takes answers for ten more days."""
     usual = {
-        "title_lt": "Stendas", "body_lt": "Tekstas", "status": "published", "published_at": timezone.now() - timedelta(hours=1),
-        "answer_by": timezone.localdate() + timedelta(days=10), "is_mailed": False,
-    }  # fmt: skip
+        "title_lt": "Stendas",
+        "body_lt": "Tekstas",
+        "status": "published",
+        "published_at": timezone.now() - timedelta(hours=1),
+        "answer_by": timezone.localdate() + timedelta(days=10),
+        "is_mailed": False,
+    }
     return Post.objects.create(slug=slug, is_call=True, **{**usual, **fields})
 
 

@@ -19,9 +19,14 @@ CATALOGUE = ROOT / "cluster_portal/locale/lt/LC_MESSAGES/django.po"
 SOURCES = ("*.py", "*.html", "*.txt", ":!tests/")
 # Those of Django's own `makemessages`, which writes its files into the work tree and takes half a minute.
 KEYWORDS = (
-    "gettext_noop", "gettext_lazy", "ngettext_lazy:1,2", "pgettext:1c,2", "npgettext:1c,2,3", "pgettext_lazy:1c,2",
+    "gettext_noop",
+    "gettext_lazy",
+    "ngettext_lazy:1,2",
+    "pgettext:1c,2",
+    "npgettext:1c,2,3",
+    "pgettext_lazy:1c,2",
     "npgettext_lazy:1c,2,3",
-)  # fmt: skip
+)
 
 Key = tuple[str, str, str]
 

@@ -198,9 +198,16 @@ class Worker:
 def web_server(log: Path, processes: int = 2, **environment: str):
     """The portal's web server on the test's database as in production; gives a function that visits."""
     port = free_port()
-    environment = {**os.environ, "DATABASE_URL": database_url(), "DEMO": "0", "DEBUG": "0",
-                   "ALLOWED_HOSTS": "127.0.0.1", "PAGE_CACHE": "1",
-                   "DJANGO_SETTINGS_MODULE": "tests.benchmarks.settings", **environment}  # fmt: skip
+    environment = {
+        **os.environ,
+        "DATABASE_URL": database_url(),
+        "DEMO": "0",
+        "DEBUG": "0",
+        "ALLOWED_HOSTS": "127.0.0.1",
+        "PAGE_CACHE": "1",
+        "DJANGO_SETTINGS_MODULE": "tests.benchmarks.settings",
+        **environment,
+    }
     command = [sys.executable, "-m", "gunicorn", "cluster_portal.wsgi"]
     command += [
         "--config",

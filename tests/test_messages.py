@@ -20,8 +20,13 @@ def test_new_messages_come_after_their_neighbours_and_gone_ones_go():
         kept, catalogue(("First", ""), ("Join", ""), ("Try", ""), ("Try again", ""), ("Vote", ""), ("Leave", ""))
     )
     assert [(entry.msgid, entry.msgstr) for entry in kept] == [
-        ("First", ""), ("Leave", "Išstoti"), ("Join", "Stoti"), ("Try", ""), ("Try again", ""), ("Vote", "Balsuoti"),
-    ]  # fmt: skip
+        ("First", ""),
+        ("Leave", "Išstoti"),
+        ("Join", "Stoti"),
+        ("Try", ""),
+        ("Try again", ""),
+        ("Vote", "Balsuoti"),
+    ]
 
 
 def test_the_catalogue_is_written_as_it_stands():

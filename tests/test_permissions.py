@@ -52,12 +52,27 @@ PICTURE = "news/0123456789abcdef-10x10.webp"
 PEOPLE = (
     "stranger",  # not logged in
     "newcomer",  # an account and nothing else
-    "applicant", "other applicant", "former applicant",  # of the draft; of what is on the ballot; of what was withdrawn
-    "colleague", "viewer", "former colleague",  # the first fills in the draft with its applicant, the second looks at it
-    "owner", "editor", "other owner", "other editor", "former owner",  # of the member; of another one
-    "voter", "second voter", "founder’s owner", "later voter", "former voter",  # the later one's founder is not entitled
-    "coordinator", "news coordinator", "former coordinator", "superuser",  # the second works on the news alone
-)  # fmt: skip
+    "applicant",
+    "other applicant",
+    "former applicant",  # of the draft; of what is on the ballot; of what was withdrawn
+    "colleague",
+    "viewer",
+    "former colleague",  # the first fills in the draft with its applicant, the second looks at it
+    "owner",
+    "editor",
+    "other owner",
+    "other editor",
+    "former owner",  # of the member; of another one
+    "voter",
+    "second voter",
+    "founder’s owner",
+    "later voter",
+    "former voter",  # the later one's founder is not entitled
+    "coordinator",
+    "news coordinator",
+    "former coordinator",
+    "superuser",  # the second works on the news alone
+)
 
 
 def only(*people: str, answer: int = 200, others: int = 403) -> dict[str, int]:
@@ -204,9 +219,13 @@ TABLE = {
     "ballots:link, of a former voter": dict.fromkeys(PEOPLE, 410),
 }
 OWN_PAGES = (
-    "edit-organisation", "organisation-record", "take-change-back", "organisation-history", "leave-cluster",
+    "edit-organisation",
+    "organisation-record",
+    "take-change-back",
+    "organisation-history",
+    "leave-cluster",
     "stay-in-cluster",
-)  # fmt: skip
+)
 # The desk is for the coordinator’s staff, but for these addresses of it.
 FOR_SUPERUSERS = {
     "identity/identity/set-up/",
@@ -216,17 +235,30 @@ FOR_SUPERUSERS = {
 }
 # Of which lists records are added and removed by a form; of all others nobody may.
 ADDED = {
-    "applications/decisionrule", "desk/note", "desk/task", "members/area", "members/mailing", "members/member",
-    "members/representative", "members/user", "news/post",
-}  # fmt: skip
+    "applications/decisionrule",
+    "desk/note",
+    "desk/task",
+    "members/area",
+    "members/mailing",
+    "members/member",
+    "members/representative",
+    "members/user",
+    "news/post",
+}
 REMOVED = {"desk/note", "desk/task", "members/area", "members/representative"}
 # Where somebody who is not logged in has something to do; everything else about accounts asks for a log-in.
 ENTRANCE = {
-    "account_login", "account_request_login_code", "account_logout", "account_inactive",
-    "account_email_verification_sent", "account_confirm_email",
-    "account_reset_password", "account_reset_password_done", "account_reset_password_from_key",
+    "account_login",
+    "account_request_login_code",
+    "account_logout",
+    "account_inactive",
+    "account_email_verification_sent",
+    "account_confirm_email",
+    "account_reset_password",
+    "account_reset_password_done",
+    "account_reset_password_from_key",
     "account_reset_password_from_key_done",
-}  # fmt: skip
+}
 PACKAGES = ("api-", "account_", "mfa_", "socialaccount_", "usersessions_")
 
 
@@ -239,9 +271,15 @@ class Address(NamedTuple):
 
 
 EXAMPLES = {
-    "kind": "found", "language": "lt", "template": "applications/emails/please_vote",
-    "app_label": "members", "url": "nera", "slug": "narys", "key": "a", "uidb36": "1",
-}  # fmt: skip
+    "kind": "found",
+    "language": "lt",
+    "template": "applications/emails/please_vote",
+    "app_label": "members",
+    "url": "nera",
+    "slug": "narys",
+    "key": "a",
+    "uidb36": "1",
+}
 
 
 def addresses(resolver: URLResolver, names: tuple[str, ...] = (), before: str = "/") -> Iterator[Address]:

@@ -260,9 +260,28 @@ def state() -> list[Any]:
 
 
 STORIES = [
-    Inviting, Accepting, Removing, FillingInTogether, Editing, EditingByAClosedAccount, Voting, VotingAfterRemoval, VotingForASuspendedFounder, VotingByLink, FillingIn,
-    HandingIn, AtTheDesk, AfterLosingTheArea, LettingAColleagueIn, Correcting, Suspending, MakingAFounder, MakingAVoter, Erasing, Merging,
-]  # fmt: skip
+    Inviting,
+    Accepting,
+    Removing,
+    FillingInTogether,
+    Editing,
+    EditingByAClosedAccount,
+    Voting,
+    VotingAfterRemoval,
+    VotingForASuspendedFounder,
+    VotingByLink,
+    FillingIn,
+    HandingIn,
+    AtTheDesk,
+    AfterLosingTheArea,
+    LettingAColleagueIn,
+    Correcting,
+    Suspending,
+    MakingAFounder,
+    MakingAVoter,
+    Erasing,
+    Merging,
+]
 
 
 @pytest.mark.parametrize("story", STORIES)

@@ -108,12 +108,20 @@ class ApplicationAdmin(DeskAdmin):
         mails = OutgoingMail.objects.filter(topic=application.topic)
         counts = mails.order_by().values_list("status").annotate(count=Count("pk")).order_by("-count", "status")
         return self.show(
-            request, "admin/applications/application/page.html", str(application), application=application,
-            steps=[step for step in steps if not step[0].is_rare], rare_steps=[step for step in steps if step[0].is_rare],
-            why_open=open_for and open_for.message, alike=dossier.alike(application), events=dossier.events(application),
-            code_checks=dossier.code_checks(application), clarifications=clarifications(application), mails=mails,
+            request,
+            "admin/applications/application/page.html",
+            str(application),
+            application=application,
+            steps=[step for step in steps if not step[0].is_rare],
+            rare_steps=[step for step in steps if step[0].is_rare],
+            why_open=open_for and open_for.message,
+            alike=dossier.alike(application),
+            events=dossier.events(application),
+            code_checks=dossier.code_checks(application),
+            clarifications=clarifications(application),
+            mails=mails,
             mail_counts=[(OutgoingMail.Status(status).label, count) for status, count in counts],
-        )  # fmt: skip
+        )
 
     def tally_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """The founders' votes as they stand now: what the page asks for every few seconds while a vote is open."""

@@ -54,15 +54,26 @@ def evidence(year: int) -> list[ReportRow]:
     members, people = Member.objects.public(), get_user_model()._default_manager.all()
     posts = partial(listed, Post.objects.live(), "&state=published", published_at__gte=year_ago)
     rows: list[tuple[str, Value, str]] = [
-        (_("Years since the cluster was formed"), today.year - formed.year - (f"{today:%m%d}" < f"{formed:%m%d}") if formed else None, reverse("about")),
+        (
+            _("Years since the cluster was formed"),
+            today.year - formed.year - (f"{today:%m%d}" < f"{formed:%m%d}") if formed else None,
+            reverse("about"),
+        ),
         (_("Committed members"), *listed(members, status__exact="active")),
         *((str(label), *listed(members, status__exact="active", kind__exact=kind)) for kind, label in Kind.choices),
-        (_("Counties in which members are"), members.values("municipality__county").exclude(municipality=None).distinct().count(), of_year),
+        (
+            _("Counties in which members are"),
+            members.values("municipality__county").exclude(municipality=None).distinct().count(),
+            of_year,
+        ),
         (_("People who work for the cluster in the portal"), *listed(people, is_active__exact=1, is_staff__exact=1)),
         (_("Founders’ decisions with minutes"), *listed(Application.objects.all(), minutes__isnull=False)),
         (_("News posts in the last year"), *posts()),
         (_("News posts in English as well"), *posts(title_en__gt="", body_en__gt="")),
-        (_("Subscribers to the news"), *listed(Subscription.objects.all(), announcement__exact=Announcement.NEWS.value, wanted__exact=1)),
+        (
+            _("Subscribers to the news"),
+            *listed(Subscription.objects.all(), announcement__exact=Announcement.NEWS.value, wanted__exact=1),
+        ),
         (_("Emails to members in the last year"), *listed(Mailing.objects.all(), sent_at__gte=year_ago)),
         (_("Statutes"), identity().statutes_url, identity().statutes_url),
         (_("Strategy and yearly plan"), None, ""),
@@ -70,7 +81,7 @@ def evidence(year: int) -> list[ReportRow]:
         (_("Joint projects of members"), *listed(Post.objects.joint_projects(), "state=projects")),
         (_("Survey of the members’ satisfaction"), None, ""),
         (_("Qualifications of the cluster’s manager"), None, ""),
-    ]  # fmt: skip
+    ]
     return [ReportRow(label, [value or None], address) for label, value, address in rows]
 
 
@@ -79,10 +90,19 @@ COUNTED = [
     counted(gettext_lazy("Applications decided"), "decided_at"),
 ]
 YEAR = [
-    ReportTable("participation", gettext_lazy("How founders took part in votes"),
-          [gettext_lazy("Voted"), gettext_lazy("Recused themselves"), gettext_lazy("Did not vote")], participation),
-]  # fmt: skip
+    ReportTable(
+        "participation",
+        gettext_lazy("How founders took part in votes"),
+        [gettext_lazy("Voted"), gettext_lazy("Recused themselves"), gettext_lazy("Did not vote")],
+        participation,
+    ),
+]
 READINESS = [
-    ReportTable("label", gettext_lazy("Evidence for a cluster management label"), [gettext_lazy("On record")], evidence,
-          hint=gettext_lazy("Prepare separately any details that are not in the portal.")),
-]  # fmt: skip
+    ReportTable(
+        "label",
+        gettext_lazy("Evidence for a cluster management label"),
+        [gettext_lazy("On record")],
+        evidence,
+        hint=gettext_lazy("Prepare separately any details that are not in the portal."),
+    ),
+]

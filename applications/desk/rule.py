@@ -148,6 +148,10 @@ class DecisionRuleAdmin(DeskAdmin):
                 return redirect("admin:applications_decisionrule_changelist")
         voting = Application.objects.filter(status=Status.VOTING)
         return self.show(
-            request, "admin/applications/decisionrule/add.html", self.add_title, form=form, words=words,
+            request,
+            "admin/applications/decisionrule/add.html",
+            self.add_title,
+            form=form,
+            words=words,
             under_way=voting.select_related("ballot").order_by("ballot__closes_at"),
-        )  # fmt: skip
+        )

@@ -35,60 +35,106 @@ def all_recused() -> Any:
 
 WAITING = [
     Source(
-        "applications-new", _("New applications"), lambda person: queue(status=Status.SUBMITTED, answer=""), PAGE,
-        moment="submitted_at", hint=_("Review it, ask a question or open the vote"), whole_list=f"{LIST}?status=submitted",
+        "applications-new",
+        _("New applications"),
+        lambda person: queue(status=Status.SUBMITTED, answer=""),
+        PAGE,
+        moment="submitted_at",
+        hint=_("Review it, ask a question or open the vote"),
+        whole_list=f"{LIST}?status=submitted",
     ),
     Source(
-        "applications-answered", _("Answered"), lambda person: queue(~Q(answer=""), status=Status.SUBMITTED), PAGE,
-        moment="updated_at", hint=_("Read the answer, then open the vote"), whole_list=f"{LIST}?status=submitted",
+        "applications-answered",
+        _("Answered"),
+        lambda person: queue(~Q(answer=""), status=Status.SUBMITTED),
+        PAGE,
+        moment="updated_at",
+        hint=_("Read the answer, then open the vote"),
+        whole_list=f"{LIST}?status=submitted",
     ),
     Source(
-        "applications-silent", _("Applicants who have not replied"), lambda person: queue(status=Status.INFORMATION_REQUESTED), PAGE,
-        moment="answer_by", hint=_("Close for no answer, or set a new date"),
+        "applications-silent",
+        _("Applicants who have not replied"),
+        lambda person: queue(status=Status.INFORMATION_REQUESTED),
+        PAGE,
+        moment="answer_by",
+        hint=_("Close for no answer, or set a new date"),
         whole_list=f"{LIST}?status=information_requested",
     ),
     Source(
-        "applications-approved", _("Approved by the founders"), lambda person: queue(status=Status.APPROVED), PAGE,
-        moment="decided_at", hint=_("Admit the organisation"), whole_list=f"{LIST}?status=approved",
+        "applications-approved",
+        _("Approved by the founders"),
+        lambda person: queue(status=Status.APPROVED),
+        PAGE,
+        moment="decided_at",
+        hint=_("Admit the organisation"),
+        whole_list=f"{LIST}?status=approved",
     ),
     Source(
-        "applications-inquorate", _("No quorum"), lambda person: queue(~all_recused(), status=Status.LAPSED), PAGE,
-        moment="ballot__closed_at", hint=_("Extend the vote or reject the application"), whole_list=f"{LIST}?status=lapsed",
+        "applications-inquorate",
+        _("No quorum"),
+        lambda person: queue(~all_recused(), status=Status.LAPSED),
+        PAGE,
+        moment="ballot__closed_at",
+        hint=_("Extend the vote or reject the application"),
+        whole_list=f"{LIST}?status=lapsed",
     ),
     Source(
-        "applications-recused", _("All founders have recused themselves"),
-        lambda person: queue(all_recused(), status=Status.LAPSED), PAGE, moment="ballot__closed_at",
-        hint=_("Ask the general meeting to decide, then admit or reject"), whole_list=f"{LIST}?status=lapsed",
+        "applications-recused",
+        _("All founders have recused themselves"),
+        lambda person: queue(all_recused(), status=Status.LAPSED),
+        PAGE,
+        moment="ballot__closed_at",
+        hint=_("Ask the general meeting to decide, then admit or reject"),
+        whole_list=f"{LIST}?status=lapsed",
     ),
     Source(
-        "applications-rejected", _("Rejected by the founders"), lambda person: queue(status=Status.REJECTED), PAGE,
-        moment="decided_at", hint=_("Tell the applicant and give the reason"), whole_list=f"{LIST}?status=rejected",
+        "applications-rejected",
+        _("Rejected by the founders"),
+        lambda person: queue(status=Status.REJECTED),
+        PAGE,
+        moment="decided_at",
+        hint=_("Tell the applicant and give the reason"),
+        whole_list=f"{LIST}?status=rejected",
     ),
     Source(
-        "applications-access", _("Asking for access to an application"),
-        lambda person: ApplicationAccessRequest.waiting_for_coordinator(), "applications:access-request",
-        label="organisation__name", moment="asked_at", hint=_("The applicant has not answered: find out who it is, then answer"),
+        "applications-access",
+        _("Asking for access to an application"),
+        lambda person: ApplicationAccessRequest.waiting_for_coordinator(),
+        "applications:access-request",
+        label="organisation__name",
+        moment="asked_at",
+        hint=_("The applicant has not answered: find out who it is, then answer"),
         area=DeskArea.APPLICATIONS,
     ),
-]  # fmt: skip
+]
 
 DATES = [
     Source(
-        "applications-votes", _("Voting ends"), lambda person: Application.objects.filter(status=Status.VOTING), PAGE,
+        "applications-votes",
+        _("Voting ends"),
+        lambda person: Application.objects.filter(status=Status.VOTING),
+        PAGE,
         moment=Coalesce("ballot__closes_early_at", "ballot__closes_at"),
     ),
     Source(
-        "applications-answers", _("Answer expected"),
-        lambda person: Application.objects.filter(answer_by__gte=timezone.localdate()), PAGE, moment="answer_by",
+        "applications-answers",
+        _("Answer expected"),
+        lambda person: Application.objects.filter(answer_by__gte=timezone.localdate()),
+        PAGE,
+        moment="answer_by",
     ),
-]  # fmt: skip
+]
 
 CHECKLIST = [
     Item(
-        _("The decision rule"), _("How many founders must vote, and how many must agree: keep the default or change it."),
-        lambda: Exists(DecisionRule.objects.all()), "admin:applications_decisionrule_changelist", DeskArea.SETTINGS,
+        _("The decision rule"),
+        _("How many founders must vote, and how many must agree: keep the default or change it."),
+        lambda: Exists(DecisionRule.objects.all()),
+        "admin:applications_decisionrule_changelist",
+        DeskArea.SETTINGS,
     ),
-]  # fmt: skip
+]
 
 
 def found(words: str) -> QuerySet:

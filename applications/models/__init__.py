@@ -26,7 +26,24 @@ RecusalHistory: Any
 VoteHistory: Any
 
 __all__ = [
-    "ONE_OPEN_APPLICATION", "OPEN_STATUSES", "Application", "ApplicationAccessRequest", "Attachment", "Ballot", "ClosingReason",
-    "Colleague", "ColleagueRole", "DecisionRule", "DraftEdit", "HistoryContext", "Minutes", "Recusal", "Revision", "Scan", "Section", "Status",
-    "Vote", "private_storage",
-]  # fmt: skip
+    "ONE_OPEN_APPLICATION",
+    "OPEN_STATUSES",
+    "Application",
+    "ApplicationAccessRequest",
+    "Attachment",
+    "Ballot",
+    "ClosingReason",
+    "Colleague",
+    "ColleagueRole",
+    "DecisionRule",
+    "DraftEdit",
+    "HistoryContext",
+    "Minutes",
+    "Recusal",
+    "Revision",
+    "Scan",
+    "Section",
+    "Status",
+    "Vote",
+    "private_storage",
+]

@@ -197,12 +197,19 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
         "status", condition=pghistory.AnyChange("status", "applicant_told_at", "information_request", "answer_by")
     ),
     fields=[
-        "status", "information_request", "answer_by", "answer", "rejection_reason", "outside_decision", "closing_reason",
-        "closing_words", "withdrawal_request",
+        "status",
+        "information_request",
+        "answer_by",
+        "answer",
+        "rejection_reason",
+        "outside_decision",
+        "closing_reason",
+        "closing_words",
+        "withdrawal_request",
     ],
     obj_field=pghistory.ObjForeignKey(related_name="history"),
     model_name="ApplicationHistory",
-)  # fmt: skip
+)
 class Application(Organisation):
     """An organisation's request to join."""
 

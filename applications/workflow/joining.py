@@ -155,8 +155,13 @@ def is_not_told_of_a_rejection(application: Application) -> bool:
 
 
 UNDER_WAY = (
-    Status.SUBMITTED, Status.INFORMATION_REQUESTED, Status.VOTING, Status.APPROVED, Status.REJECTED, Status.LAPSED,
-)  # fmt: skip
+    Status.SUBMITTED,
+    Status.INFORMATION_REQUESTED,
+    Status.VOTING,
+    Status.APPROVED,
+    Status.REJECTED,
+    Status.LAPSED,
+)
 
 
 @verb(

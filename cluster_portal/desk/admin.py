@@ -207,9 +207,12 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         alone.
         """
         LogEntry.objects.create(
-            user_id=required(request.user.pk), content_type=ContentType.objects.get_for_model(record),
-            object_id=str(record.pk), action_flag=CHANGE, change_message=what,
-        )  # fmt: skip
+            user_id=required(request.user.pk),
+            content_type=ContentType.objects.get_for_model(record),
+            object_id=str(record.pk),
+            action_flag=CHANGE,
+            change_message=what,
+        )
 
     def get_changelist_form(self, request: HttpRequest, **kwargs: Any) -> type[forms.ModelForm]:
         """The rows of a list are checked as their records' own pages are; no label stands beside their fields."""

@@ -240,20 +240,32 @@ def left_behind(person: Any) -> models.QuerySet:
 PAGE = "admin:desk_task_change"
 WAITING = [
     Source(
-        "tasks", _("Tasks"),
-        lambda person: tasks_of(person).filter(due_on__lte=timezone.localdate()), PAGE,
-        label="text", moment="due_on", whole_list="admin:desk_task_changelist",
+        "tasks",
+        _("Tasks"),
+        lambda person: tasks_of(person).filter(due_on__lte=timezone.localdate()),
+        PAGE,
+        label="text",
+        moment="due_on",
+        whole_list="admin:desk_task_changelist",
     ),
     Source(
-        "tasks-left-behind", _("Unassigned tasks"), left_behind, PAGE, label="text", moment="due_on",
+        "tasks-left-behind",
+        _("Unassigned tasks"),
+        left_behind,
+        PAGE,
+        label="text",
+        moment="due_on",
         hint=_("The person assigned no longer works on this: choose someone else"),
         whole_list="admin:desk_task_changelist",
     ),
-]  # fmt: skip
+]
 DATES = [
     Source(
-        "tasks", _("Task"),
-        lambda person: tasks_of(person).filter(due_on__gt=timezone.localdate()), PAGE,
-        label="text", moment="due_on",
+        "tasks",
+        _("Task"),
+        lambda person: tasks_of(person).filter(due_on__gt=timezone.localdate()),
+        PAGE,
+        label="text",
+        moment="due_on",
     )
-]  # fmt: skip
+]

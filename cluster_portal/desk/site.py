@@ -130,14 +130,16 @@ class CoordinatorSite(admin.AdminSite):
     def index(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> TemplateResponse:
         """What waits, what comes next, and what apps show beside it."""
         return self.show(
-            request, "admin/desk.html", _("To do"),
+            request,
+            "admin/desk.html",
+            _("To do"),
             checklist=start_page.checklist(request.user),
             groups=start_page.waiting_for(request.user, self.seen(start_page.WAITING, request)),
             dates=start_page.dates_to_come(request.user, self.seen(start_page.DATES, request)),
             parts=[(part.template, part.content()) for part in start_page.PARTS if works_on(request.user, part.area)],
             snoozed=Snooze.objects.filter(person=request.user.pk, until__gt=localdate()).count(),
             in_a_week=localdate() + timedelta(days=7),
-        )  # fmt: skip
+        )
 
     def help(self, request: HttpRequest) -> TemplateResponse:
         """How the desk works, a part for each section of the navigation."""

@@ -112,6 +112,14 @@ class TakesSteps:
         except StepRefused as refusal:
             obstacle = str(refusal)
         return self.show(
-            request, step.template, step.title_for(record), record=record, step=form, obstacles=[obstacle] if obstacle else [],
-            preview=preview, button=step.button, is_final=step.is_final, back=back,
-        )  # fmt: skip
+            request,
+            step.template,
+            step.title_for(record),
+            record=record,
+            step=form,
+            obstacles=[obstacle] if obstacle else [],
+            preview=preview,
+            button=step.button,
+            is_final=step.is_final,
+            back=back,
+        )

@@ -38,22 +38,59 @@ class DataPage:
 
 HOME, ABOUT, JOINING = _("Home"), _("About the cluster"), _("How to join")
 PARTS = {
-    "names": DataPage(_("Names and contacts"), [
-        (_("Names"), {"fields": [("name_lt", "name_en"), "name_genitive_lt", *both("short_name", "official_name"), "formed_on"]}),
-        (_("The cluster’s contact details"), {"fields": ["contact_person", "contact_email", "contact_phone", "postal_address"]}),
-    ], {"about": ABOUT}),
-    "texts": DataPage(_("Texts of the public pages"), [
-        (HOME, {"fields": both("headline", "introduction")}),
-        (ABOUT, {"fields": both("about", "purpose_lead", "purpose", "participation")}),
-    ], {"home": HOME, "about": ABOUT}),
-    "joining": DataPage(_("Joining"), [
-        (JOINING, {"fields": [*both("fee", "duties", "benefits", "may_join", "welcome", "decision_time"), "statutes_url"]}),
-    ], {"how-to-join": JOINING}),
-    "looks": DataPage(_("Looks and emails"), [
-        (_("Appearance"), {"fields": ["mark", "primary_colour"]}),
-        (_("Emails"), {"fields": ["sender_name", "sender_address"]}),
-    ], {"home": HOME}),
-}  # fmt: skip
+    "names": DataPage(
+        _("Names and contacts"),
+        [
+            (
+                _("Names"),
+                {
+                    "fields": [
+                        ("name_lt", "name_en"),
+                        "name_genitive_lt",
+                        *both("short_name", "official_name"),
+                        "formed_on",
+                    ]
+                },
+            ),
+            (
+                _("The cluster’s contact details"),
+                {"fields": ["contact_person", "contact_email", "contact_phone", "postal_address"]},
+            ),
+        ],
+        {"about": ABOUT},
+    ),
+    "texts": DataPage(
+        _("Texts of the public pages"),
+        [
+            (HOME, {"fields": both("headline", "introduction")}),
+            (ABOUT, {"fields": both("about", "purpose_lead", "purpose", "participation")}),
+        ],
+        {"home": HOME, "about": ABOUT},
+    ),
+    "joining": DataPage(
+        _("Joining"),
+        [
+            (
+                JOINING,
+                {
+                    "fields": [
+                        *both("fee", "duties", "benefits", "may_join", "welcome", "decision_time"),
+                        "statutes_url",
+                    ]
+                },
+            ),
+        ],
+        {"how-to-join": JOINING},
+    ),
+    "looks": DataPage(
+        _("Looks and emails"),
+        [
+            (_("Appearance"), {"fields": ["mark", "primary_colour"]}),
+            (_("Emails"), {"fields": ["sender_name", "sender_address"]}),
+        ],
+        {"home": HOME},
+    ),
+}
 OF_ADMINISTRATORS = [
     (_("Logging in"), {"fields": ["second_factor"]}),
     (_("More"), {"fields": [*both("description"), "signal_colour", "licence"], "classes": ["collapse"]}),

@@ -21,9 +21,19 @@ from cluster_portal.identity.models import PLAIN_PRIMARY, Identity
 
 COLOUR = forms.TextInput(attrs={"type": "color"})
 TEXTS = (
-    "headline", "introduction", "about", "purpose_lead", "purpose", "participation",
-    "fee", "duties", "benefits", "may_join", "welcome", "decision_time",
-)  # fmt: skip
+    "headline",
+    "introduction",
+    "about",
+    "purpose_lead",
+    "purpose",
+    "participation",
+    "fee",
+    "duties",
+    "benefits",
+    "may_join",
+    "welcome",
+    "decision_time",
+)
 
 
 class MarkField(forms.FileField):

@@ -29,8 +29,29 @@ LENGTH = re.compile(r"\d+(?:\.\d+)?")
 PAINT = re.compile(r"none|currentColor|#(?:[0-9a-fA-F]{3}){1,2}|rgb\([\d\s.,%]+\)|[a-zA-Z]{3,20}")
 ALLOWED = {
     **dict.fromkeys(
-        ("cx", "cy", "r", "rx", "ry", "x", "y", "x1", "x2", "y1", "y2", "width", "height", "points", "opacity",
-         "stroke-width", "stroke-miterlimit", "stroke-dasharray", "stroke-dashoffset", "fill-opacity", "stroke-opacity"),
+        (
+            "cx",
+            "cy",
+            "r",
+            "rx",
+            "ry",
+            "x",
+            "y",
+            "x1",
+            "x2",
+            "y1",
+            "y2",
+            "width",
+            "height",
+            "points",
+            "opacity",
+            "stroke-width",
+            "stroke-miterlimit",
+            "stroke-dasharray",
+            "stroke-dashoffset",
+            "fill-opacity",
+            "stroke-opacity",
+        ),
         NUMBERS,
     ),
     **dict.fromkeys(("fill", "stroke", "color"), PAINT),
@@ -40,12 +61,23 @@ ALLOWED = {
     "d": re.compile(r"[MmLlHhVvCcSsQqTtAaZz0-9.,eE+\-\s]*"),
     "transform": re.compile(r"(?:(?:matrix|translate|scale|rotate|skewX|skewY)\([-+0-9.eE,\s]*\)[\s,]*)*"),
     "viewBox": re.compile(r"[-+0-9.eE]+(?:[\s,]+[-+0-9.eE]+){3}"),
-}  # fmt: skip
+}
 # What draws, but not by shapes alone: left out it would leave another picture, so it is refused by its name.
 NOT_SHAPES = {
-    "style", "image", "text", "use", "symbol", "filter", "mask", "clipPath", "pattern", "linearGradient",
-    "radialGradient", "switch", "marker",
-}  # fmt: skip
+    "style",
+    "image",
+    "text",
+    "use",
+    "symbol",
+    "filter",
+    "mask",
+    "clipPath",
+    "pattern",
+    "linearGradient",
+    "radialGradient",
+    "switch",
+    "marker",
+}
 
 
 PICTURE_SIDE = 256

@@ -17,15 +17,24 @@ def filled_in(*names: str) -> Exists:
 
 CHECKLIST = [
     Item(
-        _("The fee and the members’ duties"), _("Applicants look for them first."),
-        lambda: filled_in("fee_lt", "duties_lt"), f"{PAGE}?part=joining#id_fee_lt", DeskArea.SETTINGS,
+        _("The fee and the members’ duties"),
+        _("Applicants look for them first."),
+        lambda: filled_in("fee_lt", "duties_lt"),
+        f"{PAGE}?part=joining#id_fee_lt",
+        DeskArea.SETTINGS,
     ),
     Item(
-        _("The cluster’s contact details"), _("Applicants and visitors write to them; the postal address is at the foot of every email."),
-        lambda: filled_in("contact_email", "postal_address"), f"{PAGE}?part=names#id_contact_email", DeskArea.SETTINGS,
+        _("The cluster’s contact details"),
+        _("Applicants and visitors write to them; the postal address is at the foot of every email."),
+        lambda: filled_in("contact_email", "postal_address"),
+        f"{PAGE}?part=names#id_contact_email",
+        DeskArea.SETTINGS,
     ),
     Item(
-        _("What the cluster is"), _("The home page begins with it."),
-        lambda: filled_in("headline_lt", "introduction_lt"), f"{PAGE}?part=texts#id_headline_lt", DeskArea.SETTINGS,
+        _("What the cluster is"),
+        _("The home page begins with it."),
+        lambda: filled_in("headline_lt", "introduction_lt"),
+        f"{PAGE}?part=texts#id_headline_lt",
+        DeskArea.SETTINGS,
     ),
-]  # fmt: skip
+]

@@ -69,9 +69,20 @@ class OutgoingMailAdmin(StaffReads):
     actions = ["resend", "discard"]
     change_form_template = "admin/mail/outgoingmail/change_form.html"
     fields = [
-        "status", "recipient", "language", "subject", "body", "announcement", "concerns", "message_id", "attempts", "created_at",
-        "due_at", "sent_at", "error",
-    ]  # fmt: skip
+        "status",
+        "recipient",
+        "language",
+        "subject",
+        "body",
+        "announcement",
+        "concerns",
+        "message_id",
+        "attempts",
+        "created_at",
+        "due_at",
+        "sent_at",
+        "error",
+    ]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet:
         return super().get_queryset(request).select_related("content")
@@ -117,9 +128,16 @@ class OutgoingMailAdmin(StaffReads):
         sends = can_send() and not is_restored
         is_fresh = sends and mail is not None and is_on_its_way and not mail.error and now() - mail.created_at < SOON
         response = self.show(
-            request, "admin/mail/outgoingmail/test.html", _("Test email"), mail=mail, is_on_its_way=is_on_its_way,
-            is_fresh=is_fresh, can_send=sends, is_restored=is_restored, has_server=bool(settings.EMAIL_URL),
-        )  # fmt: skip
+            request,
+            "admin/mail/outgoingmail/test.html",
+            _("Test email"),
+            mail=mail,
+            is_on_its_way=is_on_its_way,
+            is_fresh=is_fresh,
+            can_send=sends,
+            is_restored=is_restored,
+            has_server=bool(settings.EMAIL_URL),
+        )
         if is_fresh:
             response["Refresh"] = "2"
         return response
@@ -176,7 +194,10 @@ class OutgoingMailAdmin(StaffReads):
         numbers = list(chosen.values_list("pk", flat=True))
         title = _("Send again") if verb == "resend" else _("Delete")
         return self.show(
-            request, "admin/mail/outgoingmail/confirm.html", title, verb=verb,
+            request,
+            "admin/mail/outgoingmail/confirm.html",
+            title,
+            verb=verb,
             url=reverse(f"admin:mail_outgoingmail_{verb}"),
             mails=chosen.order_by("pk")[:20],
             count=len(numbers),
@@ -184,7 +205,7 @@ class OutgoingMailAdmin(StaffReads):
             left_out=mails.count() - len(numbers),
             uncertain=chosen.filter(status=OutgoingMail.Status.UNCERTAIN).count(),
             numbers=",".join(map(str, numbers)),
-        )  # fmt: skip
+        )
 
     @admin.display(description=gettext_lazy("recipient"), ordering="to")
     def recipient(self, mail: OutgoingMail) -> str:
@@ -321,6 +342,11 @@ class WordingAdmin(StaffReads):
             self.message_user(request, _("The default text is restored."), messages.SUCCESS)
             return redirect("admin:mail_wording_edit", language, template)
         return self.show(
-            request, "admin/mail/wording/reset.html", kind.title, kind=kind, language=language, form=form,
+            request,
+            "admin/mail/wording/reset.html",
+            kind.title,
+            kind=kind,
+            language=language,
+            form=form,
             words=default_words(kind, language),
-        )  # fmt: skip
+        )

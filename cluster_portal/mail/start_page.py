@@ -29,19 +29,31 @@ def unaccented(text: Any) -> Func:
 
 WAITING = [
     Source(
-        "emails-uncertain", _("Uncertain emails"), lambda person: OutgoingMail.objects.filter(status="uncertain"), PAGE,
-        label=LABEL, hint=_("They may not have arrived: ask, or send them again"), whole_list=f"{LIST}?status__exact=uncertain",
+        "emails-uncertain",
+        _("Uncertain emails"),
+        lambda person: OutgoingMail.objects.filter(status="uncertain"),
+        PAGE,
+        label=LABEL,
+        hint=_("They may not have arrived: ask, or send them again"),
+        whole_list=f"{LIST}?status__exact=uncertain",
     ),
     Source(
-        "emails-failed", _("Failed emails"), lambda person: OutgoingMail.objects.filter(status="failed"), PAGE,
-        label=LABEL, hint=_("Read the server’s answer, then send them again or delete them"),
+        "emails-failed",
+        _("Failed emails"),
+        lambda person: OutgoingMail.objects.filter(status="failed"),
+        PAGE,
+        label=LABEL,
+        hint=_("Read the server’s answer, then send them again or delete them"),
         whole_list=f"{LIST}?status__exact=failed",
     ),
-]  # fmt: skip
+]
 CHECKLIST = [
     Item(
-        _("Sending email"), _("Log-in codes, requests to vote and answers to applicants are sent by email: send yourself a test."),
-        lambda: Exists(OutgoingMail.objects.filter(status="sent")), "admin:mail_outgoingmail_test", DeskArea.SETTINGS,
+        _("Sending email"),
+        _("Log-in codes, requests to vote and answers to applicants are sent by email: send yourself a test."),
+        lambda: Exists(OutgoingMail.objects.filter(status="sent")),
+        "admin:mail_outgoingmail_test",
+        DeskArea.SETTINGS,
     ),
-]  # fmt: skip
+]
 SEARCHED = [Source("emails", _("Emails"), found, PAGE, label=LABEL)]

@@ -22,9 +22,13 @@ from cluster_portal.operations.checks.database import database
 logger = logging.getLogger(__name__)
 # What a proxy adds to a request: it then comes from somewhere else, even if the proxy is on this machine.
 OF_PROXIES = {
-    "HTTP_FORWARDED", "HTTP_VIA", "HTTP_X_FORWARDED_FOR", "HTTP_X_FORWARDED_HOST", "HTTP_X_FORWARDED_PROTO",
+    "HTTP_FORWARDED",
+    "HTTP_VIA",
+    "HTTP_X_FORWARDED_FOR",
+    "HTTP_X_FORWARDED_HOST",
+    "HTTP_X_FORWARDED_PROTO",
     "HTTP_X_REAL_IP",
-}  # fmt: skip
+}
 HERE = {"127.0.0.1", "::1", ""}  # the last by a socket of this machine
 
 

@@ -65,12 +65,16 @@ def mails() -> dict[str, int]:
 FIGURES = [
     Figure("portal_info", "The version that runs.", lambda: {__version__: 1}, "version"),
     Figure(
-        "portal_check_state", "What /healthz/full checks: 0 is well, 1 a warning, 2 a fault.",
-        lambda: {finding.check: finding.state for finding in findings(WATCHED)}, "check",
+        "portal_check_state",
+        "What /healthz/full checks: 0 is well, 1 a warning, 2 a fault.",
+        lambda: {finding.check: finding.state for finding in findings(WATCHED)},
+        "check",
     ),
     Figure("portal_mails", "Emails by status.", mails, "status"),
-    Figure("portal_mail_queue_age_seconds", "How long the oldest due email waits.", lambda: queue_age().total_seconds()),
-]  # fmt: skip
+    Figure(
+        "portal_mail_queue_age_seconds", "How long the oldest due email waits.", lambda: queue_age().total_seconds()
+    ),
+]
 
 
 class Figures(Collector):

@@ -32,9 +32,11 @@ class PeriodForm(EditForm):
         self.rule = rule
         super().__init__(data, instance=period or RetentionPeriod(name=rule.name, days=rule.days))
         self.fields["days"] = forms.IntegerField(
-            label=str(rule.title), min_value=rule.least, max_value=rule.most,
+            label=str(rule.title),
+            min_value=rule.least,
+            max_value=rule.most,
             help_text=_("From %(least)d to %(most)d days.") % {"least": rule.least, "most": rule.most},
-        )  # fmt: skip
+        )
         self.prompt_fields()
 
     def add_prefix(self, field_name: str) -> str:

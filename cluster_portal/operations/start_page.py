@@ -13,10 +13,13 @@ from cluster_portal.operations.models import Backup
 
 CHECKLIST = [
     Item(
-        _("Backups on another disk"), _("If the server’s disk fails, the backups on it are lost too."),
-        lambda: Exists(Backup.objects.filter(is_apart=True)), "admin:operations_backup_changelist", DeskArea.SETTINGS,
+        _("Backups on another disk"),
+        _("If the server’s disk fails, the backups on it are lost too."),
+        lambda: Exists(Backup.objects.filter(is_apart=True)),
+        "admin:operations_backup_changelist",
+        DeskArea.SETTINGS,
     ),
-]  # fmt: skip
+]
 
 
 def too_old(person: Any) -> QuerySet[Backup]:
@@ -27,7 +30,12 @@ def too_old(person: Any) -> QuerySet[Backup]:
 
 WAITING = [
     Source(
-        "backups-too-old", _("No newer backup than this one"), too_old, "admin:operations_backup_change", label="path",
-        moment="made_at", hint=_("Ask the server administrator why"),
+        "backups-too-old",
+        _("No newer backup than this one"),
+        too_old,
+        "admin:operations_backup_change",
+        label="path",
+        moment="made_at",
+        hint=_("Ask the server administrator why"),
     ),
-]  # fmt: skip
+]

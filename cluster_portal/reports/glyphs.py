@@ -12,9 +12,14 @@ FONTS = Path(__file__).with_name("fonts")
 # What Libertinus Serif, the layouts' font for words, has in each of the styles that they use. typst refuses a PDF/A with a character
 # that no font has, and a name must never stop a decision.
 HAS_GLYPHS = [
-    (0x20, 0x7E), (0xA0, 0x23F), (0x386, 0x3CE), (0x400, 0x45F), (0x1E00, 0x1E99), (0x2010, 0x2027),
+    (0x20, 0x7E),
+    (0xA0, 0x23F),
+    (0x386, 0x3CE),
+    (0x400, 0x45F),
+    (0x1E00, 0x1E99),
+    (0x2010, 0x2027),
     *((ord(sign), ord(sign)) for sign in "‰′″‹›€№™←→↑↓−≤≥≈≠∞"),
-]  # fmt: skip
+]
 MARK = "□"  # stands for a character that the fonts lack
 BLANKS = re.compile(r"[^\S\N{NO-BREAK SPACE}]+")
 LONGEST_WORD = 30  # a longer run of characters without a blank may be broken anywhere

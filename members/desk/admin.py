@@ -69,10 +69,19 @@ class MemberAdmin(CertificateSteps):
     list_title, add_title, change_title = _("Members"), _("Enter a member"), _("The member’s record")
     list_display = ["called", "number", "kind", "municipality", "status", "is_founder", "joined"]
     list_filter = [
-        "status", LackingFilter, "kind", "is_founder", ("areas", AreaFilter), "municipality__county",
-        ("municipality", MunicipalityFilter), OffersFilter, SeeksFilter, MemberOnFilter,
-        JoinedFilter, LeftFilter,
-    ]  # fmt: skip
+        "status",
+        LackingFilter,
+        "kind",
+        "is_founder",
+        ("areas", AreaFilter),
+        "municipality__county",
+        ("municipality", MunicipalityFilter),
+        OffersFilter,
+        SeeksFilter,
+        MemberOnFilter,
+        JoinedFilter,
+        LeftFilter,
+    ]
     list_select_related = ["municipality"]
     search_fields = ["name", "legal_name", "company_code", "search_name"]
     search_help_text = _("Search by name, code, contact person, or what they do, offer and look for")
@@ -86,15 +95,31 @@ class MemberAdmin(CertificateSteps):
             {
                 "classes": ["collapse"],
                 "fields": [
-                    "description_lt", "description_en", "vat_code", "founded", "employees", "number", "slug", "confirmed_on",
-                    "is_founder", "is_coordinator", "is_example",
+                    "description_lt",
+                    "description_en",
+                    "vat_code",
+                    "founded",
+                    "employees",
+                    "number",
+                    "slug",
+                    "confirmed_on",
+                    "is_founder",
+                    "is_coordinator",
+                    "is_example",
                 ],
             },
         ),
-    ]  # fmt: skip
+    ]
     readonly_fields = [
-        "legal_name", "slug", "number", "status", "confirmed_on", "is_founder", "is_coordinator", "is_example",
-    ]  # fmt: skip
+        "legal_name",
+        "slug",
+        "number",
+        "status",
+        "confirmed_on",
+        "is_founder",
+        "is_coordinator",
+        "is_example",
+    ]
     formfield_overrides = {
         **DeskAdmin.formfield_overrides,
         models.ManyToManyField: {"widget": forms.CheckboxSelectMultiple},
@@ -320,6 +345,11 @@ class MemberAdmin(CertificateSteps):
             return FileResponse(BytesIO(content), as_attachment=True, filename=name)
         back = f"{reverse('admin:members_member_changelist')}?{request.GET.urlencode()}"
         return self.show(
-            request, "admin/members/member/download.html", _("Download this list"),
-            form=form, count=page.result_count, chosen=chosen, back=back,
-        )  # fmt: skip
+            request,
+            "admin/members/member/download.html",
+            _("Download this list"),
+            form=form,
+            count=page.result_count,
+            chosen=chosen,
+            back=back,
+        )

@@ -41,9 +41,10 @@ class CertificateSteps(DeskAdmin):
             messages.success(request, format_html('{} <a href="{}">{}</a>', said, download, gettext("Download PDF")))
             return redirect("admin:members_member_change", pk)
         sentences = [
-            gettext("%(name)s gets a certificate with today’s date and the next number.") % {"name": member.legal_name or member.name},
+            gettext("%(name)s gets a certificate with today’s date and the next number.")
+            % {"name": member.legal_name or member.name},
             gettext("Its representatives can download it from the page of their organisation; no email is sent."),
-        ]  # fmt: skip
+        ]
         if present := member.certificates.filter(revoked_at=None).first():
             sentences.append(gettext("The present certificate, no. %(number)s, will be revoked.") % {"number": present})
         why = [] if is_active else [gettext("Only an active member gets a certificate.")]

@@ -109,9 +109,13 @@ def urls(site: Any) -> list[URLPattern]:
                 return redirect("admin:colleagues")
         people = [(person, is_lead(by) and may_end(by, person)) for person in staff()]
         return site.show(
-            request, "admin/members/colleagues.html", _("Colleagues"), status=422 if form.errors else None,
-            people=people, form=form if is_lead(by) else None,
-        )  # fmt: skip
+            request,
+            "admin/members/colleagues.html",
+            _("Colleagues"),
+            status=422 if form.errors else None,
+            people=people,
+            form=form if is_lead(by) else None,
+        )
 
     return [path("colleagues/", site.admin_view(page), name="colleagues")]
 

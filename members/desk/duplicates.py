@@ -15,12 +15,40 @@ MOST = 50
 # Providers of email and pages of many: an address there does not tell whose it is.
 OF_MANY = frozenset(
     (
-        "gmail.com", "googlemail.com", "yahoo.com", "outlook.com", "hotmail.com", "live.com", "msn.com", "icloud.com", "me.com",
-        "proton.me", "protonmail.com", "gmx.com", "gmx.net", "aol.com", "mail.com", "inbox.lt", "one.lt", "takas.lt", "zebra.lt",
-        "splius.lt", "balticum-tv.lt", "mail.lt", "facebook.com", "linkedin.com", "lt.linkedin.com", "instagram.com",
-        "youtube.com", "sites.google.com", "rekvizitai.vz.lt", "example.org", "example.com", "example.net",
+        "gmail.com",
+        "googlemail.com",
+        "yahoo.com",
+        "outlook.com",
+        "hotmail.com",
+        "live.com",
+        "msn.com",
+        "icloud.com",
+        "me.com",
+        "proton.me",
+        "protonmail.com",
+        "gmx.com",
+        "gmx.net",
+        "aol.com",
+        "mail.com",
+        "inbox.lt",
+        "one.lt",
+        "takas.lt",
+        "zebra.lt",
+        "splius.lt",
+        "balticum-tv.lt",
+        "mail.lt",
+        "facebook.com",
+        "linkedin.com",
+        "lt.linkedin.com",
+        "instagram.com",
+        "youtube.com",
+        "sites.google.com",
+        "rekvizitai.vz.lt",
+        "example.org",
+        "example.com",
+        "example.net",
     )
-)  # fmt: skip
+)
 
 
 def resembling(

@@ -99,15 +99,20 @@ TRAILS = [
     Trail(MembershipStep, OF_MEMBER, listed(": ", str, lambda step: step.reason), "made_at", "by"),
     done("asked", RecordChange, OF_MEMBER, said(_("Its representatives ask to change: %(fields)s"), fields=str)),
     done(
-        "decided", RecordChange, OF_MEMBER,
+        "decided",
+        RecordChange,
+        OF_MEMBER,
         listed(" – ", lambda change: f"{change}: {change.get_outcome_display()}", lambda change: change.answer),
     ),
     done("asked", Departure, OF_MEMBER, said(_("Announced that it leaves: %(about)s"), about=str)),
     done(
-        "confirmed", Departure, OF_MEMBER,
+        "confirmed",
+        Departure,
+        OF_MEMBER,
         said(
             _("Confirmed that it leaves from %(day)s: %(reason)s"),
-            day=lambda notice: short_date(notice.confirmed_day), reason=lambda notice: notice.confirmed_reason,
+            day=lambda notice: short_date(notice.confirmed_day),
+            reason=lambda notice: notice.confirmed_reason,
         ),
     ),
     done("decided", Departure, OF_MEMBER, said(_("It stays: the notice was withdrawn.")), Q(outcome="taken-back")),
@@ -116,13 +121,16 @@ TRAILS = [
     done("issued", Certificate, OF_MEMBER, said(_("Certificate no. %(number)s is issued."), number=str)),
     done("revoked", Certificate, OF_MEMBER, said(_("Certificate no. %(number)s is revoked."), number=str)),
     Trail(
-        Transfer, {Transfer: "pk"},
+        Transfer,
+        {Transfer: "pk"},
         listed(": ", lambda file: f"{capfirst(file.get_what_display())}, {file.rows}", lambda file: file.details),
-        "at", "person", has_page=False,
+        "at",
+        "person",
+        has_page=False,
     ),
     history_of(User),
     Trail(LogIn, {User: "user"}, log_in_words, "at", "user", Q(user__desk_areas__len__gt=0)),
     history_of(Area),
     history_of(Tag, only=~Q(pgh_label=KNOWN)),
     *trails_of(MemberInvitation, MemberAccessRequest, Member),
-]  # fmt: skip
+]

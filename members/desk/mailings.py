@@ -39,9 +39,12 @@ class MailingForm(EditForm):
     """A subject and a text; all else is rare. Whom it reaches is seen on the next page."""
 
     roles = forms.MultipleChoiceField(
-        label=_("To everybody with a role"), choices=Representative.Role.choices, widget=forms.CheckboxSelectMultiple,
-        required=False, help_text=_("If none is chosen, one person of each member gets it."),
-    )  # fmt: skip
+        label=_("To everybody with a role"),
+        choices=Representative.Role.choices,
+        widget=forms.CheckboxSelectMultiple,
+        required=False,
+        help_text=_("If none is chosen, one person of each member gets it."),
+    )
     untranslated = forms.ChoiceField(
         label=_("Whoever reads the other language"), choices=Mailing.Untranslated.choices, required=False
     )

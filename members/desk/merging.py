@@ -39,10 +39,29 @@ from members.organisation.forms import TAGS_MAX, refuse_joining_too_late
 from members.people.shutting_out import contact_replaced
 
 FIELDS = (
-    "name", "legal_name", "kind", "company_code", "vat_code", "municipality", "address", "website", "email", "phone",
-    *PRIVATE_COLUMNS, "areas", "summary_lt", "summary_en", "description_lt", "description_en", "offers", "seeks", "founded", "employees",
-    "joined_on", "logo",
-)  # fmt: skip
+    "name",
+    "legal_name",
+    "kind",
+    "company_code",
+    "vat_code",
+    "municipality",
+    "address",
+    "website",
+    "email",
+    "phone",
+    *PRIVATE_COLUMNS,
+    "areas",
+    "summary_lt",
+    "summary_en",
+    "description_lt",
+    "description_en",
+    "offers",
+    "seeks",
+    "founded",
+    "employees",
+    "joined_on",
+    "logo",
+)
 LISTS = ("areas", "offers", "seeks")
 # What the apps above ask before a merge (see `contents.py`): given the member that stays and the one that goes, why they cannot be
 # merged now, or an empty string.
@@ -139,9 +158,12 @@ class Merge(Step):
                     choices.append(("both", _("Both: %(values)s") % {"values": in_words(field, both)}))
             self.sides[name] = sides
             self.fields[name] = forms.ChoiceField(
-                label=capfirst(field.verbose_name), choices=choices, initial=usual, widget=forms.RadioSelect,
+                label=capfirst(field.verbose_name),
+                choices=choices,
+                initial=usual,
+                widget=forms.RadioSelect,
                 error_messages={"required": _("Choose what stays.")},
-            )  # fmt: skip
+            )
 
     def state(self) -> str:
         return json.dumps(digests(self.stored))
@@ -197,9 +219,15 @@ def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list
         logo = {"logo": ""} if "logo" in chosen else {}
         now = timezone.now()
         Member.objects.filter(pk=other.pk).update(
-            status=Member.Status.MERGED, merged_into=kept, company_code="", vat_code="", is_founder=False, edited_at=None,
-            updated_at=now, **logo,
-        )  # fmt: skip
+            status=Member.Status.MERGED,
+            merged_into=kept,
+            company_code="",
+            vat_code="",
+            is_founder=False,
+            edited_at=None,
+            updated_at=now,
+            **logo,
+        )
         same = kept.representatives.filter(user=OuterRef("user"), role=OuterRef("role"))
         other.representatives.filter(Exists(same)).delete()
         MemberInvitation.objects.filter(organisation=other, accepted_at=None, revoked_at=None).update(

@@ -255,9 +255,13 @@ class UserAdmin(DeskAdmin):
             "Then the passkeys, the authenticator app and the recovery codes are removed, and all sessions end."
         )
         return self.confirm(
-            request, person, _("Reset two-factor authentication"), [make_sure, emailed % {"address": person.email}, removed],
-            obstacles=obstacles, button=_("Send the link"),
-        )  # fmt: skip
+            request,
+            person,
+            _("Reset two-factor authentication"),
+            [make_sure, emailed % {"address": person.email}, removed],
+            obstacles=obstacles,
+            button=_("Send the link"),
+        )
 
     def superuser_view(self, request: HttpRequest, pk: int, gives: bool) -> HttpResponse:
         """Where a superuser makes another person one, or takes that away. GET says what it means, POST does it."""

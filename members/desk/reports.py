@@ -95,6 +95,10 @@ YEAR = [
     ReportTable("left", gettext_lazy("Left the cluster"), [gettext_lazy("Day")], who_left),
 ]
 READINESS = [
-    ReportTable("platform", gettext_lazy("European Cluster Collaboration Platform"),
-          [gettext_lazy("On record"), gettext_lazy("Asked for")], platform),
-]  # fmt: skip
+    ReportTable(
+        "platform",
+        gettext_lazy("European Cluster Collaboration Platform"),
+        [gettext_lazy("On record"), gettext_lazy("Asked for")],
+        platform,
+    ),
+]

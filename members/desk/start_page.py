@@ -40,88 +40,152 @@ def leaving(condition: Q) -> QuerySet[Member]:
 
 DATES = [
     Source(
-        "erasures", _("Personal data must be erased"), lambda person: User.objects.filter(**ASKS), ERASE,
-        label="email", moment="erasure_requests__due_on",
+        "erasures",
+        _("Personal data must be erased"),
+        lambda person: User.objects.filter(**ASKS),
+        ERASE,
+        label="email",
+        moment="erasure_requests__due_on",
     ),
     Source(
-        "departures", _("The membership ends"), lambda person: leaving(Q(departures__confirmed_day__gte=timezone.localdate())), END,
+        "departures",
+        _("The membership ends"),
+        lambda person: leaving(Q(departures__confirmed_day__gte=timezone.localdate())),
+        END,
         moment="departures__confirmed_day",
     ),
-]  # fmt: skip
+]
 WAITING = [
     Source(
-        "erasures", _("People who ask for their data to be erased"), lambda person: User.objects.filter(**ASKS), ERASE,
-        label=Concat("email", Value(" – "), Value(_("by"), CharField()), Value(" "), Cast("erasure_requests__due_on", CharField())),
-        moment="erasure_requests__asked_at", hint=_("Within a month of the request, as the law asks"),
+        "erasures",
+        _("People who ask for their data to be erased"),
+        lambda person: User.objects.filter(**ASKS),
+        ERASE,
+        label=Concat(
+            "email",
+            Value(" – "),
+            Value(_("by"), CharField()),
+            Value(" "),
+            Cast("erasure_requests__due_on", CharField()),
+        ),
+        moment="erasure_requests__asked_at",
+        hint=_("Within a month of the request, as the law asks"),
     ),
     Source(
-        "record-changes", _("Members that ask to change their record"),
-        lambda person: Member.objects.filter(recordchanges__outcome="waiting"), "admin:members_member_record_change",
-        moment="recordchanges__asked_at", hint=_("Accept or refuse the new name, code, kind, municipality or logo"),
+        "record-changes",
+        _("Members that ask to change their record"),
+        lambda person: Member.objects.filter(recordchanges__outcome="waiting"),
+        "admin:members_member_record_change",
+        moment="recordchanges__asked_at",
+        hint=_("Accept or refuse the new name, code, kind, municipality or logo"),
     ),
     Source(
-        "departures", _("Members that leave"), lambda person: leaving(Q(departures__confirmed_day=None) | Q(departures__confirmed_day__lt=timezone.localdate())),
-        END, moment="departures__asked_at", hint=_("Confirm from which day the membership ends"),
+        "departures",
+        _("Members that leave"),
+        lambda person: leaving(
+            Q(departures__confirmed_day=None) | Q(departures__confirmed_day__lt=timezone.localdate())
+        ),
+        END,
+        moment="departures__asked_at",
+        hint=_("Confirm from which day the membership ends"),
     ),
     Source(
-        "founders-without-voter", _("Founders without a voter"), lambda person: Member.objects.public().lacking("voter"), PAGE,
-        hint=_("Appoint a representative who votes for the founder"), whole_list=f"{LIST}?status__exact=active&lacks=voter",
+        "founders-without-voter",
+        _("Founders without a voter"),
+        lambda person: Member.objects.public().lacking("voter"),
+        PAGE,
+        hint=_("Appoint a representative who votes for the founder"),
+        whole_list=f"{LIST}?status__exact=active&lacks=voter",
     ),
     Source(
-        "addresses-bad", _("Addresses that do not accept email"), lambda person: unreachable(), "admin:members_user_address",
-        label="address", moment="since", hint=_("Ask the person for another address, and change it"),
+        "addresses-bad",
+        _("Addresses that do not accept email"),
+        lambda person: unreachable(),
+        "admin:members_user_address",
+        label="address",
+        moment="since",
+        hint=_("Ask the person for another address, and change it"),
     ),
     Source(
-        "members-edited", _("Changed by their representatives"), lambda person: Member.objects.exclude(edited_at=None), PAGE,
-        moment="edited_at", hint=_("Look at the change in the member’s history"),
+        "members-edited",
+        _("Changed by their representatives"),
+        lambda person: Member.objects.exclude(edited_at=None),
+        PAGE,
+        moment="edited_at",
+        hint=_("Look at the change in the member’s history"),
     ),
     Source(
-        "members-without-owner", _("Members without a main representative"),
-        lambda person: unrepresented(), PAGE, whole_list=f"{LIST}?status__exact=active&lacks=owner", step=_("Invite them or enter their addresses"),
+        "members-without-owner",
+        _("Members without a main representative"),
+        lambda person: unrepresented(),
+        PAGE,
+        whole_list=f"{LIST}?status__exact=active&lacks=owner",
+        step=_("Invite them or enter their addresses"),
         hint=_("Appoint a person who keeps the member’s page up to date"),
     ),
     Source(
-        "members-access", _("Asking for access to a member"), lambda person: MemberAccessRequest.waiting_for_coordinator(), "access-request",
-        label="organisation__name", moment="asked_at", hint=_("The member’s representatives have not answered: find out who it is, then answer"),
+        "members-access",
+        _("Asking for access to a member"),
+        lambda person: MemberAccessRequest.waiting_for_coordinator(),
+        "access-request",
+        label="organisation__name",
+        moment="asked_at",
+        hint=_("The member’s representatives have not answered: find out who it is, then answer"),
         area=DeskArea.MEMBERS,
     ),
     Source(
-        "members-unconfirmed", _("Members whose main representatives have not confirmed their details"),
-        lambda person: Member.objects.public().filter(confirmations__in=YearlyConfirmation.objects.silent()), PAGE,
+        "members-unconfirmed",
+        _("Members whose main representatives have not confirmed their details"),
+        lambda person: Member.objects.public().filter(confirmations__in=YearlyConfirmation.objects.silent()),
+        PAGE,
         moment="confirmations__asked_at",
         hint=_("They were asked by email three times: call them, and ask them to save the page of the organisation"),
         whole_list=f"{LIST}?status__exact=active&lacks=confirmation",
     ),
     Source(
-        "members-without-english", _("Members without an English summary"),
-        lambda person: Member.objects.public().lacking("english"), PAGE,
-        hint=_("English pages show the Lithuanian text until there is one"), whole_list=f"{LIST}?status__exact=active&lacks=english",
+        "members-without-english",
+        _("Members without an English summary"),
+        lambda person: Member.objects.public().lacking("english"),
+        PAGE,
+        hint=_("English pages show the Lithuanian text until there is one"),
+        whole_list=f"{LIST}?status__exact=active&lacks=english",
     ),
-]  # fmt: skip
+]
 
 FOUNDERS = "admin:members_member_changelist?is_founder__exact=1"
 FOUNDERS_CHECKLIST = [
     Item(
-        _("The founders’ company codes"), _("The portal uses the code to recognise applicants that are already members."),
-        lambda: ~Exists(Member.objects.founders().filter(company_code="")), FOUNDERS, DeskArea.MEMBERS,
+        _("The founders’ company codes"),
+        _("The portal uses the code to recognise applicants that are already members."),
+        lambda: ~Exists(Member.objects.founders().filter(company_code="")),
+        FOUNDERS,
+        DeskArea.MEMBERS,
     ),
     Item(
-        _("A voter for each founder"), _("Founders decide on every application; one without a voter cannot vote."),
-        lambda: ~Exists(Member.objects.founders().lacking("voter")), FOUNDERS, DeskArea.MEMBERS,
+        _("A voter for each founder"),
+        _("Founders decide on every application; one without a voter cannot vote."),
+        lambda: ~Exists(Member.objects.founders().lacking("voter")),
+        FOUNDERS,
+        DeskArea.MEMBERS,
     ),
-]  # fmt: skip
+]
 LOG_IN_CHECKLIST = [
     Item(
-        _("Your two-factor authentication"), _("A stolen password is then not enough to log in."),
-        lambda: Exists(Authenticator.objects.filter(user=OuterRef("pk"), type__in=FACTORS)), "mfa_index",
+        _("Your two-factor authentication"),
+        _("A stolen password is then not enough to log in."),
+        lambda: Exists(Authenticator.objects.filter(user=OuterRef("pk"), type__in=FACTORS)),
+        "mfa_index",
     ),
     Item(
-        _("Your password or passkey"), _("You can then log in even if no email arrives."),
-        lambda: ~Q(password__startswith=UNUSABLE_PASSWORD_PREFIX)
-        | Exists(Authenticator.objects.filter(user=OuterRef("pk"), type=Authenticator.Type.WEBAUTHN)),
+        _("Your password or passkey"),
+        _("You can then log in even if no email arrives."),
+        lambda: (
+            ~Q(password__startswith=UNUSABLE_PASSWORD_PREFIX)
+            | Exists(Authenticator.objects.filter(user=OuterRef("pk"), type=Authenticator.Type.WEBAUTHN))
+        ),
         "account_set_password",
     ),
-]  # fmt: skip
+]
 
 
 def members_found(words: str) -> QuerySet:

@@ -13,10 +13,27 @@ from members.models.tags import join_tags
 
 # The columns (contract); `members.files.reading` reads them back.
 CSV_COLUMNS = (
-    "name", "legal_name", "kind", "company_code", "vat_code", "municipality", "address", "website", "email",
-    "phone", "areas", "summary_lt", "summary_en", "description_lt", "description_en", "offers", "seeks", "founded",
-    "employees", "joined_on",
-)  # fmt: skip
+    "name",
+    "legal_name",
+    "kind",
+    "company_code",
+    "vat_code",
+    "municipality",
+    "address",
+    "website",
+    "email",
+    "phone",
+    "areas",
+    "summary_lt",
+    "summary_en",
+    "description_lt",
+    "description_en",
+    "offers",
+    "seeks",
+    "founded",
+    "employees",
+    "joined_on",
+)
 # What a file may bring as well, and only the desk hands out: the contact person, whom no public page shows.
 PRIVATE_COLUMNS = ("contact_name", "contact_email", "contact_phone")
 

@@ -134,10 +134,15 @@ class TransferAdmin(StaffReads):
             titles, chosen = request.session.get(CHOSEN, ([], []))
             columns = chosen if titles == table.titles else recognised(table.titles)
             upload = Upload(
-                person=signed_in(request), name=form.cleaned_data["file"].name[:200], encoding=table.encoding,
-                titles=table.titles, columns=columns, rows=table.rows, state=Upload.State.MATCHING,
+                person=signed_in(request),
+                name=form.cleaned_data["file"].name[:200],
+                encoding=table.encoding,
+                titles=table.titles,
+                columns=columns,
+                rows=table.rows,
+                state=Upload.State.MATCHING,
                 outcome={"unread": table.unread, "failed_cells": table.failed_cells},
-            )  # fmt: skip
+            )
             if "name" in columns and None not in columns:
                 check(upload)
             else:
@@ -230,10 +235,13 @@ def write(upload: Upload) -> bool:
     for invitation in outdated({effect.member.pk: effect.changes["contact_email"][0] for effect in contacts}):
         revoke(invitation, upload.person)
     Transfer.objects.create(
-        person=upload.person, what=Transfer.What.IMPORT, file=upload.name, rows=len(upload.rows),
+        person=upload.person,
+        what=Transfer.What.IMPORT,
+        file=upload.name,
+        rows=len(upload.rows),
         details=gettext("Added: %(added)d, changed: %(changed)d.")
         % {"added": len(importer.added), "changed": len(importer.updated)},
-    )  # fmt: skip
+    )
     upload.state, upload.rows = Upload.State.IMPORTED, []
     upload.save()
     return True

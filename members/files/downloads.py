@@ -88,10 +88,14 @@ def member_rows_in_words(members: QuerySet[Member]) -> Iterator[list[Any]]:
 def people_rows(members: QuerySet[Member], is_plain: bool) -> Iterator[list[Any]]:
     """The titles, then a row for each person of a member with all their roles there; not those whose account is closed."""
     fields = [
-        Representative._meta.get_field("member"), Member._meta.get_field("company_code"), User._meta.get_field("first_name"),
-        User._meta.get_field("last_name"), User._meta.get_field("email"), Representative._meta.get_field("role"),
+        Representative._meta.get_field("member"),
+        Member._meta.get_field("company_code"),
+        User._meta.get_field("first_name"),
+        User._meta.get_field("last_name"),
+        User._meta.get_field("email"),
+        Representative._meta.get_field("role"),
         User._meta.get_field("language"),
-    ]  # fmt: skip
+    ]
     yield [title(field) if is_plain else field.name for field in fields]
     roles = (
         Representative.objects.filter(member__in=members.order_by().values("pk"), user__is_active=True)

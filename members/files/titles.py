@@ -18,12 +18,40 @@ COLUMNS = (*CSV_COLUMNS, *PRIVATE_COLUMNS)
 DISTINCT = re.compile(r"\b(en|eng|angl\w*|pašt\w*|el|buv\w*|uab|ab|mb|vši|iį)\b", re.IGNORECASE)
 # What words of titles are short for, or another form of.
 WORDS = {
-    "im": "imones", "pav": "pavadinimas", "org": "organizacijos", "organization": "organisation", "pavad": "pavadinimas", "jur": "juridinio", "asm": "asmens",
-    "reg": "registracijos", "mok": "moketojo", "internetine": "interneto", "internetinis": "interneto", "sav": "savivaldybe", "adr": "adresas", "darb": "darbuotoju", "sk": "skaicius", "kont": "kontaktinis",
-    "tel": "telefonas", "telef": "telefonas", "telefono": "telefonas", "mob": "mobilusis", "mobilus": "mobilusis",
-    "e": "el", "elektroninis": "el", "elektroninio": "el", "p": "pastas", "pasto": "pastas", "epastas": "el pastas",
-    "elpastas": "el pastas", "email": "el mail", "numeris": "nr", "number": "nr", "no": "nr", "m": "",
-}  # fmt: skip
+    "im": "imones",
+    "pav": "pavadinimas",
+    "org": "organizacijos",
+    "organization": "organisation",
+    "pavad": "pavadinimas",
+    "jur": "juridinio",
+    "asm": "asmens",
+    "reg": "registracijos",
+    "mok": "moketojo",
+    "internetine": "interneto",
+    "internetinis": "interneto",
+    "sav": "savivaldybe",
+    "adr": "adresas",
+    "darb": "darbuotoju",
+    "sk": "skaicius",
+    "kont": "kontaktinis",
+    "tel": "telefonas",
+    "telef": "telefonas",
+    "telefono": "telefonas",
+    "mob": "mobilusis",
+    "mobilus": "mobilusis",
+    "e": "el",
+    "elektroninis": "el",
+    "elektroninio": "el",
+    "p": "pastas",
+    "pasto": "pastas",
+    "epastas": "el pastas",
+    "elpastas": "el pastas",
+    "email": "el mail",
+    "numeris": "nr",
+    "number": "nr",
+    "no": "nr",
+    "m": "",
+}
 # Titles in the shape of `title_key`, beside the portal's own.
 TITLES = {
     "name": "organizacija, organizacijos pavadinimas, imones pavadinimas, imone, imones, klasterio nariai, nariu sarasas, bendrove, bendroves pavadinimas, istaiga, "

@@ -127,11 +127,20 @@ MemberManager = _WithoutMistakes.from_queryset(MemberQuerySet)
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
     exclude=[
-        "search_vector", "search_name", "former_names", "key_name", "sort_key", "updated_at", "edited_at", "confirmed_on",
-        "contact_name", "contact_email", "contact_phone",  # a person's, which must be erasable
+        "search_vector",
+        "search_name",
+        "former_names",
+        "key_name",
+        "sort_key",
+        "updated_at",
+        "edited_at",
+        "confirmed_on",
+        "contact_name",
+        "contact_email",
+        "contact_phone",  # a person's, which must be erasable
     ],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
-)  # fmt: skip
+)
 class Member(Organisation):
     """An organisation admitted to the cluster. Founders are members."""
 

@@ -88,9 +88,22 @@ class Organisation(models.Model):
     """What is known of an organisation, applicant and member alike; `admit` copies these fields from one to the other."""
 
     COPIED: tuple[str, ...] = (
-        "name", "legal_name", "kind", "company_code", "vat_code", "municipality", "address", "website",
-        "summary_lt", "description_lt", "offers", "seeks", "contact_name", "contact_email", "contact_phone",
-    )  # fmt: skip
+        "name",
+        "legal_name",
+        "kind",
+        "company_code",
+        "vat_code",
+        "municipality",
+        "address",
+        "website",
+        "summary_lt",
+        "description_lt",
+        "offers",
+        "seeks",
+        "contact_name",
+        "contact_email",
+        "contact_phone",
+    )
 
     name = LineField(_("name"), max_length=120)
     legal_name = LineField(_("full legal name"), max_length=200, blank=True)

@@ -124,9 +124,21 @@ class ProfileForm(MemberForm):
     class Meta:
         model = Member
         fields = (
-            "summary_lt", "summary_en", "description_lt", "description_en", "areas", "offers", "seeks",
-            "website", "email", "phone", "address", "founded", "employees", "takes_messages",
-        )  # fmt: skip
+            "summary_lt",
+            "summary_en",
+            "description_lt",
+            "description_en",
+            "areas",
+            "offers",
+            "seeks",
+            "website",
+            "email",
+            "phone",
+            "address",
+            "founded",
+            "employees",
+            "takes_messages",
+        )
         labels = {"takes_messages": _("Others may write to us through the portal")}
         widgets = {
             "areas": forms.CheckboxSelectMultiple,

@@ -40,9 +40,18 @@ from members.permissions import founder_of, is_owner, keeps_organisation, keeps_
 View = Callable[[HttpRequest, Member], HttpResponse]
 SUGGESTED = 8  # tags
 TEXTS = (
-    "name", "legal_name", "summary_lt", "summary_en", "description_lt", "description_en", "offers", "seeks", "website",
-    "address", "reason",
-)  # fmt: skip
+    "name",
+    "legal_name",
+    "summary_lt",
+    "summary_en",
+    "description_lt",
+    "description_en",
+    "offers",
+    "seeks",
+    "website",
+    "address",
+    "reason",
+)
 
 
 def for_its_people(view: View) -> Callable[..., HttpResponse]:

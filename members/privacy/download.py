@@ -41,7 +41,10 @@ WORDS = {
         (gettext_lazy("answered"), "answered_at"),
         (gettext_lazy("name (English)"), "area__name_en"),
         (gettext_lazy("name (Lithuanian)"), "area__name_lt"),
-        (gettext_lazy("time"), "asked_at at action_time confirmed_at declared_at invited_at made_at pgh_created_at snoozed_at"),
+        (
+            gettext_lazy("time"),
+            "asked_at at action_time confirmed_at declared_at invited_at made_at pgh_created_at snoozed_at",
+        ),
         (gettext_lazy("changed"), "changed_at"),
         (gettext_lazy("created"), "created_at"),
         (gettext_lazy("decided"), "decided_at told_on"),
@@ -65,7 +68,7 @@ WORDS = {
         (gettext_lazy("Verified"), "verified"),
     ]
     for name in names.split()
-}  # fmt: skip
+}
 
 # What a row of a history tells of
 EVENTS = {
@@ -160,10 +163,11 @@ def in_print(part: Excerpt, rows: list[tuple[Any, ...]]) -> dict[str, Any]:
     return {
         "title": str(part.title),
         "rows": [list(printed(columns, row)) for row in rows[: -READ - 1 : -1]],
-        "left": ngettext(
-            "The other file has %(count)d older row.", "The other file has %(count)d older rows.", left
-        ) % {"count": left} if left > 0 else "",
-    }  # fmt: skip
+        "left": ngettext("The other file has %(count)d older row.", "The other file has %(count)d older rows.", left)
+        % {"count": left}
+        if left > 0
+        else "",
+    }
 
 
 def printed(columns: list[tuple[str, Any]], row: tuple[Any, ...]) -> Iterator[dict[str, Any]]:

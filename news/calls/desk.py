@@ -83,10 +83,13 @@ class CallPages(DeskAdmin):
     def get_urls(self) -> list[URLPattern]:
         wrap = self.admin_site.admin_view
         return [
-            *(path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, f"news_post_{name}") for name, step in STEPS.items()),
+            *(
+                path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, f"news_post_{name}")
+                for name, step in STEPS.items()
+            ),
             path("<int:pk>/answers.xlsx", wrap(self.answers_view), name="news_post_answers"),
             *super().get_urls(),
-        ]  # fmt: skip
+        ]
 
     def answers_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         post = self.found(request, pk)

@@ -29,25 +29,41 @@ PAGE = Placeholder("post", _("link: the call’s page"), EXAMPLE, page, is_link=
 
 KINDS = [
     EmailKind(
-        "news/emails/call", _("Call for partners: who is interested?"),
+        "news/emails/call",
+        _("Call for partners: who is interested?"),
         (
-            TITLE, SUMMARY, DAY, replace(PAGE, value=whole_call),
-            Placeholder("offers", _("the offers that it concerns, where it names any"), _("Wanted: laser cutting"), offers),
-            given("readers", _("who sees the answers"), _("The coordinator and the other members will see your answer."), "post.who_reads"),
+            TITLE,
+            SUMMARY,
+            DAY,
+            replace(PAGE, value=whole_call),
+            Placeholder(
+                "offers", _("the offers that it concerns, where it names any"), _("Wanted: laser cutting"), offers
+            ),
+            given(
+                "readers",
+                _("who sees the answers"),
+                _("The coordinator and the other members will see your answer."),
+                "post.who_reads",
+            ),
             Placeholder("link", _("link: to answer"), EXAMPLE, LINK, is_link=True, required=True),
         ),
-        reason=SUBSCRIBED, announcement=Announcement.NEWS,
+        reason=SUBSCRIBED,
+        announcement=Announcement.NEWS,
     ),
     EmailKind(
-        "news/emails/call_message", _("Call for partners: the coordinator writes to those who answered"),
+        "news/emails/call_message",
+        _("Call for partners: the coordinator writes to those who answered"),
         (TITLE, PAGE, given("text", _("what the coordinator wrote"), _("We meet on Monday."), "text", required=True)),
         reason=ANSWERED,
     ),
     EmailKind(
-        "news/emails/call_closes", _("To the coordinator: a call closes soon"),
+        "news/emails/call_closes",
+        _("To the coordinator: a call closes soon"),
         (
-            TITLE, DAY, given("count", _("how many members are interested"), "3", "count"),
+            TITLE,
+            DAY,
+            given("count", _("how many members are interested"), "3", "count"),
             Placeholder("link", _("link: the call at the desk"), EXAMPLE, LINK, is_link=True),
         ),
     ),
-]  # fmt: skip
+]

@@ -77,11 +77,16 @@ def as_workbook(post: Post) -> bytes:
     columns = ("name", "member", "organisation", "email", "status", "attended", "created_at")
     rows = [
         [
-            str(row), row.member.name if row.member else "", row.organisation, row.email, row.get_status_display(),
-            gettext("yes") if row.attended else gettext("no") if post.has_begun else "", f"{timezone.localtime(row.created_at):%Y-%m-%d %H:%M}",
+            str(row),
+            row.member.name if row.member else "",
+            row.organisation,
+            row.email,
+            row.get_status_display(),
+            gettext("yes") if row.attended else gettext("no") if post.has_begun else "",
+            f"{timezone.localtime(row.created_at):%Y-%m-%d %H:%M}",
         ]
         for row in post.registrations.select_related("member")
-    ]  # fmt: skip
+    ]
     return workbook([[title(Registration._meta.get_field(name)) for name in columns], *rows])
 
 
@@ -97,11 +102,17 @@ class EventPages(DeskAdmin):
     def get_urls(self) -> list[URLPattern]:
         wrap = self.admin_site.admin_view
         return [
-            *(path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, f"news_post_{name}") for name, step in STEPS.items()),
-            *(path(f"<int:pk>/participants.{kind}", wrap(self.file_view), {"kind": kind}, f"news_post_{kind}") for kind in FILES),
+            *(
+                path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, f"news_post_{name}")
+                for name, step in STEPS.items()
+            ),
+            *(
+                path(f"<int:pk>/participants.{kind}", wrap(self.file_view), {"kind": kind}, f"news_post_{kind}")
+                for kind in FILES
+            ),
             path("<int:pk>/attendance/", wrap(self.attendance_view), name="news_post_attendance"),
             *super().get_urls(),
-        ]  # fmt: skip
+        ]
 
     def tell_of_change(self, request: HttpRequest, post: Post, before: Post) -> None:
         """Email those whom the saved change concerns, and say so."""

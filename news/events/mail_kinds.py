@@ -56,31 +56,58 @@ def kind(name: str, title: Any, *placeholders: Placeholder, **fields: Any) -> Em
 
 # Only the stranger's link is urgent: all that follows leaves in the order in which it happened.
 KINDS = [
-    kind("invitation", _("Event: the invitation"), SUMMARY, TERMS, OWN_PAGE, reason=SUBSCRIBED, announcement=Announcement.NEWS),
-    kind("confirm_registration", _("Event: confirm the registration"), TERMS, OWN_PAGE, reason=GAVE_ADDRESS, urgent=True),
+    kind(
+        "invitation",
+        _("Event: the invitation"),
+        SUMMARY,
+        TERMS,
+        OWN_PAGE,
+        reason=SUBSCRIBED,
+        announcement=Announcement.NEWS,
+    ),
+    kind(
+        "confirm_registration", _("Event: confirm the registration"), TERMS, OWN_PAGE, reason=GAVE_ADDRESS, urgent=True
+    ),
     kind("registered", _("Event: the registration is confirmed"), *OF_REGISTERED),
     kind("waiting", _("Event: on the waiting list"), *OF_REGISTERED),
-    kind("moved_up", _("Event: a place has become free"), *OF_REGISTERED, Placeholder("names", _("the names of those given a place"), "Ona Onaitė", moved_up)),
     kind(
-        "registration_cancelled", _("Event: a registration is cancelled"), OWN_PAGE,
+        "moved_up",
+        _("Event: a place has become free"),
+        *OF_REGISTERED,
+        Placeholder("names", _("the names of those given a place"), "Ona Onaitė", moved_up),
+    ),
+    kind(
+        "registration_cancelled",
+        _("Event: a registration is cancelled"),
+        OWN_PAGE,
         given("name", _("whose registration it was"), "Ona Onaitė", "name"),
     ),
     kind(
-        "place_withdrawn", _("Event: a registration is cancelled, because the person no longer represents a member"),
+        "place_withdrawn",
+        _("Event: a registration is cancelled, because the person no longer represents a member"),
         given("names", _("whose registration it was"), "Ona Onaitė", "names"),
     ),
     kind("event_reminder", _("Event: the reminder on the day before"), *OF_REGISTERED),
     kind(
-        "event_changed", _("Event: another time or venue"), *OF_REGISTERED,
+        "event_changed",
+        _("Event: another time or venue"),
+        *OF_REGISTERED,
         given("changes", _("what has changed"), _("The link to join online has changed."), "changes", required=True),
-        Placeholder("calendar", _("how to correct the calendar, where an entry is attached"), NEW_ENTRY, lambda context: NEW_ENTRY if context["has_entry"] else ""),
+        Placeholder(
+            "calendar",
+            _("how to correct the calendar, where an entry is attached"),
+            NEW_ENTRY,
+            lambda context: NEW_ENTRY if context["has_entry"] else "",
+        ),
     ),
     kind(
-        "event_cancelled", _("Event: it is cancelled"),
+        "event_cancelled",
+        _("Event: it is cancelled"),
         given("reason", _("what the coordinator wrote"), _("The speaker is ill."), "reason"),
     ),
     kind(
-        "event_message", _("Event: the coordinator writes to the participants"),
+        "event_message",
+        _("Event: the coordinator writes to the participants"),
         given("text", _("what the coordinator wrote"), _("Please bring a laptop."), "text", required=True),
     ),
-]  # fmt: skip
+]

@@ -80,9 +80,12 @@ class AddAttendee(EventStep):
         person = Respondent(typed["email"].lower())
         member, account = typed["member"] or person.member(), person.account()
         row = Registration(
-            name=clean_line(typed["name"]), email=person.email, language=account.language if account else settings.LANGUAGE_CODE,
-            member=member, organisation="" if member else clean_line(typed["organisation"]),
-        )  # fmt: skip
+            name=clean_line(typed["name"]),
+            email=person.email,
+            language=account.language if account else settings.LANGUAGE_CODE,
+            member=member,
+            organisation="" if member else clean_line(typed["organisation"]),
+        )
         row = registering.add_by_hand(self.record, row)
         return f"{row}: {row.get_status_display()}."
 

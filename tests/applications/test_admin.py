@@ -159,10 +159,15 @@ def test_recording_a_vote_shortly_before_the_end_is_warned_of(desk, clock, appli
 
 def test_staff_without_further_rights_reach_every_list(desk, founders):
     for name in (
-        "members_member_changelist", "members_user_changelist", "news_post_changelist", "news_post_add",
-        "applications_application_changelist", "applications_decisionrule_changelist",
-        "applications_decisionrule_add", "mail_outgoingmail_changelist",
-    ):  # fmt: skip
+        "members_member_changelist",
+        "members_user_changelist",
+        "news_post_changelist",
+        "news_post_add",
+        "applications_application_changelist",
+        "applications_decisionrule_changelist",
+        "applications_decisionrule_add",
+        "mail_outgoingmail_changelist",
+    ):
         assert desk.get(reverse(f"admin:{name}")).status_code == 200, name
 
 
@@ -251,8 +256,9 @@ def test_a_new_rule_is_read_in_plain_words_before_it_holds(desk, founders):
     assert set(letters.values_list("to", flat=True)) == {founder.voter.email for founder in founders}
     assert "Turi balsuoti bent 4 iš 5 steigėjų." in letters[0].text
     assert set(desk.post(address, {**typed, "quorum": "0", "approves_by": "4/3"}).context["form"].errors) == {
-        "quorum", "approves_by",
-    }  # fmt: skip
+        "quorum",
+        "approves_by",
+    }
 
 
 def test_a_rule_of_other_shares_can_be_kept_and_is_told_to_who_has_not_seen_it(desk, founders):
@@ -269,8 +275,11 @@ def test_a_rule_of_other_shares_can_be_kept_and_is_told_to_who_has_not_seen_it(d
     desk.post(address, filled_in(desk.post(address, kept), "agreed"))
     rule = DecisionRule.current()
     assert (rule.quorum, rule.threshold, rule.share, rule.voting_days) == (
-        Fraction(3, 5), "share_of_entitled", Fraction(3, 4), 21,
-    )  # fmt: skip
+        Fraction(3, 5),
+        "share_of_entitled",
+        Fraction(3, 4),
+        21,
+    )
 
 
 @pytest.mark.parametrize(
@@ -278,11 +287,14 @@ def test_a_rule_of_other_shares_can_be_kept_and_is_told_to_who_has_not_seen_it(d
     [
         ("7, x", "Dienas rašykite skaičiais, atskirtais kableliais: ne daugiau kaip penkias, kiekvieną nuo 1 iki 90."),
         ("0, 91", "Dienas rašykite skaičiais, atskirtais kableliais: ne daugiau kaip penkias, kiekvieną nuo 1 iki 90."),
-        ("6,5,4,3,2,1", "Dienas rašykite skaičiais, atskirtais kableliais: ne daugiau kaip penkias, kiekvieną nuo 1 iki 90."),
+        (
+            "6,5,4,3,2,1",
+            "Dienas rašykite skaičiais, atskirtais kableliais: ne daugiau kaip penkias, kiekvieną nuo 1 iki 90.",
+        ),
         ("30", "Kiekvienas skaičius turi būti mažesnis už balsavimo dienų skaičių."),
         ("2, 10", "Kiekvienas skaičius turi būti mažesnis už balsavimo dienų skaičių."),
     ],
-)  # fmt: skip
+)
 def test_reminder_days_that_cannot_be_are_refused_in_one_sentence(desk, founders, days, sentence):
     typed = {"quorum": "1/2", "approves_by": "two_thirds", "voting_days": 10, "objection_hours": 24}
     page = desk.post(reverse("admin:applications_decisionrule_add"), {**typed, "reminder_days": days})

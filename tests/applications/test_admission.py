@@ -44,9 +44,11 @@ def test_the_admission_page_names_number_address_titles_and_people(desk, applica
 
 
 ANNOUNCEMENT = {
-    "subject_lt": "Ura: {organisation}", "text_lt": "Sveikiname!\n\n[Skaityti]({post})",
-    "subject_en": "", "text_en": "",
-}  # fmt: skip
+    "subject_lt": "Ura: {organisation}",
+    "text_lt": "Sveikiname!\n\n[Skaityti]({post})",
+    "subject_en": "",
+    "text_en": "",
+}
 
 
 def test_the_words_of_an_announcement_hold_for_this_admission_only(desk, application, approved, founders):

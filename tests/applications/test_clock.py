@@ -117,8 +117,10 @@ def test_what_the_deadline_of_31_december_closes_bears_its_day(clock, opened, ap
     deadline = end_of_day(date(2027, 12, 31))
     minutes = application.minutes.get()
     assert (minutes.number, minutes.issued_at, datetime.fromisoformat(minutes.content["closed_at"])) == (
-        "2027-01", deadline, deadline,
-    )  # fmt: skip
+        "2027-01",
+        deadline,
+        deadline,
+    )
     assert (application.decided_at, application.ballot.closed_at) == (deadline, deadline)
     assert other.minutes.get().number == "2028-01"
     assert dossier.events(application)[0].at == deadline
@@ -178,8 +180,10 @@ def test_one_broken_ballot_does_not_hold_up_the_others(clock, opened, coordinato
     clock.set(2027, 5, 16, 0, 5)
     assert tasks.close_due_ballots() == 2
     assert [status_of(application) for application in (broken, *others)] == [
-        Status.VOTING, Status.LAPSED, Status.LAPSED,
-    ]  # fmt: skip
+        Status.VOTING,
+        Status.LAPSED,
+        Status.LAPSED,
+    ]
     logged = [record for record in caplog.records if record.name == "applications.tasks"]
     assert [(record.levelname, str(broken.pk) in record.getMessage()) for record in logged] == [("ERROR", True)]
     with connection.cursor() as cursor:

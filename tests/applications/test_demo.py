@@ -45,10 +45,19 @@ def test_the_demo_has_an_example_at_each_stage():
     )
     assert Application.objects.get(status=Status.VOTING).ballot.votes.count() == 2
     ballots_mails = {
-        "please_vote", "ballot_reminder", "voting_extended", "voting_reopened", "vote_recorded", "vote_objected",
-        "founder_recused", "voting_closed", "ballot_result", "voting_cancelled",
-        "vote_receipt", "taken_back",
-    }  # fmt: skip
+        "please_vote",
+        "ballot_reminder",
+        "voting_extended",
+        "voting_reopened",
+        "vote_recorded",
+        "vote_objected",
+        "founder_recused",
+        "voting_closed",
+        "ballot_result",
+        "voting_cancelled",
+        "vote_receipt",
+        "taken_back",
+    }
     shown = OutgoingMail.objects.filter(topic__startswith="application:").exclude(status="discarded")  # at /demo/mail/
     assert ballots_mails <= {mail.key.split(":")[2] for mail in shown}
     results = {(mail.key.split(":")[2], mail.subject.split(":")[0]) for mail in shown.filter(language="lt")}

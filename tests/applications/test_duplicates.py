@@ -13,9 +13,13 @@ from tests import factories
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("submitted")]
 OURS: dict[str, Any] = {
-    "name": "Baltijos lazeriai", "legal_name": "UAB „Baltijos lazeriai“", "company_code": "301844044", "vat_code": "LT100004801610",
-    "website": "https://www.baltijoslazeriai.lt/apie", "contact_email": "info@baltijoslazeriai.lt",
-}  # fmt: skip
+    "name": "Baltijos lazeriai",
+    "legal_name": "UAB „Baltijos lazeriai“",
+    "company_code": "301844044",
+    "vat_code": "LT100004801610",
+    "website": "https://www.baltijoslazeriai.lt/apie",
+    "contact_email": "info@baltijoslazeriai.lt",
+}
 
 
 @pytest.fixture(scope="module")

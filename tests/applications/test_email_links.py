@@ -55,9 +55,14 @@ def test_the_emails_of_an_admission_lead_where_each_recipient_may_go(applicant, 
     application = factories.application(applicant, contact_email="kontaktas@example.org", name="Alfa")
     colleague, partner = factories.person("kolege@example.org"), factories.person("partneris@example.org")
     Colleague.objects.create(
-        organisation=application, role="editor", email=colleague.email, mailbox=colleague.email, invited_by=applicant,
-        accepted_by=colleague, accepted_at=application.created_at,
-    )  # fmt: skip
+        organisation=application,
+        role="editor",
+        email=colleague.email,
+        mailbox=colleague.email,
+        invited_by=applicant,
+        accepted_by=colleague,
+        accepted_at=application.created_at,
+    )
     Representative.objects.create(member=factories.member(), user=partner, role="owner")
     Subscription.objects.choose("skaitytoja@example.org", Announcement.NEWS, True, "lt")
     joining.submit(application, applicant)
@@ -73,9 +78,13 @@ def test_the_emails_of_an_admission_lead_where_each_recipient_may_go(applicant, 
     follow()
     admitted = OutgoingMail.objects.filter(key__startswith="post:")
     assert {mail.to for mail in admitted} == {
-        "applicant@example.org", "kontaktas@example.org", "kolege@example.org", "partneris@example.org", "skaitytoja@example.org",
+        "applicant@example.org",
+        "kontaktas@example.org",
+        "kolege@example.org",
+        "partneris@example.org",
+        "skaitytoja@example.org",
         *(founder.voter.email for founder in founders),
-    }  # fmt: skip
+    }
     assert [mail.to for mail in admitted if "/mano-organizacija/alfa/" in mail.text] == ["applicant@example.org"]
 
 

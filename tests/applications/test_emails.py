@@ -79,8 +79,9 @@ def test_calls_to_vote_give_the_deadline_and_the_link_and_say_what_it_does(
     assert mail.language == "en"
     assert mail.subject.startswith("Please vote by ")
     assert [line.strip("> ") for line in mail.text.splitlines() if "detales" in line or "alfa.example" in line] == [
-        "Gaminame tikslias detales.", "https://alfa.example",
-    ]  # fmt: skip
+        "Gaminame tikslias detales.",
+        "https://alfa.example",
+    ]
     assert f"/en/ballots/{application.pk}/" in mail.text
     assert f"/en/ballots/{application.pk}/" in mail.html
 

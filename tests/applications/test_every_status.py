@@ -58,8 +58,15 @@ def test_a_step_says_what_it_does_and_only_its_post_does_it(verb, desk, standing
     assert application.status == LEADS_TO[verb, status]
 
 
-ANSWERS = {"decided_on": "2026-01-15", "reference": "Nr. 3", "choice": "for", "days": 7, "reason": "Taip reikia.",
-           "words": "Taip reikia.", "question": "Kiek turite darbuotojų?"}  # fmt: skip
+ANSWERS = {
+    "decided_on": "2026-01-15",
+    "reference": "Nr. 3",
+    "choice": "for",
+    "days": 7,
+    "reason": "Taip reikia.",
+    "words": "Taip reikia.",
+    "question": "Kiek turite darbuotojų?",
+}
 
 
 @pytest.mark.parametrize("status", [status for status in Status.values if status != Status.DRAFT])

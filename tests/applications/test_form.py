@@ -107,8 +107,10 @@ def test_who_has_no_name_yet_gives_it_first_and_is_the_contact_person(client):
     client.post(NEW["lt"], code())
     draft = Application.objects.get()
     assert (str(draft.applicant), draft.contact_name, draft.contact_email) == (
-        "Rasa Vadovė", "Rasa Vadovė", "nauja@example.org",
-    )  # fmt: skip
+        "Rasa Vadovė",
+        "Rasa Vadovė",
+        "nauja@example.org",
+    )
     client.post(address(draft, "organisation"), organisation())
     # There is nothing left to ask about the contact person.
     assert person.post(address(draft, "activity"), activity())["Location"] == address(draft, "review")

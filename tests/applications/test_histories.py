@@ -32,9 +32,12 @@ HISTORIES = 20
 LANES = 3  # histories that go on at the same moment
 ACTORS = 5  # threads of one history: two crowds of voters, the coordinator, the applicant's side, the clock
 RULES = [
-    (1, 2, "simple_majority"), (1, 2, "two_thirds"), (2, 3, "simple_majority"), (1, 1, "unanimity"),
+    (1, 2, "simple_majority"),
+    (1, 2, "two_thirds"),
+    (2, 3, "simple_majority"),
+    (1, 1, "unanimity"),
     (1, 2, "share_of_entitled"),
-]  # fmt: skip
+]
 # pghistory's tables, generated from the models
 BallotHistory, VoteHistory, RecusalHistory = (
     Application._meta.apps.get_model("applications", name)

@@ -27,9 +27,11 @@ def address(application) -> str:
 def typed(votes: dict, **more: Any) -> dict[str, Any]:
     """The form with how founders voted."""
     return {
-        "decided_on": timezone.localdate(), "reference": "Protokolas Nr. 7",
-        **{f"vote_{founder.pk}": choice for founder, choice in votes.items()}, **more,
-    }  # fmt: skip
+        "decided_on": timezone.localdate(),
+        "reference": "Protokolas Nr. 7",
+        **{f"vote_{founder.pk}": choice for founder, choice in votes.items()},
+        **more,
+    }
 
 
 def cast_votes() -> dict[str, tuple[str, str]]:
@@ -112,9 +114,13 @@ def test_all_votes_are_recorded_or_none(application, coordinator, founders):
     assert cast_votes() == {"BaltLed": ("against", "page")}
 
 
-@pytest.mark.parametrize(("name", "content", "words"), [
-    ("didelis.png", bomb, "per didelis"), ("rakintas.pdf", lambda: locked("a"), "slaptažodžiu"),
-])  # fmt: skip
+@pytest.mark.parametrize(
+    ("name", "content", "words"),
+    [
+        ("didelis.png", bomb, "per didelis"),
+        ("rakintas.pdf", lambda: locked("a"), "slaptažodžiu"),
+    ],
+)
 def test_a_scan_that_cannot_be_kept_is_refused_in_words(desk, application, founders, name, content, words):
     page = desk.post(address(application), typed({founders[0]: "for"}, scan=SimpleUploadedFile(name, content())))
     assert words in " ".join(page.context["step"].errors["scan"])

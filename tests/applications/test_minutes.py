@@ -125,9 +125,16 @@ def test_the_content_holds_the_whole_decision_in_no_language(decided, founders):
     }
     assert content["outcome"] == "approved"
     assert content["count"] == {
-        "founders": 5, "recused": 1, "entitled": 4, "needed": 2, "voted": 4, "for": 4, "against": 0, "abstain": 0,
+        "founders": 5,
+        "recused": 1,
+        "entitled": 4,
+        "needed": 2,
+        "voted": 4,
+        "for": 4,
+        "against": 0,
+        "abstain": 0,
         "missing": 0,
-    }  # fmt: skip
+    }
     assert content["rule"]["threshold"] == "two_thirds"
     assert datetime.fromisoformat(content["closed_at"]) == decided.ballot.closed_at
     standings = {entry["name"]: entry for entry in content["founders"]}
@@ -262,8 +269,11 @@ def test_a_reopened_decision_has_minutes_of_its_own(application, coordinator, fo
         voting.cast_vote(application, founder.voter, "for")
     first, second = application.minutes.all()
     assert (first.round, first.content["outcome"], second.round, second.content["outcome"]) == (
-        1, "rejected", 2, "approved",
-    )  # fmt: skip
+        1,
+        "rejected",
+        2,
+        "approved",
+    )
     assert [event["event"] for event in second.content["course"]] == ["closed", "reopen_voting"]
     assert second.content["course"][1]["reason"] == "Paaiškėjo naujų aplinkybių."
     assert {entry["vote"]["choice"] for entry in first.content["founders"] if entry["vote"]} == {"against"}

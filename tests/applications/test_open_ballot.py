@@ -333,8 +333,10 @@ def test_an_extension_keeps_the_votes_and_may_come_again(application, coordinato
     assert application.ballot.last_day == first + timedelta(days=7)
     assert application.ballot.votes.count() == 1
     assert [row.reason for row in application.ballot.history.order_by("pgh_id")] == [
-        "", "Ne visi spėjo.", "Vis dar ne visi.",
-    ]  # fmt: skip
+        "",
+        "Ne visi spėjo.",
+        "Vis dar ne visi.",
+    ]
 
 
 def test_a_reopened_decision_is_voted_on_again(application, coordinator, founders):

@@ -20,8 +20,12 @@ def test_the_cluster_is_created_once():
     call_command("seed_cluster")
     call_command("seed_cluster")
     assert list(Member.objects.filter(is_founder=True).order_by("number").values_list("name", flat=True)) == [
-        "Aedilis", "BaltLed", "Pažangios inovacijos", "Prezicika Metrology", "Proftools",
-    ]  # fmt: skip
+        "Aedilis",
+        "BaltLed",
+        "Pažangios inovacijos",
+        "Prezicika Metrology",
+        "Proftools",
+    ]
     assert Member.objects.get(is_coordinator=True).name == "Pažangios inovacijos"
     assert set(Member.objects.values_list("company_code", "address", "email")) == {("", "", "")}
     first = Member.objects.get(slug="marijampoles-lez")

@@ -41,8 +41,11 @@ def record(application, coordinator, founder, choice="against"):
 def test_a_link_is_read_as_it_was_made(link, founders):
     read = required(VoteLink.read(link.token))
     assert (read.ballot_id, read.round, read.founder_id, read.person_id) == (
-        link.ballot_id, 1, founders[0].pk, founders[0].voter.pk,
-    )  # fmt: skip
+        link.ballot_id,
+        1,
+        founders[0].pk,
+        founders[0].voter.pk,
+    )
     assert abs(read.made_at - link.made_at) < timedelta(milliseconds=1)
     assert read.person() == founders[0].voter
 
@@ -50,9 +53,17 @@ def test_a_link_is_read_as_it_was_made(link, founders):
 @pytest.mark.parametrize(
     "token",
     [
-        "", ":", "::", "abc", "a:b:c", "WzEsMV0:1abc:xyz", "ąčę:ž:š", "\x00:\x00:\x00", "x" * 5000,
+        "",
+        ":",
+        "::",
+        "abc",
+        "a:b:c",
+        "WzEsMV0:1abc:xyz",
+        "ąčę:ž:š",
+        "\x00:\x00:\x00",
+        "x" * 5000,
     ],
-)  # fmt: skip
+)
 def test_what_we_have_not_signed_is_no_link(token):
     assert VoteLink.read(token) is None
 
@@ -350,8 +361,13 @@ def test_emails_with_a_link_are_for_their_recipient_alone(client, application, a
         assert read_from(links[0]).token not in page
         assert "Nerodoma: šis laiškas skirtas tik gavėjui." in page
     assert kinds == {
-        "please_vote", "ballot_reminder", "vote_recorded", "voting_extended", "voting_reopened", "vote_receipt",
-    }  # fmt: skip
+        "please_vote",
+        "ballot_reminder",
+        "vote_recorded",
+        "voting_extended",
+        "voting_reopened",
+        "vote_receipt",
+    }
 
 
 def test_the_salt_keeps_links_apart_from_other_signed_words(link):

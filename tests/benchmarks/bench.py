@@ -46,8 +46,20 @@ class Effort:
 
 
 QUICK = Effort(
-    small=25, usual=50, ballots=3, large=80, rounds=1, count=4, warm_up=2, processes=1, delivered=(60, 120), queued=(10,), files=2, soak=1, quick=True
-)  # fmt: skip
+    small=25,
+    usual=50,
+    ballots=3,
+    large=80,
+    rounds=1,
+    count=4,
+    warm_up=2,
+    processes=1,
+    delivered=(60, 120),
+    queued=(10,),
+    files=2,
+    soak=1,
+    quick=True,
+)
 
 
 @dataclass(frozen=True)

@@ -28,6 +28,10 @@ def measure(bench: Bench) -> Iterator[Figure]:
     yield Figure("desk, pages with more SQL queries where there is more", len(growing), "pages", at_most=0)
     for page, seen in many.items():
         yield Figure(
-            f"desk, {page}, {effort.usual:,} members", seen["milliseconds"], "ms",
-            f"at {effort.founded} members", few[page]["milliseconds"], at_most=MOST_MILLISECONDS if page in lists else None,
-        )  # fmt: skip
+            f"desk, {page}, {effort.usual:,} members",
+            seen["milliseconds"],
+            "ms",
+            f"at {effort.founded} members",
+            few[page]["milliseconds"],
+            at_most=MOST_MILLISECONDS if page in lists else None,
+        )

@@ -196,9 +196,12 @@ def create_records(members: int, seconds: float) -> dict[str, list[tuple[str, st
         for number in range(SUBSCRIBERS)
     )
     Post.objects.create(
-        slug="naujiena", title_lt="Naujiena", body_lt="Tekstas.", status="published",
+        slug="naujiena",
+        title_lt="Naujiena",
+        body_lt="Tekstas.",
+        status="published",
         published_at=timezone.now() + timedelta(seconds=seconds / 3),
-    )  # fmt: skip
+    )
 
     def session(user: User) -> str:
         client = Client()

@@ -186,13 +186,18 @@ class Site(BaseHTTPRequestHandler):
     """A page with a tag, a style sheet that stays fresh, a picture without a tag, and a stranger's script."""
 
     FILES = {
-        "/": (b'<link rel="stylesheet" href="/s.css"><link rel="canonical" href="/not-loaded">'
-              b'<script src="http://cdn.invalid/x.js"></script>', {"ETag": '"1"', "Content-Type": "text/html"}),
-        "/s.css": (b"a{background:url(i/p.svg)}b{background:url(data:x)}",
-                   {"Cache-Control": "max-age=9, immutable", "Content-Type": "text/css"}),
+        "/": (
+            b'<link rel="stylesheet" href="/s.css"><link rel="canonical" href="/not-loaded">'
+            b'<script src="http://cdn.invalid/x.js"></script>',
+            {"ETag": '"1"', "Content-Type": "text/html"},
+        ),
+        "/s.css": (
+            b"a{background:url(i/p.svg)}b{background:url(data:x)}",
+            {"Cache-Control": "max-age=9, immutable", "Content-Type": "text/css"},
+        ),
         "/i/p.svg": (b"<svg/>", {"Content-Type": "image/svg+xml"}),
         "/broken": (b"whole", {"Content-Length": "9"}),
-    }  # fmt: skip
+    }
 
     server: "SiteServer"
 

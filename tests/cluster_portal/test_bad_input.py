@@ -12,9 +12,16 @@ from tests import factories
 from tests.fuzzing.values import ANYTHING, encoded, tries
 
 PATHS = [
-    "/nariai/", "/en/members/", "/nariai/export.csv", "/nariai/export.json", "/paieska/", "/en/search/", "/naujienos/",
-    "/api/v1/members", "/api/v1/news",
-]  # fmt: skip
+    "/nariai/",
+    "/en/members/",
+    "/nariai/export.csv",
+    "/nariai/export.json",
+    "/paieska/",
+    "/en/search/",
+    "/naujienos/",
+    "/api/v1/members",
+    "/api/v1/news",
+]
 NAMES = ["q", "sort", "view", "page", "lang", "q[]", "x", *DirectoryQuery.LISTS]
 
 

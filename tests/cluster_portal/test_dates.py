@@ -60,8 +60,9 @@ def test_a_post_may_be_scheduled_but_is_of_no_year_before_1900():
 
 def test_the_days_of_a_member_the_cluster_and_a_vote_are_among_those_asked():
     assert {"Member.joined_on", "Identity.formed_on", "Vote.decided_on", "record_votes.decided_on"} <= {
-        *DAYS, *DAYS_OF_STEPS,
-    }  # fmt: skip
+        *DAYS,
+        *DAYS_OF_STEPS,
+    }
 
 
 def test_no_line_of_a_sentence_ends_within_a_moment():

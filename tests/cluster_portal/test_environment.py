@@ -19,8 +19,17 @@ def test_every_variable_of_the_example_is_known_and_its_example_right():
     ("name", "values"),
     [
         ("SECRET_KEY", ["$ecret"]),
-        ("DATABASE_URL", ["nothing", "mysql://portal@db/portal", "postgres://portal@db", "postgres://a:p@ss@db/portal",
-                          "postgres://a:p/ss@db/portal", "postgres://portal@db:port/portal"]),
+        (
+            "DATABASE_URL",
+            [
+                "nothing",
+                "mysql://portal@db/portal",
+                "postgres://portal@db",
+                "postgres://a:p@ss@db/portal",
+                "postgres://a:p/ss@db/portal",
+                "postgres://portal@db:port/portal",
+            ],
+        ),
         ("REDIS_URL", ["127.0.0.1:6379", "redis://127.0.0.1:port", "redis://:a#b@host/0", "redis://host/one"]),
         ("STATEMENT_TIMEOUT", ["-1", "10s", "0.5"]),
         ("PAGE_CACHE", ["off please", "2"]),
@@ -39,7 +48,7 @@ def test_every_variable_of_the_example_is_known_and_its_example_right():
         ("BACKUP_AGE_RECIPIENT", ["AGE-SECRET-KEY-1QQQ", "somebody@example.org"]),
         ("PORT", ["http", "0", "123456"]),
     ],
-)  # fmt: skip
+)
 def test_a_value_that_nobody_can_have_meant_is_named(name, values):
     assert [value for value in values if set(environment.wrong({name: value})) != {name}] == []
 

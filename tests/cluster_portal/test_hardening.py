@@ -19,9 +19,17 @@ SECRET = "tylus-ežeras-už-kalno-" * 3  # 66 characters
 @pytest.mark.django_db
 @pytest.mark.parametrize(
     "path",
-    ["/", "/nera/", "/admin/", "/paskyra/login/", "/api/v1/members", "/naujienos/atom.xml", "/nariai/export.csv",
-     "/media/x.png"],
-)  # fmt: skip
+    [
+        "/",
+        "/nera/",
+        "/admin/",
+        "/paskyra/login/",
+        "/api/v1/members",
+        "/naujienos/atom.xml",
+        "/nariai/export.csv",
+        "/media/x.png",
+    ],
+)
 def test_every_answer_has_the_headers_that_protect_it(path, client):
     answer = client.get(path)
     answer.close()

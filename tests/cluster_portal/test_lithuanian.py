@@ -268,10 +268,25 @@ def portal_pages() -> dict[str, list[str]]:
     """The pages with forms, by who may use them; "" is a stranger."""
     accounts = ["account_login", "account_reset_password", "account_request_login_code"]
     personal = [
-        "account_email", "account_change_password", "account_set_password", "account_logout", "account_reauthenticate",
-        "mfa_index", "mfa_activate_totp", "mfa_deactivate_totp", "mfa_generate_recovery_codes", "mfa_view_recovery_codes",
-        "my-details", "ask-erasure", "log-ins", "announcements", "my-organisation", "applications:list", "applications:new", "ballots:list",
-    ]  # fmt: skip
+        "account_email",
+        "account_change_password",
+        "account_set_password",
+        "account_logout",
+        "account_reauthenticate",
+        "mfa_index",
+        "mfa_activate_totp",
+        "mfa_deactivate_totp",
+        "mfa_generate_recovery_codes",
+        "mfa_view_recovery_codes",
+        "my-details",
+        "ask-erasure",
+        "log-ins",
+        "announcements",
+        "my-organisation",
+        "applications:list",
+        "applications:new",
+        "ballots:list",
+    ]
     mine = Application.objects.filter(applicant__email="applicant@example.org")
     sections = [reverse("applications:section", args=[one.pk, name]) for one in mine for name in SECTION_FORMS]
     rooms = ["detail", "review", "attachments", "withdraw", "answer", "colleagues"]
@@ -332,7 +347,7 @@ MISTAKES = [
     ("account_request_login_code", {"email": "nera@example.org"}),
     ("account_request_login_code", {"email": "applicant@example.org"}),
     ("account_confirm_login_code", {"code": "ABCDEF"}),
-]  # fmt: skip
+]
 MISTAKES_INSIDE = [
     ("account_email", {"action_add": "", "email": "applicant@example.org"}),
     ("account_email", {"action_add": "", "email": "member@example.org"}),
@@ -349,7 +364,7 @@ MISTAKES_INSIDE = [
     ("account_reauthenticate", {"password": "trys-arkliai"}),
     ("mfa_activate_totp", {"code": "123456"}),
     ("account_logout", {}),
-]  # fmt: skip
+]
 
 
 def test_the_portal_is_in_our_words(visit, demo):

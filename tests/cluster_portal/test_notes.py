@@ -23,8 +23,10 @@ def about(page: str) -> str:
 def test_a_note_stands_in_the_records_history_and_is_the_staffs_alone(client, coordinator, applicant, name):
     application = factories.submitted(applicant)
     record = {
-        "members_member": factories.member(), "members_user": applicant, "applications_application": application,
-    }[name]  # fmt: skip
+        "members_member": factories.member(),
+        "members_user": applicant,
+        "applications_application": application,
+    }[name]
     page = reverse(f"admin:{name}_change", args=[record.pk])
     client.force_login(coordinator)
     typed = {"about": about(client.get(page).content.decode()), "kind": "call", "day": timezone.localdate()}

@@ -22,9 +22,12 @@ KEPT, MADE = "/", "/nariai/?q=metalas"  # pages that strangers get without the d
 @pytest.mark.django_db(transaction=True)
 def test_a_silent_or_overfull_database_is_told_at_once_and_kept_pages_are_shown(tmp_path):
     factories.member("Alfa")
-    with as_the_portal(), Relay(tmp_path, database_url()) as relay, web_server(
-        tmp_path / "web.log", processes=1, DATABASE_URL=relay.url
-    ) as visit, ThreadPoolExecutor(12) as visitors:  # fmt: skip
+    with (
+        as_the_portal(),
+        Relay(tmp_path, database_url()) as relay,
+        web_server(tmp_path / "web.log", processes=1, DATABASE_URL=relay.url) as visit,
+        ThreadPoolExecutor(12) as visitors,
+    ):
 
         def all_visit(path: str) -> set[int]:
             """As many at once as the server has threads, and some more."""

@@ -164,8 +164,15 @@ def test_the_home_page_leads_to_what_members_offer_to_them_and_to_the_news(clien
     page = client.get("/").content.decode()
     assert re.findall(r'href="/nariai/\?offers=[^"]+">([^<]+)', page) == ["metalas", "dažymas"]
     assert re.findall(r"<h3><a[^>]+>([^<]+)", page) == [
-        "Aedilis", "Alfa", "BaltLed", "Beta", "Gama", "Pažangios inovacijos", "Prezicika Metrology", "Proftools"
-    ]  # fmt: skip
+        "Aedilis",
+        "Alfa",
+        "BaltLed",
+        "Beta",
+        "Gama",
+        "Pažangios inovacijos",
+        "Prezicika Metrology",
+        "Proftools",
+    ]
     assert re.findall(r"Naujiena \d", page) == ["Naujiena 3", "Naujiena 2", "Naujiena 1"]
 
 

@@ -58,7 +58,8 @@ SEEN = {
     "RGB": (encoded(row("RGB", (200, 10, 20), (1, 2, 3))), [RED, (1, 2, 3, 255)]),
     "RGBA": (encoded(row("RGBA", RED, CLEAR)), [RED, CLEAR]),
     "RGB with one colour transparent": (
-        encoded(row("RGB", (200, 10, 20), (30, 40, 50)), transparency=(30, 40, 50)), [RED, CLEAR],
+        encoded(row("RGB", (200, 10, 20), (30, 40, 50)), transparency=(30, 40, 50)),
+        [RED, CLEAR],
     ),
     "palette": (encoded(PALETTE), [RED, (30, 40, 50, 255)]),
     "palette with transparency": (encoded(PALETTE, transparency=bytes([255, 0])), [RED, CLEAR]),
@@ -67,19 +68,23 @@ SEEN = {
     "black and white": (encoded(row("1", 0, 255)), [(0, 0, 0, 255), (255, 255, 255, 255)]),
     "grey of 16 bits": (encoded(row("I;16", 257 * 7, 257 * 200)), [(7, 7, 7, 255), (200, 200, 200, 255)]),
     "grey of 16 bits with one value transparent": (
-        encoded(row("I;16", 257 * 7, 257 * 200), transparency=257 * 200), [(7, 7, 7, 255), (200, 200, 200, 0)],
+        encoded(row("I;16", 257 * 7, 257 * 200), transparency=257 * 200),
+        [(7, 7, 7, 255), (200, 200, 200, 0)],
     ),
     "grey of 1 bit with one value transparent": (
-        grey_png(1, 0, 1, transparent=1), [(0, 0, 0, 255), (255, 255, 255, 0)],
+        grey_png(1, 0, 1, transparent=1),
+        [(0, 0, 0, 255), (255, 255, 255, 0)],
     ),
     "grey of 2 bits with one value transparent": (
-        grey_png(2, 1, 2, transparent=2), [(85, 85, 85, 255), (170, 170, 170, 0)],
+        grey_png(2, 1, 2, transparent=2),
+        [(85, 85, 85, 255), (170, 170, 170, 0)],
     ),
     "grey of 4 bits with one value transparent": (
-        grey_png(4, 1, 2, transparent=2), [(17, 17, 17, 255), (34, 34, 34, 0)],
+        grey_png(4, 1, 2, transparent=2),
+        [(17, 17, 17, 255), (34, 34, 34, 0)],
     ),
     "WebP": (encoded(row("RGBA", RED, CLEAR), "WEBP", lossless=True, exact=True), [RED, CLEAR]),
-}  # fmt: skip
+}
 
 
 @pytest.mark.parametrize("mode", SEEN)

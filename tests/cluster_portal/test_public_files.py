@@ -25,13 +25,29 @@ def test_the_sitemap_has_every_public_page_in_both_languages(client, db, setting
         address = required(url.findtext("m:loc", namespaces=MAP)).removeprefix("https://klasteris.example")
         found[address] = {link.get("hreflang") for link in url.findall("x:link", MAP)}
     lithuanian = [
-        "/", "/apie/", "/kaip-prisijungti/", "/nariai/", "/naujienos/", "/atviri-duomenys/", "/itraukti/",
-        "/nariai/aedilis/", "/naujienos/a/", "/asmens-duomenys/",
-    ]  # fmt: skip
+        "/",
+        "/apie/",
+        "/kaip-prisijungti/",
+        "/nariai/",
+        "/naujienos/",
+        "/atviri-duomenys/",
+        "/itraukti/",
+        "/nariai/aedilis/",
+        "/naujienos/a/",
+        "/asmens-duomenys/",
+    ]
     english = [
-        "", "about/", "how-to-join/", "members/", "news/", "open-data/", "embed/", "members/aedilis/", "news/a/",
+        "",
+        "about/",
+        "how-to-join/",
+        "members/",
+        "news/",
+        "open-data/",
+        "embed/",
+        "members/aedilis/",
+        "news/a/",
         "personal-data/",
-    ]  # fmt: skip
+    ]
     everything = [*lithuanian, *(f"/en/{path}" for path in english)]
     assert found == {address: {"lt", "en"} for address in everything}
 
@@ -52,9 +68,21 @@ def test_a_logo_is_sent_with_long_cache_headers_and_no_cookie(client):
 
 @pytest.mark.parametrize(
     "name",
-    ["logos/none.png", "logos/../secret.png", "logos/%2e%2e/secret.png", "secret.png", "logos/.png", "logos/",
-     "/etc/passwd", "logos//a.png", "logos/a.svg", "logos/a.png%00", "logos/..%5csecret.png", "logos/a.png%0a"],
-)  # fmt: skip
+    [
+        "logos/none.png",
+        "logos/../secret.png",
+        "logos/%2e%2e/secret.png",
+        "secret.png",
+        "logos/.png",
+        "logos/",
+        "/etc/passwd",
+        "logos//a.png",
+        "logos/a.svg",
+        "logos/a.png%00",
+        "logos/..%5csecret.png",
+        "logos/a.png%0a",
+    ],
+)
 def test_nothing_but_pictures_under_logos_is_sent(client, db, name):
     default_storage.save("secret.png", ContentFile(b"secret"))
     default_storage.save("logos/a.svg", ContentFile(b"<svg/>"))

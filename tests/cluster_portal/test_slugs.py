@@ -42,8 +42,10 @@ def test_a_slug_is_free_and_leads_to_its_own_page():
     factories.member("Alfa")
     assert [Member.free_slug(name) for name in ("Alfa", "Beta", "漢字")] == ["alfa-2", "beta", "narys"]
     assert [Post.free_slug(title) for title in ("Prenumerata!", "subscribe", "…")] == [
-        "prenumerata-2", "subscribe-2", "naujiena",
-    ]  # fmt: skip
+        "prenumerata-2",
+        "subscribe-2",
+        "naujiena",
+    ]
     long = Member.free_slug("ž" * 200)
     assert (len(long), set(long)) == (70, {"z"})
 

@@ -27,8 +27,10 @@ def test_files_of_a_newer_release_are_given_too(client, db, request):
     request.getfixturevalue("newer_file")
     answer = client.get(address)
     assert (answer.status_code, b"".join(answer.streaming_content), answer["Content-Type"]) == (
-        200, b"a {}", 'text/css; charset="utf-8"',
-    )  # fmt: skip
+        200,
+        b"a {}",
+        'text/css; charset="utf-8"',
+    )
 
 
 @pytest.mark.parametrize("path", ["css", "css/", "%00", "../state.json", "a" * 5000])

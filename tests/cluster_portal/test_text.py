@@ -106,8 +106,11 @@ def test_a_request_is_cleaned_but_for_its_passwords():
     CleanTextMiddleware(lambda _request: HttpResponse())(request)
     assert request.GET.dict() == {"q": "Š"}
     assert dict(request.POST.lists()) == {
-        "name": ["Š"], "password1": ["S\u030c\u200b "], "contact_email": ["a@ž.lt"], "many": ["a b", "c"],
-    }  # fmt: skip
+        "name": ["Š"],
+        "password1": ["S\u030c\u200b "],
+        "contact_email": ["a@ž.lt"],
+        "many": ["a b", "c"],
+    }
 
 
 @pytest.mark.django_db

@@ -79,11 +79,16 @@ def role_on_the_members_page(person):
 @pytest.mark.parametrize(
     ("place", "first", "second"),
     [
-        (rule, "20", "10"), (retention, "100", "200"), (words, "Pirmas", "Antras"), (tag, "welding", "soldering"),
-        (list_of_tags, "welding", "soldering"), (task, "Parašyti", "Susitikti"), (draft, "Pirmas", "Antras"),
+        (rule, "20", "10"),
+        (retention, "100", "200"),
+        (words, "Pirmas", "Antras"),
+        (tag, "welding", "soldering"),
+        (list_of_tags, "welding", "soldering"),
+        (task, "Parašyti", "Susitikti"),
+        (draft, "Pirmas", "Antras"),
         (role_on_the_members_page, "owner", "voter"),
     ],
-)  # fmt: skip
+)
 def test_the_second_of_two_open_tabs_is_told_of_the_first_and_then_decides(place, first, second, desk, coordinator):
     address, field, stored = place(coordinator)
     opened = filled_in(desk.get(address), field)

@@ -18,8 +18,12 @@ from pathlib import Path
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 # What this machine runs itself is neither started there nor found by the installation.
 EMPTY = (
-    "/etc/systemd/system", "/etc/postgresql", "/var/lib/postgresql", "/var/lib/redis:mode=0777", "/etc/nginx/sites-enabled",
-)  # fmt: skip
+    "/etc/systemd/system",
+    "/etc/postgresql",
+    "/var/lib/postgresql",
+    "/var/lib/redis:mode=0777",
+    "/etc/nginx/sites-enabled",
+)
 
 
 def lacking() -> str:
@@ -79,13 +83,29 @@ def machine(folders: dict[Path, str]) -> Iterator[Machine]:
         notices.bind(f"{folder}/notices")
         command = [
             # It refuses / itself; what is mounted in a namespace of its own nobody else sees, nor deletes.
-            "unshare", "--mount", "sh", "-c", 'mount --bind / /mnt && exec "$@"', "sh",
-            "setpriv", "--pdeathsig", "KILL",  # not left behind by tests that are killed
-            "systemd-nspawn", "--directory=/mnt", "--volatile=overlay", "--boot", "--notify-ready=yes", "--private-network",
-            "--register=no", "--keep-unit", "--resolv-conf=off", "--link-journal=no", "--machine=portal-server",
+            "unshare",
+            "--mount",
+            "sh",
+            "-c",
+            'mount --bind / /mnt && exec "$@"',
+            "sh",
+            "setpriv",
+            "--pdeathsig",
+            "KILL",  # not left behind by tests that are killed
+            "systemd-nspawn",
+            "--directory=/mnt",
+            "--volatile=overlay",
+            "--boot",
+            "--notify-ready=yes",
+            "--private-network",
+            "--register=no",
+            "--keep-unit",
+            "--resolv-conf=off",
+            "--link-journal=no",
+            "--machine=portal-server",
             *(f"--tmpfs={place}" for place in EMPTY),
             *(f"--bind-ro={seen}:{place}" for seen, place in folders.items()),
-        ]  # fmt: skip
+        ]
         with Path(folder, "log").open("w+") as log:
             container = subprocess.Popen(
                 command,

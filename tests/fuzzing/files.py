@@ -66,7 +66,23 @@ CONTENTS = {
     "a TIFF": picture("TIFF"),
 }
 NAMES = [
-    "a.pdf", "a.png", "a.svg", "a.html", "con.pdf", "../../../etc/passwd", "C:\\Users\\a.pdf", "\u202efdp.exe", "ž" * 300 + ".pdf",
-    ".htaccess", "a\x01\x7f.png", 'a"; filename="b.html', "a%00.png", " ", "a.pdf.html", "<q-fuzz>.png", "nul", "a\u2028b.pdf",
-]  # fmt: skip
+    "a.pdf",
+    "a.png",
+    "a.svg",
+    "a.html",
+    "con.pdf",
+    "../../../etc/passwd",
+    "C:\\Users\\a.pdf",
+    "\u202efdp.exe",
+    "ž" * 300 + ".pdf",
+    ".htaccess",
+    "a\x01\x7f.png",
+    'a"; filename="b.html',
+    "a%00.png",
+    " ",
+    "a.pdf.html",
+    "<q-fuzz>.png",
+    "nul",
+    "a\u2028b.pdf",
+]
 FILES = list(zip(NAMES, CONTENTS.values(), strict=True))

@@ -8,9 +8,14 @@ from django.conf import settings
 
 # What an empty field is filled in with, by its type; any other gets the robot's own text.
 PLAUSIBLE = {
-    "checkbox": "on", "date": "2026-12-01", "email": "kas@example.org", "number": "1", "password": "klasteris-2020",
-    "tel": "+37060000000", "url": "https://example.org",
-}  # fmt: skip
+    "checkbox": "on",
+    "date": "2026-12-01",
+    "email": "kas@example.org",
+    "number": "1",
+    "password": "klasteris-2020",
+    "tel": "+37060000000",
+    "url": "https://example.org",
+}
 
 
 @dataclass

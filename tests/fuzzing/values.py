@@ -13,11 +13,43 @@ MORE = int(os.environ.get("FUZZ", "1"))
 MARK = "\"'><q-fuzz>"
 # Of what breaks something: NUL, halves of a character, huge numbers, the languages of SQL, tsquery, LIKE and HTML.
 NASTY = [
-    b"", b"\0", b"\xff\xfe", b"\xc0\x80", b"\xed\xa0\x80", b"9" * 3000, b"9" * 19, b"-1", b"0", b"1e309", b"NaN", "٣".encode(),
-    b"a' OR 1=1 --", b"&|!", b"<->", b"(a:*", b"a:b:*D", b"\\'", b"%_\\", MARK.encode(), b"javascript:alert(1)//https://a.lt",
-    b"\r\nSet-Cookie: a=b", b"//example.com/", b"https://[", b"a@b@c", b"0001-01-01", b"9999-12-31", b"{{ 7|add:7 }}", b"{0.__class__}",
-    "½ ⅓".encode(), "İ".encode() * 60, "ẞ".encode(), "🙂".encode() * 99, "\u202e\u0301".encode() * 99, b"a " * 2000, b"x" * 3000,
-]  # fmt: skip
+    b"",
+    b"\0",
+    b"\xff\xfe",
+    b"\xc0\x80",
+    b"\xed\xa0\x80",
+    b"9" * 3000,
+    b"9" * 19,
+    b"-1",
+    b"0",
+    b"1e309",
+    b"NaN",
+    "٣".encode(),
+    b"a' OR 1=1 --",
+    b"&|!",
+    b"<->",
+    b"(a:*",
+    b"a:b:*D",
+    b"\\'",
+    b"%_\\",
+    MARK.encode(),
+    b"javascript:alert(1)//https://a.lt",
+    b"\r\nSet-Cookie: a=b",
+    b"//example.com/",
+    b"https://[",
+    b"a@b@c",
+    b"0001-01-01",
+    b"9999-12-31",
+    b"{{ 7|add:7 }}",
+    b"{0.__class__}",
+    "½ ⅓".encode(),
+    "İ".encode() * 60,
+    "ẞ".encode(),
+    "🙂".encode() * 99,
+    "\u202e\u0301".encode() * 99,
+    b"a " * 2000,
+    b"x" * 3000,
+]
 ANYTHING = st.one_of(
     st.sampled_from(NASTY), st.binary(max_size=60), st.text(max_size=60).map(lambda text: text.encode())
 )

@@ -92,8 +92,12 @@ def test_the_pages_have_each_field_once_and_the_rarest_for_administrators_alone(
     ]
     assert len(fields) == len(set(fields))
     assert set(IdentityTable.fields) - set(fields) == {
-        "description_lt", "description_en", "signal_colour", "licence", "second_factor",
-    }  # fmt: skip
+        "description_lt",
+        "description_en",
+        "signal_colour",
+        "licence",
+        "second_factor",
+    }
     User.objects.filter(pk=coordinator.pk).update(is_superuser=True)
     assert save(desk, "looks", licence="zero", signal_colour="#ffcc00", description_en="Makers").status_code == 302
     assert stored("licence", "signal_colour", "description_en") == ("zero", "#ffcc00", "Makers")
@@ -153,8 +157,11 @@ def test_a_stale_page_is_refused_once_and_nothing_of_either_is_lost(desk, coordi
 
     assert desk.post(page("joining"), {**again, "duties_lt": "dalytis"}).status_code == 302
     assert stored("headline_lt", "welcome_lt", "fee_lt", "duties_lt") == (
-        "Jos antraštė", "Mano kvietimas", "100 eurų", "dalytis",
-    )  # fmt: skip
+        "Jos antraštė",
+        "Mano kvietimas",
+        "100 eurų",
+        "dalytis",
+    )
 
 
 # ---------- the mark ----------
@@ -241,11 +248,16 @@ def test_a_new_logo_outlives_a_mistake_elsewhere_in_the_form(desk):
 @pytest.mark.parametrize(
     ("colours", "field", "lithuanian", "english"),
     [
-        ({"primary_colour": "#b0c4b8"}, "primary_colour", "tik 1,5:1; turi būti bent 4,5:1", "only 1.5:1; it must be at least 4.5:1"),
+        (
+            {"primary_colour": "#b0c4b8"},
+            "primary_colour",
+            "tik 1,5:1; turi būti bent 4,5:1",
+            "only 1.5:1; it must be at least 4.5:1",
+        ),
         ({"primary_colour": "#3c7278"}, "primary_colour", "tik 4,4:1", "only 4.4:1"),  # it is 4.4996
         ({"primary_colour": "red"}, "primary_colour", "pavyzdžiui, #1d3f72", "such as #1d3f72"),
     ],
-)  # fmt: skip
+)
 def test_a_pair_of_colours_that_cannot_be_read_is_refused_with_the_figure(
     colours, field, lithuanian, english, desk, coordinator
 ):

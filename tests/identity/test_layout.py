@@ -22,10 +22,15 @@ Rows = list[dict[str, Any]]
 def rows() -> dict[str, Rows]:
     """Every field of every row that the file can make, with its history, and which entries are rows already."""
     tables: dict[str, type[models.Model]] = {
-        "identity": Identity, "areas": Area, "members": Member, "areas of members": Member.areas.through, "posts": Post,
-        "laid out": LaidOut, "history of the identity": apps.get_model("identity", "IdentityEvent"),
+        "identity": Identity,
+        "areas": Area,
+        "members": Member,
+        "areas of members": Member.areas.through,
+        "posts": Post,
+        "laid out": LaidOut,
+        "history of the identity": apps.get_model("identity", "IdentityEvent"),
         "history of members": apps.get_model("members", "MemberEvent"),
-    }  # fmt: skip
+    }
     return {name: list(model._base_manager.order_by("pk").values()) for name, model in tables.items()}
 
 
@@ -63,8 +68,10 @@ def test_a_new_entry_of_the_file_is_made_and_all_else_stays(tmp_path):
     assert (after["members"][-1]["name"], after["members"][-1]["is_founder"]) == ("Nauja", False)
     new = Member.objects.get(name="Nauja")
     assert (new.areas.get().slug, new.email, new.contact_email) == (
-        "bendra-rinkodara", "info@nauja.example", "ona@nauja.example",
-    )  # fmt: skip
+        "bendra-rinkodara",
+        "info@nauja.example",
+        "ona@nauja.example",
+    )
     assert after["posts"][:-1] == before["posts"]
     assert Post.objects.get(slug="apie-steigeja").member == Member.objects.get(slug="irankiai")
     assert [after[table] for table in ("identity", "areas")] == [before[table] for table in ("identity", "areas")]
@@ -123,9 +130,16 @@ def test_a_broken_file_is_refused_as_a_whole_with_the_place_of_each_fault(bare, 
     before = rows()
     places = set(refusal(file, capsys))
     assert places == {
-        "colour", "coordinator", "identity.motto", "areas.medis.name_en", "founders.alfa.areas", "founders.Beta",
-        "posts.pradzia.member", "posts.pradzia.published_on", "posts.prenumerata.slug",
-    }  # fmt: skip
+        "colour",
+        "coordinator",
+        "identity.motto",
+        "areas.medis.name_en",
+        "founders.alfa.areas",
+        "founders.Beta",
+        "posts.pradzia.member",
+        "posts.pradzia.published_on",
+        "posts.prenumerata.slug",
+    }
     assert rows() == before
 
     # What hid behind the misspelt names shows when these are right.
@@ -184,22 +198,37 @@ LONG = "k" * 121
 @pytest.mark.parametrize(
     ("place", "value"),
     [
-        *((place, value) for place in ("identity.formed_on", "founders.alfa.joined_on", "posts.pradzia.published_on")
-          for value in ("5", "true", "07:32:00", "2020-04-27T10:00:00", '"2020-04-27"', "[2020-04-27]", "{a = 1}")),
-        *((f"members.beta.{name}", value) for name in ("founded", "employees")
-          for value in ("inf", "nan", "2020.0", "true", '"5"', "0x" + "f" * 60)),
-        *((f"founders.alfa.{name}", value) for name in ("phone", "company_code", "website", "municipality", "demo_account")
-          for value in ("5", "true", "[]", "{}", r'"LT\u0000"')),
+        *(
+            (place, value)
+            for place in ("identity.formed_on", "founders.alfa.joined_on", "posts.pradzia.published_on")
+            for value in ("5", "true", "07:32:00", "2020-04-27T10:00:00", '"2020-04-27"', "[2020-04-27]", "{a = 1}")
+        ),
+        *(
+            (f"members.beta.{name}", value)
+            for name in ("founded", "employees")
+            for value in ("inf", "nan", "2020.0", "true", '"5"', "0x" + "f" * 60)
+        ),
+        *(
+            (f"founders.alfa.{name}", value)
+            for name in ("phone", "company_code", "website", "municipality", "demo_account")
+            for value in ("5", "true", "[]", "{}", r'"LT\u0000"')
+        ),
         ("members.beta.website", '"https://["'),
         ("members.beta.company_code", '"301844045"'),
-        *((f"members.beta.{name}", value) for name in ("offers", "areas")
-          for value in ('"abc"', "[1]", '[["metalas"]]', '[{a = "metalas"}]', "5", r'["a\u0000"]')),
+        *(
+            (f"members.beta.{name}", value)
+            for name in ("offers", "areas")
+            for value in ('"abc"', "[1]", '[["metalas"]]', '[{a = "metalas"}]', "5", r'["a\u0000"]')
+        ),
         ("members.beta.areas", '"metalas"'),
         ("posts.pradzia.member", '["beta"]'),
         ("posts.pradzia.member", "5"),
         ("posts.pradzia.title_lt", "5"),
-        *((table, value) for table in ("identity", "founders", "areas", "members", "posts", "founders.alfa", "posts.pradzia")
-          for value in ("5", "[]", '"a"', "[{}]")),
+        *(
+            (table, value)
+            for table in ("identity", "founders", "areas", "members", "posts", "founders.alfa", "posts.pradzia")
+            for value in ("5", "[]", '"a"', "[{}]")
+        ),
         *(("coordinator", value) for value in ('["alfa"]', "{}", "5")),
         ("identity.introduction_lt", f'"{"a" * 4000}"'),
         ("founders.alfa.description_en", f'"{"a" * 5001}"'),
@@ -209,7 +238,7 @@ LONG = "k" * 121
         (f"founders.{LONG}", '{name = "Gama"}'),
         (f"members.{LONG}", '{name = "Gama"}'),
     ],
-)  # fmt: skip
+)
 def test_a_value_of_any_other_sort_is_named_by_its_place(place, value, tmp_path, capsys):
     file = tmp_path / "broken.toml"
     file.write_text(toml(place, value))

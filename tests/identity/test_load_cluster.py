@@ -119,10 +119,13 @@ def test_what_only_the_database_refuses_is_said_in_words(tmp_path, capsys):
     text = cluster_file.OWN_FILE.read_text()
     file = tmp_path / "klasteris.toml"
     for more, coordinator, refusal in (
-        ('[members.a]\nname = "A"\ncompany_code = "301844044"\n[members.b]\nname = "B"\ncompany_code = "301844044"\n',
-         "pazangios-inovacijos", "members.b: Another member has this company code."),
+        (
+            '[members.a]\nname = "A"\ncompany_code = "301844044"\n[members.b]\nname = "B"\ncompany_code = "301844044"\n',
+            "pazangios-inovacijos",
+            "members.b: Another member has this company code.",
+        ),
         ('[founders.c]\nname = "C"\n', "c", "founders.c: This was not in the file when the portal was set up."),
-    ):  # fmt: skip
+    ):
         file.write_text(text.replace('coordinator = "pazangios-inovacijos"', f'coordinator = "{coordinator}"') + more)
         with pytest.raises(CommandError):
             call_command("load_cluster", file)
@@ -148,8 +151,10 @@ def test_no_file_but_the_data_file_names_the_cluster_or_its_founders():
     assert len(names) > 15
     found = subprocess.run(
         ["git", "grep", "-nIiE", "|".join([FIRST, *map(re.escape, names)]), "--", *exempt],
-        cwd=Path(settings.BASE_DIR), capture_output=True, text=True,
-    )  # fmt: skip
+        cwd=Path(settings.BASE_DIR),
+        capture_output=True,
+        text=True,
+    )
     assert found.stdout == ""
 
 

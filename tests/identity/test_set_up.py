@@ -197,12 +197,33 @@ def test_no_founder_and_no_area_is_lost_whatever_their_names_have_in_common(name
 # ---------- before that, for everyone ----------
 
 CLOSED = [
-    "/", "/en/", "/apie/", "/en/how-to-join/", "/nariai/", "/en/members/?q=lez", "/nariai/aedilis/", "/naujienos/",
-    "/en/news/", "/paieska/?q=a", "/asmens-duomenys/", "/atviri-duomenys/", "/itraukti/", "/itraukti/siena/",
-    "/en/embed/wall/", "/naujienos/atom.xml", "/en/news/atom.xml", "/sitemap.xml", "/nariai/export.csv",
-    "/nariai/export.json", "/naujienos/prenumerata/", "/prasymai/", "/prasymai/naujas/", "/balsavimai/",
-    "/mano-organizacija/", "/demo/mail/",
-]  # fmt: skip
+    "/",
+    "/en/",
+    "/apie/",
+    "/en/how-to-join/",
+    "/nariai/",
+    "/en/members/?q=lez",
+    "/nariai/aedilis/",
+    "/naujienos/",
+    "/en/news/",
+    "/paieska/?q=a",
+    "/asmens-duomenys/",
+    "/atviri-duomenys/",
+    "/itraukti/",
+    "/itraukti/siena/",
+    "/en/embed/wall/",
+    "/naujienos/atom.xml",
+    "/en/news/atom.xml",
+    "/sitemap.xml",
+    "/nariai/export.csv",
+    "/nariai/export.json",
+    "/naujienos/prenumerata/",
+    "/prasymai/",
+    "/prasymai/naujas/",
+    "/balsavimai/",
+    "/mano-organizacija/",
+    "/demo/mail/",
+]
 
 
 @pytest.mark.parametrize("path", CLOSED)

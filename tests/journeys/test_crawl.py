@@ -42,9 +42,14 @@ def create_records() -> None:
     call_command("seed_demo", stdout=StringIO())
     applicant, owner = (User.objects.get(email=f"{name}@example.org") for name in ("applicant", "member"))
     texts: dict[str, Any] = {
-        "legal_name": f"UAB „{WORD}“", "address": WORD * 2, "summary_lt": WORD * 3, "description_lt": WORD * 4,
-        "offers": [WORD.lower(), "led"], "seeks": [WORD.lower()], "website": f"https://www.{ADDRESS}",
-    }  # fmt: skip
+        "legal_name": f"UAB „{WORD}“",
+        "address": WORD * 2,
+        "summary_lt": WORD * 3,
+        "description_lt": WORD * 4,
+        "offers": [WORD.lower(), "led"],
+        "seeks": [WORD.lower()],
+        "website": f"https://www.{ADDRESS}",
+    }
     Member.objects.update(**texts, email=f"info@{ADDRESS}")
     with transaction.atomic(), guard_lifted():
         Application.objects.update(
@@ -85,31 +90,50 @@ def beginnings() -> dict[str, list[str]]:
     call, for_members = Post.objects.open_calls().get(), Post.objects.get(members_only=True)
     return {
         "": [
-            reverse("home"), members, f"{members}?q={WORD * 2}", f"{members}?q=marijanpole&kind=company",
-            f"{members}?offers={WORD.lower()}&seeks={WORD.lower()}", f"{members}?view=map", f"{members}?view=matches",
-            f"{reverse('search')}?q={WORD}", reverse("embed-wall"), f"{reverse('home')}nera-tokio/", invitation,
-            training.get_absolute_url(), reverse("events:link", args=[attendee]), reverse("events:registration", args=[visit.slug]),
+            reverse("home"),
+            members,
+            f"{members}?q={WORD * 2}",
+            f"{members}?q=marijanpole&kind=company",
+            f"{members}?offers={WORD.lower()}&seeks={WORD.lower()}",
+            f"{members}?view=map",
+            f"{members}?view=matches",
+            f"{reverse('search')}?q={WORD}",
+            reverse("embed-wall"),
+            f"{reverse('home')}nera-tokio/",
+            invitation,
+            training.get_absolute_url(),
+            reverse("events:link", args=[attendee]),
+            reverse("events:registration", args=[visit.slug]),
             call.get_absolute_url(),
         ],
         "applicant@example.org": [
-            reverse("home"), invitation, reverse("account_logout"),
+            reverse("home"),
+            invitation,
+            reverse("account_logout"),
             *(reverse("applications:detail", args=[one.pk]) for one in applications.filter(status__in=APPLICANTS)),
         ],
         "member@example.org": [
-            reverse("my-organisation"), invitation, link(YearlyConfirmation.objects.get(), owner),
-            call.get_absolute_url(), reverse("events:answer", args=[call.slug]), for_members.get_absolute_url(),
+            reverse("my-organisation"),
+            invitation,
+            link(YearlyConfirmation.objects.get(), owner),
+            call.get_absolute_url(),
+            reverse("events:answer", args=[call.slug]),
+            for_members.get_absolute_url(),
         ],
         "aedilis@example.org": [reverse("ballots:list")],
         "coordinator@example.org": [
-            reverse("admin:index"), reverse("admin:members_member_changelist"), reverse("admin:password_change"),
-            f"{reverse('admin:members_member_changelist')}?q=niekaip", reverse("admin:news_registration_changelist"),
+            reverse("admin:index"),
+            reverse("admin:members_member_changelist"),
+            reverse("admin:password_change"),
+            f"{reverse('admin:members_member_changelist')}?q=niekaip",
+            reverse("admin:news_registration_changelist"),
             *(reverse("admin:news_post_change", args=[post.pk]) for post in (training, visit, call, for_members)),
             *(
                 reverse("admin:applications_application_change", args=[one.pk])
                 for one in applications.filter(status__in=COORDINATORS)
             ),
         ],
-    }  # fmt: skip
+    }
 
 
 def kind(address: str, language: str) -> str:

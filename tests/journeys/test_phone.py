@@ -271,8 +271,9 @@ def test_my_organisation(visitor):
     successor.follow("Žmonės")
     successor.follow("Keisti : ona@example.org")
     assert set(alfa.representatives.values_list("user__email", "role")) == {
-        ("ona@example.org", "editor"), ("nauja@example.org", "owner"),
-    }  # fmt: skip
+        ("ona@example.org", "editor"),
+        ("nauja@example.org", "owner"),
+    }
 
 
 def test_a_message_and_ones_own_account(visitor):

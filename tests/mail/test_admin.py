@@ -28,12 +28,20 @@ def mail(status="failed", **fields):
     number = OutgoingMail.objects.count()
     return OutgoingMail.objects.create(
         **{
-            "key": f"k{number}", "to": f"a{number}@example.org", "language": "en", "subject": f"Mail {number}",
-            "content": Content.objects.create(text="Text", html="<p>HTML</p>"), "message_id": f"<{number}@example.org>",
-            "due_at": timezone.now(), "status": status, "attempts": 3, "error": "550 no",
-            "sent_at": timezone.now() if status == "sent" else None, **fields,
+            "key": f"k{number}",
+            "to": f"a{number}@example.org",
+            "language": "en",
+            "subject": f"Mail {number}",
+            "content": Content.objects.create(text="Text", html="<p>HTML</p>"),
+            "message_id": f"<{number}@example.org>",
+            "due_at": timezone.now(),
+            "status": status,
+            "attempts": 3,
+            "error": "550 no",
+            "sent_at": timezone.now() if status == "sent" else None,
+            **fields,
         }
-    )  # fmt: skip
+    )
 
 
 def test_sending_again_asks_first_and_names_who_and_what_may_arrive_twice(desk):

@@ -149,8 +149,12 @@ class World:
         with (self.folder / f"worker-{self.workers}.log").open("wb") as log:
             self.worker = subprocess.Popen(
                 [sys.executable, "-m", "celery", "-A", "cluster_portal", "worker", "--concurrency=2", "-l", "warning"],
-                cwd=django_settings.BASE_DIR, env=environment, stdout=log, stderr=log, process_group=0,
-            )  # fmt: skip
+                cwd=django_settings.BASE_DIR,
+                env=environment,
+                stdout=log,
+                stderr=log,
+                process_group=0,
+            )
 
     def end(self):
         os.killpg(self.worker.pid, signal.SIGKILL)
@@ -236,9 +240,17 @@ class World:
         OutgoingMail.objects.filter(status="sending").update(claimed_at=F("claimed_at") + step)
 
     FAULTS = (
-        kill_a_process, cut_the_database, wipe_the_broker, kill_the_worker, move_the_clock, take_the_mail_server_away,
-        kill_a_process, hang_the_broker, cut_the_database, take_the_broker_away,
-    )  # fmt: skip
+        kill_a_process,
+        cut_the_database,
+        wipe_the_broker,
+        kill_the_worker,
+        move_the_clock,
+        take_the_mail_server_away,
+        kill_a_process,
+        hang_the_broker,
+        cut_the_database,
+        take_the_broker_away,
+    )
 
     def time_passes(self):
         """What waits for its next try is due, and the lease of what a kill left behind runs out."""

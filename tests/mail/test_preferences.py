@@ -50,8 +50,10 @@ def test_an_announcement_is_left_in_one_click_without_cookie_or_log_in(announce,
     answer = client.post(link(first), {"List-Unsubscribe": "One-Click"})
     assert (answer.status_code, dict(answer.cookies)) == (200, {})
     assert [mail.to for mail in announce(("a@EXAMPLE.org", "lt"), ("b@example.org", "en"), key="b")] == [
-        "A@example.org", "b@example.org", "b@example.org",
-    ]  # fmt: skip
+        "A@example.org",
+        "b@example.org",
+        "b@example.org",
+    ]
 
 
 def test_the_address_to_leave_by_is_the_same_whenever_it_is_written(announce, client, monkeypatch):

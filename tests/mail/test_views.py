@@ -11,10 +11,14 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def mail():
     return OutgoingMail.objects.create(
-        key="test", to="a@example.org", language="en", subject="Good news",
+        key="test",
+        to="a@example.org",
+        language="en",
+        subject="Good news",
         content=Content.objects.create(text="Text <here>\n", html="<p style='color:red'>HTML</p>"),
-        message_id="<1@example.org>", due_at=timezone.now(),
-    )  # fmt: skip
+        message_id="<1@example.org>",
+        due_at=timezone.now(),
+    )
 
 
 def test_the_demo_lists_emails_and_shows_one_without_a_cookie(client, mail):
@@ -43,8 +47,10 @@ def test_a_broken_link_of_an_email_says_what_may_be_wrong_with_it(client):
     ):
         answer = client.get("/mail/leave/nera/", follow=True, headers={"Accept-Language": language})
         assert (answer.status_code, answer["Content-Language"], words in answer.content.decode()) == (
-            404, language[:2], True,
-        )  # fmt: skip
+            404,
+            language[:2],
+            True,
+        )
 
 
 def test_the_demo_without_emails_helps_on(client):
@@ -62,8 +68,11 @@ def test_an_emails_html_may_style_itself_and_nothing_else(client, mail):
     assert part.headers["X-Frame-Options"] == "SAMEORIGIN"
     rules = dict(rule.split(" ", 1) for rule in part.headers["Content-Security-Policy"].split("; "))
     assert (rules["default-src"], rules["style-src"], rules["frame-ancestors"], "script-src" in rules) == (
-        "'none'", "'unsafe-inline'", "'self'", False,
-    )  # fmt: skip
+        "'none'",
+        "'unsafe-inline'",
+        "'self'",
+        False,
+    )
 
 
 def test_staff_read_emails_but_not_confidential_ones(client, mail, coordinator):

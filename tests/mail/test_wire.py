@@ -20,9 +20,18 @@ QUESTIONS = [
     for n in range(1, 21)
 ]
 LINE_ENDS = {
-    "LF": "\n", "CRLF": "\r\n", "CR": "\r", "VT": "\v", "FF": "\f", "FS": "\x1c", "GS": "\x1d", "RS": "\x1e", "NEL": "\x85",
-    "LS": "\u2028", "PS": "\u2029",
-}  # fmt: skip
+    "LF": "\n",
+    "CRLF": "\r\n",
+    "CR": "\r",
+    "VT": "\v",
+    "FF": "\f",
+    "FS": "\x1c",
+    "GS": "\x1d",
+    "RS": "\x1e",
+    "NEL": "\x85",
+    "LS": "\u2028",
+    "PS": "\u2029",
+}
 ENDLESS = "ąžuolynas" * 300  # 3,300 octets and no place to break
 MANY_LETTERS = "a@" + "".join(f"{'ąčęėįšųūž' * 3}{n}." for n in range(6)) + "lt"
 LONGEST_ADDRESS = f"{'a' * 64}@{'b' * 63}.{'c' * 63}.{'d' * 58}.lt"  # 254 characters
@@ -113,19 +122,29 @@ def test_the_server_is_told_domains_in_ascii(inbox):
 
 def test_what_was_queued_before_line_ends_were_fixed_leaves_too(inbox):
     OutgoingMail.objects.create(
-        key="old", to="gavejas@example.org", language="lt", subject="Tema", message_id="<1@example.org>",
+        key="old",
+        to="gavejas@example.org",
+        language="lt",
+        subject="Tema",
+        message_id="<1@example.org>",
         content=Content.objects.create(text="\u2028".join(QUESTIONS), html="\x85".join(QUESTIONS)),
         due_at=timezone.now(),
-    )  # fmt: skip
+    )
     assert delivered(inbox)[0].strip() == "\u2028".join(QUESTIONS)
 
 
 def announce(body, to):
     Content.objects.all().delete()
     OutgoingMail.objects.create(
-        key="news", to=to, language="lt", subject="Naujiena", message_id="<1@example.org>", announcement="news",
-        content=Content.objects.create(text=body, html=f"<p>{body}</p>"), due_at=timezone.now(),
-    )  # fmt: skip
+        key="news",
+        to=to,
+        language="lt",
+        subject="Naujiena",
+        message_id="<1@example.org>",
+        announcement="news",
+        content=Content.objects.create(text=body, html=f"<p>{body}</p>"),
+        due_at=timezone.now(),
+    )
     return OutgoingMail.objects.get().leave_url
 
 

@@ -126,10 +126,18 @@ def test_what_somebody_wrote_says_where_its_links_lead():
 @pytest.mark.parametrize(
     ("begins", "greetings"),
     [
-        ("Labą dieną, kolegos!\n\n", 0), ("Sveiki,\n", 0), ("Gerb. nariai, ", 0), ("Kolegos,\n\n", 0), ("Dear all, ", 0),
-        ("", 1), ("Sveikiname, ", 1), ("Hi-tech ", 1), ("Kviečiame, ", 1), ("> Sveiki\n\n", 1),
+        ("Labą dieną, kolegos!\n\n", 0),
+        ("Sveiki,\n", 0),
+        ("Gerb. nariai, ", 0),
+        ("Kolegos,\n\n", 0),
+        ("Dear all, ", 0),
+        ("", 1),
+        ("Sveikiname, ", 1),
+        ("Hi-tech ", 1),
+        ("Kviečiame, ", 1),
+        ("> Sveiki\n\n", 1),
     ],
-)  # fmt: skip
+)
 def test_the_portal_greets_only_where_the_writer_does_not(begins, greetings):
     mail = composed(f"{begins}We meet on 14 May.")
     assert (mail["text"].count("Hello,"), mail["html"].count("Hello,")) == (greetings, greetings)

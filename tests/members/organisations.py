@@ -102,16 +102,41 @@ Vilniaus Gedimino universitetas|VšĮ „Vilniaus Gedimino universitetas“|inst
 """
 
 ROOTS = [
-    "Granitas", "Vėtra", "Aušra", "Žaibas", "Perkūnas", "Lūšis", "Sėkmė", "Ėriukas", "Šatrija", "Rasa", "Mituva",
-    "Venta", "Minija", "Dubysa", "Nevėžis", "Merkys", "Jūra", "Šešupė", "Bartuva", "Strėva",
-]  # fmt: skip
+    "Granitas",
+    "Vėtra",
+    "Aušra",
+    "Žaibas",
+    "Perkūnas",
+    "Lūšis",
+    "Sėkmė",
+    "Ėriukas",
+    "Šatrija",
+    "Rasa",
+    "Mituva",
+    "Venta",
+    "Minija",
+    "Dubysa",
+    "Nevėžis",
+    "Merkys",
+    "Jūra",
+    "Šešupė",
+    "Bartuva",
+    "Strėva",
+]
 TRADES = [
-    ("statyba", "gelžbetonio konstrukcijos"), ("autoservisas", "sunkvežimių priežiūra"),
-    ("skardos", "skardos lankstymas"), ("kepykla", "šakočiai"), ("siuvykla", "darbo drabužiai"),
-    ("spaustuvė", "brošiūros"), ("baldai", "virtuvės baldai"), ("metalas", "metalo tekinimas"),
-    ("plienas", "nerūdijančio plieno talpos"), ("mediena", "lentų obliavimas"), ("elektra", "elektros skydai"),
+    ("statyba", "gelžbetonio konstrukcijos"),
+    ("autoservisas", "sunkvežimių priežiūra"),
+    ("skardos", "skardos lankstymas"),
+    ("kepykla", "šakočiai"),
+    ("siuvykla", "darbo drabužiai"),
+    ("spaustuvė", "brošiūros"),
+    ("baldai", "virtuvės baldai"),
+    ("metalas", "metalo tekinimas"),
+    ("plienas", "nerūdijančio plieno talpos"),
+    ("mediena", "lentų obliavimas"),
+    ("elektra", "elektros skydai"),
     ("pakuotė", "polietileno plėvelė"),
-]  # fmt: skip
+]
 
 POSTS = """
 Klasteris paroda Hanoveryje|Cluster at the Hannover fair|Nariai pristatė gaminius pramonės mugėje.|Members showed products at the trade fair.
@@ -161,6 +186,11 @@ def settle() -> None:
     for number, line in enumerate(POSTS.strip().split("\n"), 1):
         title_lt, title_en, summary_lt, summary_en = line.split("|")
         Post.objects.create(
-            slug=f"naujiena-{number}", title_lt=title_lt, title_en=title_en, summary_lt=summary_lt,
-            summary_en=summary_en, body_lt=summary_lt, status="published",
-        )  # fmt: skip
+            slug=f"naujiena-{number}",
+            title_lt=title_lt,
+            title_en=title_en,
+            summary_lt=summary_lt,
+            summary_en=summary_en,
+            body_lt=summary_lt,
+            status="published",
+        )

@@ -87,13 +87,21 @@ def test_after_logging_in_each_role_is_at_its_work(client, coordinator, founders
 
 
 ANONYMOUS_PAGES = [
-    "account_login", "account_reset_password", "account_reset_password_done",
-    "account_request_login_code", "account_email_verification_sent", "account_inactive",
+    "account_login",
+    "account_reset_password",
+    "account_reset_password_done",
+    "account_request_login_code",
+    "account_email_verification_sent",
+    "account_inactive",
     "account_reset_password_from_key_done",
-]  # fmt: skip
+]
 OWN_PAGES = [
-    "account_email", "account_change_password", "account_logout", "account_reauthenticate", "mfa_index",
-]  # fmt: skip
+    "account_email",
+    "account_change_password",
+    "account_logout",
+    "account_reauthenticate",
+    "mfa_index",
+]
 
 
 @pytest.mark.parametrize("language", ["lt", "en"])
@@ -209,9 +217,15 @@ def test_an_address_made_primary_twice_is_told_once(client):
 @pytest.mark.parametrize("language", ["lt", "en"])
 @pytest.mark.parametrize(
     "template",
-    ["account/email/password_set", "mfa/email/totp_activated", "mfa/email/totp_deactivated", "mfa/email/webauthn_added",
-     "mfa/email/webauthn_removed", "mfa/email/recovery_codes_generated"],
-)  # fmt: skip
+    [
+        "account/email/password_set",
+        "mfa/email/totp_activated",
+        "mfa/email/totp_deactivated",
+        "mfa/email/webauthn_added",
+        "mfa/email/webauthn_removed",
+        "mfa/email/recovery_codes_generated",
+    ],
+)
 def test_every_other_change_to_how_one_logs_in_is_told(rf, client, language, template):
     user = factories.person("as@example.org", language=language)
     request = rf.get("/", headers=BROWSER)
@@ -248,12 +262,20 @@ def test_an_address_is_changed_once_the_new_one_is_confirmed(client, language, s
     user = factories.person("sena@example.org", language=language)
     confirm_access(client, user, start)
     client.post(f"{start}/email/", {"action_add": "", "email": "Nauja@example.org"})
-    assert notice(user.email).subject == {"lt": "Prie Jūsų paskyros pridėtas el. pašto adresas",
-                                          "en": "An email address was added to your account"}[language]  # fmt: skip
+    assert (
+        notice(user.email).subject
+        == {"lt": "Prie Jūsų paskyros pridėtas el. pašto adresas", "en": "An email address was added to your account"}[
+            language
+        ]
+    )
     mail = OutgoingMail.objects.exclude(to=user.email).get()
     assert (mail.to, mail.language) == ("nauja@example.org", language)
-    assert mail.subject == {"lt": "Patvirtinkite savo paskyros el. pašto adresą",
-                            "en": "Confirm the email address of your account"}[language]  # fmt: skip
+    assert (
+        mail.subject
+        == {"lt": "Patvirtinkite savo paskyros el. pašto adresą", "en": "Confirm the email address of your account"}[
+            language
+        ]
+    )
     client.post(f"{start}/email/", {"action_primary": "", "email": "nauja@example.org"})
     user.refresh_from_db()
     assert user.email == "sena@example.org"  # not before it is confirmed
@@ -314,9 +336,12 @@ def test_the_second_step_is_set_up_asked_for_and_has_recovery_codes(client, lang
 @BOTH
 @pytest.mark.parametrize(
     ("path", "data", "times"),
-    [("/login/", {"login": "x@example.org", "password": "x"}, 6),
-     ("/password/reset/", {"email": "x@example.org"}, 6), ("/login/code/", {"email": "x@example.org"}, 6)],
-)  # fmt: skip
+    [
+        ("/login/", {"login": "x@example.org", "password": "x"}, 6),
+        ("/password/reset/", {"email": "x@example.org"}, 6),
+        ("/login/code/", {"email": "x@example.org"}, 6),
+    ],
+)
 def test_who_tries_too_often_is_asked_kindly_to_wait(language, start, path, data, times):
     # Each time as a new visitor: who waits for a code is led to where it is entered.
     answers = [Client().post(start + path, data) for _time in range(times)]

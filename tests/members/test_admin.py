@@ -69,9 +69,11 @@ def record(client, member: Member, **changes) -> dict:
 
 def test_a_new_person_gets_an_email_and_logs_in_by_a_code(desk, client, founders):
     roles = {
-        "representations-TOTAL_FORMS": 1, "representations-INITIAL_FORMS": 0,
-        "representations-0-member": founders[0].pk, "representations-0-role": "voter",
-    }  # fmt: skip
+        "representations-TOTAL_FORMS": 1,
+        "representations-INITIAL_FORMS": 0,
+        "representations-0-member": founders[0].pk,
+        "representations-0-role": "voter",
+    }
     new = {"email": "Nauja@Example.org", "first_name": "Nauja", "last_name": "Balsuotoja", "language": "en", **roles}
     assert desk.post(page("user_add"), new).status_code == 302
     user = User.objects.get(email="nauja@example.org")
@@ -355,20 +357,37 @@ def rows(content: bytes) -> list[dict]:
 
 
 NASTY = [
-    "=HYPERLINK(\"http://e\")", "+1", "-1", "@SUM(A1)", "'=1", "''=2", "'tis", "a;b,c\"d", "a|b", "ą\r\nč", "ė\nž",
+    '=HYPERLINK("http://e")',
+    "+1",
+    "-1",
+    "@SUM(A1)",
+    "'=1",
+    "''=2",
+    "'tis",
+    'a;b,c"d',
+    "a|b",
+    "ą\r\nč",
+    "ė\nž",
     "„Šilas“ – ūkis",
-]  # fmt: skip
+]
 
 
 def test_the_export_can_be_imported_again_without_a_change(desk, tmp_path):
     places = list(Municipality.objects.all())
     for number, text in enumerate(NASTY):
         member = factories.member(
-            f"{text.replace(chr(10), ' ').replace(chr(13), '')} {number}", legal_name=text.replace("\n", ""),
-            description_lt=text, summary_en=text, offers=[text.replace(",", "").replace("|", " ").split("\n")[0].strip()],
-            company_code="" if number % 2 else factories.company_code(number), phone="+37060000001",
-            website="https://e.example.org/?a=1;b", founded=1999, employees=0, joined_on=date(2021, 3, 5),
-        )  # fmt: skip
+            f"{text.replace(chr(10), ' ').replace(chr(13), '')} {number}",
+            legal_name=text.replace("\n", ""),
+            description_lt=text,
+            summary_en=text,
+            offers=[text.replace(",", "").replace("|", " ").split("\n")[0].strip()],
+            company_code="" if number % 2 else factories.company_code(number),
+            phone="+37060000001",
+            website="https://e.example.org/?a=1;b",
+            founded=1999,
+            employees=0,
+            joined_on=date(2021, 3, 5),
+        )
         member.areas.set(Area.objects.all()[: number % 3])
     for place in places:
         factories.member(f"Narys {place.code}", municipality=place)

@@ -18,8 +18,20 @@ def test_the_list_has_the_contracts_fields(client):
     assert result["slug"] == "marijampoles-lez"
     assert result["summary"] == "Zone"
     assert result["url"].endswith("/en/members/marijampoles-lez/")
-    expected = {"slug", "name", "legal_name", "kind", "is_founder", "company_code", "municipality", "areas", "summary",
-                "website", "joined_on", "url"}  # fmt: skip
+    expected = {
+        "slug",
+        "name",
+        "legal_name",
+        "kind",
+        "is_founder",
+        "company_code",
+        "municipality",
+        "areas",
+        "summary",
+        "website",
+        "joined_on",
+        "url",
+    }
     assert expected - set(result) == set()
 
 

@@ -67,8 +67,9 @@ def test_an_area_keeps_its_address_when_it_is_renamed_and_another_gets_another(d
     area.refresh_from_db()
     assert (area.name_lt, area.slug) == ("Vandenilis", "zaliasis-vandenilis")
     assert list(area.events.order_by("pgh_id").values_list("pgh_label", "name_en")) == [
-        ("insert", "Green hydrogen"), ("update", "Hydrogen"),
-    ]  # fmt: skip
+        ("insert", "Green hydrogen"),
+        ("update", "Hydrogen"),
+    ]
     desk.post(ADD, NEW)
     assert required(Area.objects.last()).slug == "zaliasis-vandenilis-2"
 
@@ -84,10 +85,12 @@ def test_of_two_who_give_one_name_at_once_the_second_is_told(coordinator, client
 def test_the_order_is_changed_on_the_list(desk):
     before = list(Area.objects.all())
     rows = {
-        "_save": "", "form-TOTAL_FORMS": len(before), "form-INITIAL_FORMS": len(before),
+        "_save": "",
+        "form-TOTAL_FORMS": len(before),
+        "form-INITIAL_FORMS": len(before),
         **{f"form-{row}-id": area.pk for row, area in enumerate(before)},
         **{f"form-{row}-position": len(before) - row for row in range(len(before))},
-    }  # fmt: skip
+    }
     assert f'aria-label="Eilės vieta: {before[0]}"' in desk.get(LIST).content.decode()
     refused = desk.post(LIST, rows | {"form-0-position": "x"}).content.decode()
     assert "Įrašykite eilės vietą skaitmenimis." in refused

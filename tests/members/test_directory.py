@@ -50,9 +50,23 @@ def test_filters_and_sorting(client, three, query, expected):
 
 @pytest.mark.parametrize(
     "query",
-    ["?page=0", "?page=-1", "?page=x", "?page=" + "9" * 5000, "?q=%00", "?q=%ff%fe", "?area=%00", "?kind=x", "?sort=x",
-     "?municipality=nowhere", "?offers=%00", "?seeks=" + "x" * 4000, "?" + "area=a&" * 500, "?q=" + "a+" * 4000],
-)  # fmt: skip
+    [
+        "?page=0",
+        "?page=-1",
+        "?page=x",
+        "?page=" + "9" * 5000,
+        "?q=%00",
+        "?q=%ff%fe",
+        "?area=%00",
+        "?kind=x",
+        "?sort=x",
+        "?municipality=nowhere",
+        "?offers=%00",
+        "?seeks=" + "x" * 4000,
+        "?" + "area=a&" * 500,
+        "?q=" + "a+" * 4000,
+    ],
+)
 def test_garbage_in_the_address_is_answered_readably(client, three, query):
     assert client.get(f"/nariai/{query}").status_code == 200
 
@@ -60,10 +74,15 @@ def test_garbage_in_the_address_is_answered_readably(client, three, query):
 @pytest.mark.parametrize(
     ("name", "title"),
     [
-        ("area", "Veiklos sritis"), ("kind", "Organizacijos rūšis"), ("role", "Vaidmuo klasteryje"), ("county", "Vieta"),
-        ("municipality", "Savivaldybė"), ("sort", "Rikiuoti"), ("view", "Peržiūros būdai"),
+        ("area", "Veiklos sritis"),
+        ("kind", "Organizacijos rūšis"),
+        ("role", "Vaidmuo klasteryje"),
+        ("county", "Vieta"),
+        ("municipality", "Savivaldybė"),
+        ("sort", "Rikiuoti"),
+        ("view", "Peržiūros būdai"),
     ],
-)  # fmt: skip
+)
 def test_unknown_value_is_told_with_the_filters_name(client, three, name, title):
     assert f"Reikšmės „niekur“ nėra ({title})." in client.get(f"/nariai/?{name}=niekur").content.decode()
 

@@ -216,8 +216,10 @@ def test_every_change_of_rights_is_recorded_by_the_database(member, people):
     role.delete()
     rows = RepresentativeEvent.objects.filter(user=people[1]).order_by("pgh_id")
     assert list(rows.values_list("pgh_label", "member", "role")) == [
-        ("insert", member.pk, "editor"), ("update", member.pk, "owner"), ("delete", member.pk, "owner"),
-    ]  # fmt: skip
+        ("insert", member.pk, "editor"),
+        ("update", member.pk, "owner"),
+        ("delete", member.pk, "owner"),
+    ]
     User.objects.filter(pk=people[0].pk).update(first_name="Onutė", last_login=timezone.now())
     User.objects.filter(pk=people[0].pk).update(is_staff=True)
     rights = list(people[0].events.order_by("pgh_id").values_list("is_active", "is_staff", "is_superuser"))
@@ -308,9 +310,16 @@ def test_what_is_missing_leads_to_its_field(client, member, people):
         return [address for _words, address in client.get(PAGE).context["missing"]]
 
     assert missing() == [
-        f"{RECORD}#id_logo", "#id_offers", "#id_seeks", "#id_summary_en", "#id_description_lt", "#id_description_en",
-        "#id_areas_0", "#id_email", f"{RECORD}#id_municipality",
-    ]  # fmt: skip
+        f"{RECORD}#id_logo",
+        "#id_offers",
+        "#id_seeks",
+        "#id_summary_en",
+        "#id_description_lt",
+        "#id_description_en",
+        "#id_areas_0",
+        "#id_email",
+        f"{RECORD}#id_municipality",
+    ]
     page, record = client.get(PAGE).content.decode(), client.get(RECORD).content.decode()
     fields = [address.rpartition("#") for address in missing()]
     assert [field for of, _mark, field in fields if f'id="{field}"' not in (record if of else page)] == []

@@ -30,9 +30,12 @@ def test_the_file_holds_what_the_api_says_in_the_same_order(client, settings):
     for number in range(7):
         place = ["LT-25", None][number % 2]
         member = factories.member(
-            f"Narys {number}", municipality_id=place, offers=["LED", f"a{number}"], logo=["", "logos/a.png"][number % 2],
+            f"Narys {number}",
+            municipality_id=place,
+            offers=["LED", f"a{number}"],
+            logo=["", "logos/a.png"][number % 2],
             summary_en=["", "Summary"][number % 2],
-        )  # fmt: skip
+        )
         member.areas.set(Area.objects.all()[: number % 3])
     for path, language in (("/nariai/", "lt"), ("/en/members/", "en")):
         said = client.get(f"/api/v1/members?lang={language}").json()

@@ -18,9 +18,24 @@ from members.privacy.tables import OF_MEMBER
 
 # Made by the portal or the database, or the outcome of a step
 WORKED_OUT = {
-    "id", "slug", "number", "status", "is_founder", "is_coordinator", "is_example", "merged_into", "created_at", "updated_at",
-    "edited_at", "confirmed_on", "key_name", "sort_key", "search_name", "former_names", "search_vector",
-}  # fmt: skip
+    "id",
+    "slug",
+    "number",
+    "status",
+    "is_founder",
+    "is_coordinator",
+    "is_example",
+    "merged_into",
+    "created_at",
+    "updated_at",
+    "edited_at",
+    "confirmed_on",
+    "key_name",
+    "sort_key",
+    "search_name",
+    "former_names",
+    "search_vector",
+}
 CONTACT = {"contact_name", "contact_email", "contact_phone"}  # a person's, which no public page shows
 DESCRIPTIONS = {"description_lt", "description_en"}
 SUMMARIES = {"summary_lt", "summary_en"}
@@ -51,8 +66,18 @@ def places() -> dict[str, tuple]:
         "members/organisation/views.py: TEXTS, given back where a form cannot be saved": (
             TEXTS,
             {
-                "kind", "company_code", "vat_code", "municipality", "email", "phone", "areas", "founded", "employees",
-                "joined_on", *NO_COLUMN, *CONTACT,
+                "kind",
+                "company_code",
+                "vat_code",
+                "municipality",
+                "email",
+                "phone",
+                "areas",
+                "founded",
+                "employees",
+                "joined_on",
+                *NO_COLUMN,
+                *CONTACT,
             },
         ),
         "templates/members/detail.html": (
@@ -76,7 +101,15 @@ def places() -> dict[str, tuple]:
         "members/privacy/tables.py: OF_MEMBER, history": (
             download["history"],
             {
-                "kind", "company_code", "vat_code", "municipality", "areas", "founded", "employees", "joined_on", *NO_COLUMN,
+                "kind",
+                "company_code",
+                "vat_code",
+                "municipality",
+                "areas",
+                "founded",
+                "employees",
+                "joined_on",
+                *NO_COLUMN,
                 *CONTACT,
             },
         ),
@@ -84,7 +117,7 @@ def places() -> dict[str, tuple]:
             named_in("docs/identity.md", r"`(\w+?)(?:_\*)?`"),
             NO_COLUMN,
         ),
-    }  # fmt: skip
+    }
 
 
 def test_a_field_of_a_member_stands_everywhere(db):

@@ -138,10 +138,17 @@ def test_what_stands_above_the_titles_of_the_columns_is_passed_over(desk):
 @pytest.mark.parametrize(
     ("typed", "read"),
     [
-        ("1 250", 1250), ("1250,0", 1250), ("1250.00", 1250), ("1,25E+2", 125), ("1.250", None), ("1,25E+5", None), ("~12", 12),
-            ("apie 50 (5 nuotoliu)", 50), ("25-30", None),
+        ("1 250", 1250),
+        ("1250,0", 1250),
+        ("1250.00", 1250),
+        ("1,25E+2", 125),
+        ("1.250", None),
+        ("1,25E+5", None),
+        ("~12", 12),
+        ("apie 50 (5 nuotoliu)", 50),
+        ("25-30", None),
     ],
-)  # fmt: skip
+)
 def test_a_number_is_read_as_spreadsheets_write_it_unless_it_may_be_two(desk, typed, read):
     outcome = choose(desk, f"Pavadinimas;Darbuotojai;Įstojo\nAlfa;{typed};2021/03/05\n").context["upload"].outcome
     if read:
@@ -229,8 +236,10 @@ def test_a_new_member_that_may_be_there_already_is_shown_first(desk):
 def test_unknown_columns_are_matched_by_hand_or_left_out(desk):
     page = choose(desk, "Klientas;Pastabos;Kodas\nAlfa;skambinti;301844044\n")
     assert [(field.label, field.value(), field.help_text) for field in page.context["form"]] == [
-        ("Klientas", "", "Alfa"), ("Pastabos", "", "skambinti"), ("Kodas", "company_code", "301844044"),
-    ]  # fmt: skip
+        ("Klientas", "", "Alfa"),
+        ("Pastabos", "", "skambinti"),
+        ("Kodas", "company_code", "301844044"),
+    ]
     refused = desk.post(PAGE, {"match": "", "0": "", "1": "", "2": "company_code"})
     assert "Nurodykite, kuriame stulpelyje yra organizacijos pavadinimas." in text(refused)
     refused = desk.post(PAGE, {"match": "", "0": "name", "1": "name", "2": "company_code"})
@@ -441,11 +450,21 @@ def test_what_is_downloaded_can_be_imported_again_and_changes_nothing(desk, word
     names = ["=1+1", "+1", "-1", "@A1", "-LED", "Žąsis, UAB; „a“|b"]
     for number, name in enumerate(names):
         member = factories.member(
-            name, company_code=factories.company_code(number), offers=["a, b", "c|d", "=e"], seeks=["f"],
-            municipality=Municipality.objects.all()[number], kind=["company", "institution", "other"][number % 3],
-            phone="+370 343 12345 ext. 12", joined_on=date(2021, 3, 5), founded=1999, employees=0,
-            description_lt="- pirma\n- antra", contact_name="Ona", contact_email="ona@example.org", contact_phone="+37061234567",
-        )  # fmt: skip
+            name,
+            company_code=factories.company_code(number),
+            offers=["a, b", "c|d", "=e"],
+            seeks=["f"],
+            municipality=Municipality.objects.all()[number],
+            kind=["company", "institution", "other"][number % 3],
+            phone="+370 343 12345 ext. 12",
+            joined_on=date(2021, 3, 5),
+            founded=1999,
+            employees=0,
+            description_lt="- pirma\n- antra",
+            contact_name="Ona",
+            contact_email="ona@example.org",
+            contact_phone="+37061234567",
+        )
         member.areas.set(Area.objects.all()[: number % 4])
     content = download(desk, words=words, ending=ending)
     if ending == "xlsx":

@@ -98,16 +98,22 @@ def test_a_chosen_tag_stays_among_the_choices_past_the_most_frequent(client):
     for number in range(40):
         factories.member(offers=[f"žyma {number:02}"])
     assert choices(client, "?offers=žyma+39") == [
-        *((f"žyma {number:02}", False) for number in range(30)), ("žyma 39", True)
-    ]  # fmt: skip
+        *((f"žyma {number:02}", False) for number in range(30)),
+        ("žyma 39", True),
+    ]
     assert choices(client, "?offers=žyma+39&offers=nieko&kind=other") == [("žyma 39", True), ("nieko", True)]
 
 
 def test_as_many_queries_however_many_members(client):
     queries = [
-        "", "?q=narys", "?q=nayrs", "?view=map", "?view=matches", "?page=2",
+        "",
+        "?q=narys",
+        "?q=nayrs",
+        "?view=map",
+        "?view=matches",
+        "?page=2",
         "?q=narys&area=bendradarbiavimas&kind=company&role=member&county=LT-MR&municipality=LT-25&offers=led&seeks=led",
-    ]  # fmt: skip
+    ]
     addresses = [f"{language}{query}" for language in ("/nariai/", "/en/members/") for query in queries]
     like = {"municipality_id": "LT-25", "offers": ["LED"], "seeks": ["LED"]}
 
@@ -136,8 +142,10 @@ def test_the_table_puts_offers_that_somebody_seeks_first(client):
     page = client.get("/nariai/?view=matches")
     rows = page.context["page_obj"].object_list
     assert [(row.tag.value, len(row.offers), len(row.seeks)) for row in rows] == [
-        ("LED", 2, 8), ("medis", 1, 0), ("plienas", 0, 1)
-    ]  # fmt: skip
+        ("LED", 2, 8),
+        ("medis", 1, 0),
+        ("plienas", 0, 1),
+    ]
     assert [member.name for member in rows[0].offers] == ["A", "B"]
     assert '<a href="/nariai/?seeks=LED">ir dar 2</a>' in page.content.decode()
     for page in ("9", "0", "x", "-1", "9" * 30, "٣"):
@@ -201,9 +209,16 @@ def test_what_has_no_english_name_is_marked_as_lithuanian(client):
     Tag.objects.get(name_lt="LED").rename("LED", "LED lights")
     pages = {
         path: client.get(path).content.decode()
-        for path in ("/en/members/", "/en/members/?q=zyma", "/en/members/?view=matches", "/en/members/?offers=zyma",
-                     "/en/members/alfa/", "/nariai/?q=zyma", "/nariai/alfa/")
-    }  # fmt: skip
+        for path in (
+            "/en/members/",
+            "/en/members/?q=zyma",
+            "/en/members/?view=matches",
+            "/en/members/?offers=zyma",
+            "/en/members/alfa/",
+            "/nariai/?q=zyma",
+            "/nariai/alfa/",
+        )
+    }
     unmarked = re.compile(r"(?<!lang=\"lt\")(?<!<mark)>(?:<mark>)?žyma")
     assert [path for path, page in pages.items() if path.startswith("/en/") and unmarked.search(page)] == []
     assert all('lang="lt"' in page for path, page in pages.items() if path.startswith("/en/"))
@@ -213,10 +228,15 @@ def test_what_has_no_english_name_is_marked_as_lithuanian(client):
 
 @pytest.mark.parametrize(
     ("path", "shown"),
-    [("/nariai/?q=luminaire", "Pasiūla: šviestuvai"), ("/nariai/?q=sviestuvas", "Pasiūla: <mark>šviestuvai</mark>"),
-     ("/en/members/?q=luminaire", "Offers: <mark>luminaires</mark>"), ("/en/members/?q=sviestuvai", "Offers: luminaires"),
-     ("/en/members/?q=steel", "Looking for: <mark>steel</mark>"), ("/en/members/?q=alfa", "Alfa</mark>")],
-)  # fmt: skip
+    [
+        ("/nariai/?q=luminaire", "Pasiūla: šviestuvai"),
+        ("/nariai/?q=sviestuvas", "Pasiūla: <mark>šviestuvai</mark>"),
+        ("/en/members/?q=luminaire", "Offers: <mark>luminaires</mark>"),
+        ("/en/members/?q=sviestuvai", "Offers: luminaires"),
+        ("/en/members/?q=steel", "Looking for: <mark>steel</mark>"),
+        ("/en/members/?q=alfa", "Alfa</mark>"),
+    ],
+)
 def test_a_card_tells_by_which_tag_it_was_found_in_the_language_of_the_page(client, path, shown):
     factories.member("Alfa", offers=["šviestuvai", "kita"], seeks=["plienas"])
     for name_lt, name_en in (("šviestuvai", "luminaires"), ("plienas", "steel")):

@@ -151,10 +151,15 @@ def test_each_step_is_told_before_it_is_taken_and_one_that_cannot_be_has_no_butt
         "en": ("What will happen", "This cannot be done now"),
     }
     for who, name, may in (
-        (member, "found", True), (founders[0], "end-founding", True), (founders[0], "coordinate", True),
-        (founders[0], "found", False), (member, "end-founding", False), (present, "end-founding", False),
-        (member, "coordinate", False), (present, "coordinate", False),
-    ):  # fmt: skip
+        (member, "found", True),
+        (founders[0], "end-founding", True),
+        (founders[0], "coordinate", True),
+        (founders[0], "found", False),
+        (member, "end-founding", False),
+        (present, "end-founding", False),
+        (member, "coordinate", False),
+        (present, "coordinate", False),
+    ):
         page = desk.get(step(who, name)).content.decode()
         main = page.split('id="content"')[1]
         assert headings[language][not may] in main

@@ -139,10 +139,24 @@ MEMBERS = "Alfa;301844044;Kaunas;5\nBeta;121215434;Kaunas;7\nGama;110053842;Viln
 @pytest.mark.parametrize(
     "row",
     [
-        "Iš viso:;;;12", "Bendras skaičius;;;12", ";;;12", "Total;2700003076;;12", "Total;301844044;;12", "Vidurkis;;;9,5", "Iš viso narių;;3 nariai;", "Kaunas", "UAB", "Sekretorius;;Jonas", "Sąrašą tvarko UAB „Delta“", "Kauno apskritis", "2024 m. priimti", "Parengė Ona Onaitė",
-        "Klasterio vadovė;Ona Onaitė", "Atnaujinta;2026-01-15",
+        "Iš viso:;;;12",
+        "Bendras skaičius;;;12",
+        ";;;12",
+        "Total;2700003076;;12",
+        "Total;301844044;;12",
+        "Vidurkis;;;9,5",
+        "Iš viso narių;;3 nariai;",
+        "Kaunas",
+        "UAB",
+        "Sekretorius;;Jonas",
+        "Sąrašą tvarko UAB „Delta“",
+        "Kauno apskritis",
+        "2024 m. priimti",
+        "Parengė Ona Onaitė",
+        "Klasterio vadovė;Ona Onaitė",
+        "Atnaujinta;2026-01-15",
     ],
-)  # fmt: skip
+)
 def test_rows_about_no_member_are_left_out_and_named(tmp_path, row):
     out, err = load(tmp_path, f"name;company_code;municipality;employees\n{MEMBERS}{row}\n")
     assert out.splitlines()[-1] == "3 added, 0 updated, 0 unchanged."
@@ -317,8 +331,9 @@ def test_the_command_ends_with_status_1_and_every_fault_named(tmp_path):
     done = subprocess.run(command, cwd=settings.BASE_DIR, env=environment, capture_output=True, text=True, check=False)
     assert done.returncode == 1
     assert [line.partition(":")[0] for line in done.stderr.splitlines() if line.startswith("line ")] == [
-        "line 2, column kind", "line 2, column founded",
-    ]  # fmt: skip
+        "line 2, column kind",
+        "line 2, column founded",
+    ]
     assert "Nothing was imported: 2 error(s)" in done.stderr
 
 
@@ -364,9 +379,17 @@ def test_what_synthetic_members_offer_has_english_names_and_is_found_by_them(cli
 
 @pytest.mark.parametrize(
     ("code", "holds"),
-    [("121215434", True), ("110053842", True), ("301844044", True), ("1234567", True), ("301844045", False),
-     ("", False), ("12345678", False), ("٣٠١٨٤٤٠٤٤", False)],
-)  # fmt: skip
+    [
+        ("121215434", True),
+        ("110053842", True),
+        ("301844044", True),
+        ("1234567", True),
+        ("301844045", False),
+        ("", False),
+        ("12345678", False),
+        ("٣٠١٨٤٤٠٤٤", False),
+    ],
+)
 def test_company_codes(code, holds):
     assert company_code_is_valid(code) is holds
 
@@ -390,16 +413,40 @@ def test_vat_codes(code, holds):
 
 @pytest.mark.parametrize(
     ("text", "code"),
-    [("LT-15", "LT-15"), ("Kaunas", "LT-15"), ("kauno miestas", "LT-15"), ("Kauno miesto savivaldybė", "LT-15"),
-     ("Kauno m. sav.", "LT-15"), ("Kauno rajono savivaldybė", "LT-16"), ("Kauno r. sav.", "LT-16"),
-     ("Marijampolė", "LT-25"), ("Marijampolės savivaldybė", "LT-25"), ("Marijampolės sav.", "LT-25"),
-     ("Elektrėnų savivaldybė", "LT-08"), ("Pagėgių sav.", "LT-29"), ("Utena", "LT-54"),
-     ("Visagino m. sav.", "LT-59"), ("Marijampolės r.", "LT-25"), ("Kaunas r.", "LT-16"), ("Kaunas m", "LT-15"),
-     ("Vilniaus miesto savivaldybės", "LT-57"), ("Siauliai", "LT-43"), ("Kazlų Rūdos sav.", "LT-17"), ("Jonavos m.", "LT-10"),
-     ("Kaunas District", "LT-16"), ("lt 15", "LT-15"), ("Kauno apskritis", None), ("m.", None),
-     ("Kaunas, Kauno m. sav.", "LT-15"), ("Garliava, Kauno r.", "LT-16"), ("LT-44249 Kaunas", "LT-15"), ("N. Akmenė", "LT-01"),
-     ("Kaunas, Vilnius", None), ("Paryžius", None)],
-)  # fmt: skip
+    [
+        ("LT-15", "LT-15"),
+        ("Kaunas", "LT-15"),
+        ("kauno miestas", "LT-15"),
+        ("Kauno miesto savivaldybė", "LT-15"),
+        ("Kauno m. sav.", "LT-15"),
+        ("Kauno rajono savivaldybė", "LT-16"),
+        ("Kauno r. sav.", "LT-16"),
+        ("Marijampolė", "LT-25"),
+        ("Marijampolės savivaldybė", "LT-25"),
+        ("Marijampolės sav.", "LT-25"),
+        ("Elektrėnų savivaldybė", "LT-08"),
+        ("Pagėgių sav.", "LT-29"),
+        ("Utena", "LT-54"),
+        ("Visagino m. sav.", "LT-59"),
+        ("Marijampolės r.", "LT-25"),
+        ("Kaunas r.", "LT-16"),
+        ("Kaunas m", "LT-15"),
+        ("Vilniaus miesto savivaldybės", "LT-57"),
+        ("Siauliai", "LT-43"),
+        ("Kazlų Rūdos sav.", "LT-17"),
+        ("Jonavos m.", "LT-10"),
+        ("Kaunas District", "LT-16"),
+        ("lt 15", "LT-15"),
+        ("Kauno apskritis", None),
+        ("m.", None),
+        ("Kaunas, Kauno m. sav.", "LT-15"),
+        ("Garliava, Kauno r.", "LT-16"),
+        ("LT-44249 Kaunas", "LT-15"),
+        ("N. Akmenė", "LT-01"),
+        ("Kaunas, Vilnius", None),
+        ("Paryžius", None),
+    ],
+)
 def test_municipalities_by_their_usual_names(text, code):
     place = Places(Municipality.objects.all()).find(text)
     assert (place.code if place else None) == code

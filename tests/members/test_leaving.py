@@ -46,8 +46,10 @@ def test_an_owner_announces_it_everybody_is_told_and_the_coordinator_ends_the_me
 ):
     assert announce(client, people[0]).url == LEAVE
     assert {mail.to for mail in OutgoingMail.objects.all()} == {
-        "ona@example.org", "petras@example.org", "coordinator@example.org",
-    }  # fmt: skip
+        "ona@example.org",
+        "petras@example.org",
+        "coordinator@example.org",
+    }
     assert Member.objects.get().status == "active"
     step = reverse("admin:members_member_end", args=[member.pk])
     assert f'href="{step}"' in signed(client, coordinator).get(reverse("admin:index")).content.decode()
@@ -86,9 +88,7 @@ def test_a_day_ahead_is_confirmed_everybody_told_once_and_the_membership_ends_on
     day = timezone.localdate() + timedelta(days=60)
     assert f"Patvirtinta: {day} narystė baigsis." in confirm(client, coordinator, member, day)
     emails = list(OutgoingMail.objects.values_list("to", "subject"))
-    assert sorted(emails) == [
-        (person.email, "Patvirtinta: „Alfa“ išstoja iš klasterio") for person in people
-    ]  # fmt: skip
+    assert sorted(emails) == [(person.email, "Patvirtinta: „Alfa“ išstoja iš klasterio") for person in people]
     start = client.get(reverse("admin:index"))
     assert "departures" not in {group.source.name for group in start.context["groups"]}
     assert [(row.label, timezone.localdate(row.moment)) for row in start.context["dates"]] == [("Alfa", day)]
@@ -99,8 +99,11 @@ def test_a_day_ahead_is_confirmed_everybody_told_once_and_the_membership_ends_on
     assert (end_memberships(), end_memberships()) == (1, 0)
     ended = MembershipStep.objects.get()
     assert (ended.kind, ended.day, ended.reason, ended.by) == (
-        "end", timezone.localdate(), "Keičiame veiklą.", coordinator,
-    )  # fmt: skip
+        "end",
+        timezone.localdate(),
+        "Keičiame veiklą.",
+        coordinator,
+    )
     assert (Member.objects.get().status, Departure.objects.get().outcome) == ("former", "accepted")
     assert client.get(member.get_absolute_url()).status_code == 410
     assert OutgoingMail.objects.count() == len(people)

@@ -169,7 +169,7 @@ def test_too_many_tries_are_one_line_an_hour(applicant):
         ("/paskyra/password/reset/", {}),
         ("/paskyra/login/code/", {}),
     ],
-)  # fmt: skip
+)
 def test_the_time_of_an_answer_does_not_tell_who_has_an_account(path, data, monkeypatch):
     """Hashing passwords is what takes long: as many are hashed whether or not the address has an account."""
     factories.person("yra@example.org")
@@ -196,11 +196,20 @@ def test_the_time_of_an_answer_does_not_tell_who_has_an_account(path, data, monk
 @pytest.mark.parametrize(
     ("user_agent", "words"),
     [
-        ("Mozilla/5.0 (iPhone; CPU iPhone OS 18_6 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.6 Mobile/15E148 Safari/604.1", "Safari, iPhone"),
-        ("Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/142.0.0.0 Safari/537.36 Edg/142.0.0.0", "Edge, Windows"),
-        ("Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/142.0.0.0 Mobile Safari/537.36", "Chrome, Android"),
+        (
+            "Mozilla/5.0 (iPhone; CPU iPhone OS 18_6 like Mac OS X) AppleWebKit/605.1.15 (KHTML, like Gecko) Version/18.6 Mobile/15E148 Safari/604.1",
+            "Safari, iPhone",
+        ),
+        (
+            "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/142.0.0.0 Safari/537.36 Edg/142.0.0.0",
+            "Edge, Windows",
+        ),
+        (
+            "Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/142.0.0.0 Mobile Safari/537.36",
+            "Chrome, Android",
+        ),
         ("curl/8.5.0", ""),
     ],
-)  # fmt: skip
+)
 def test_browsers_are_named_as_people_call_them(user_agent, words):
     assert browser(user_agent) == words

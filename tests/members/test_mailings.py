@@ -83,9 +83,12 @@ def test_what_nobody_can_refuse_says_why_and_reaches_those_who_refuse_the_rest(d
 def test_one_person_of_each_member_gets_it_the_main_representative_first(desk):
     alfa, beta, gama, delta = (factories.member(name) for name in ("Alfa", "Beta", "Gama", "Delta"))
     for address, member, role in (
-        ("redaktore@example.org", alfa, "editor"), ("alfa@example.org", alfa, "owner"), ("beta@example.org", beta, "editor"),
-        ("ne@example.org", gama, "owner"), ("gama@example.org", gama, "editor"),
-    ):  # fmt: skip
+        ("redaktore@example.org", alfa, "editor"),
+        ("alfa@example.org", alfa, "owner"),
+        ("beta@example.org", beta, "editor"),
+        ("ne@example.org", gama, "owner"),
+        ("gama@example.org", gama, "editor"),
+    ):
         Representative.objects.create(member=member, user=factories.person(address), role=role)
     Subscription.objects.choose("ne@example.org", "mailings", False, "lt")
     Member.objects.filter(pk=delta.pk).update(contact_email="delta@example.org")

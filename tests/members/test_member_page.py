@@ -93,10 +93,13 @@ def test_an_old_address_leads_to_the_new_one(client):
     assert [client.get(f"/nariai/{slug}/").status_code for slug in ("gama", "beta", "nera")] == [410, 410, 404]
 
 
-@pytest.mark.parametrize(("status", "path", "words"), [
-    ("former", "/nariai/alfa/", "Ši organizacija išstojo iš klasterio arba jos narystė sustabdyta."),
-    ("suspended", "/en/members/alfa/", "has left the cluster, or its membership is suspended"),
-])  # fmt: skip
+@pytest.mark.parametrize(
+    ("status", "path", "words"),
+    [
+        ("former", "/nariai/alfa/", "Ši organizacija išstojo iš klasterio arba jos narystė sustabdyta."),
+        ("suspended", "/en/members/alfa/", "has left the cluster, or its membership is suspended"),
+    ],
+)
 def test_who_left_has_a_note_in_the_place_of_its_page(client, status, path, words):
     factories.member("Alfa", status=status)
     response = client.get(path)

@@ -27,7 +27,7 @@ COMMON, OF_THE_CLUSTER = "password_too_common", "password_of_the_cluster"
         ("2027_Zalioji-Girnapuse", OF_THE_CLUSTER),  # a founder
         ("portalas.slenis.lt", OF_THE_CLUSTER),
     ],
-)  # fmt: skip
+)
 def test_a_password_that_is_guessed_first_is_refused_with_the_reason(password, why, settings):
     settings.SITE_URL = "https://portalas.slenis.lt"
     factories.founder("Žalioji girnapusė")

@@ -84,8 +84,10 @@ def test_a_new_name_waits_and_becomes_the_members_with_its_old_address_kept(clie
     assert ask(client, people[1], name="Alfa Nova", kind="institution").url == RECORD
     change = RecordChange.objects.get()
     assert (change.asked_by, change.before, change.after) == (
-        people[1], {"name": "Alfa", "kind": "company"}, {"name": "Alfa Nova", "kind": "institution"},
-    )  # fmt: skip
+        people[1],
+        {"name": "Alfa", "kind": "company"},
+        {"name": "Alfa Nova", "kind": "institution"},
+    )
     assert Member.objects.get().name == "Alfa"
     assert "Alfa → Alfa Nova" in signed(client, people[0]).get("/mano-organizacija/alfa/").content.decode()
     asked = OutgoingMail.objects.get()

@@ -204,10 +204,15 @@ def test_members_are_found_as_in_the_directory_and_former_ones_too(desk):
     factories.member("Šviesos fabrikas", offers=["šviestuvai"], municipality_id="LT-25")
     factories.member("Buvusi gamykla", status="former", seeks=["šviestuvai"])
     for query, found in (
-        ("q=šviesa fabriko", ["Šviesos fabrikas"]), ("q=gamykl", ["Buvusi gamykla"]), ("q=fabrrikas", ["Šviesos fabrikas"]),
-        ("q=nieko", []), ("offers=LIGHTS", ["Šviesos fabrikas"]), ("seeks=sviestuvai", ["Buvusi gamykla"]), ("offers=x", []),
+        ("q=šviesa fabriko", ["Šviesos fabrikas"]),
+        ("q=gamykl", ["Buvusi gamykla"]),
+        ("q=fabrrikas", ["Šviesos fabrikas"]),
+        ("q=nieko", []),
+        ("offers=LIGHTS", ["Šviesos fabrikas"]),
+        ("seeks=sviestuvai", ["Buvusi gamykla"]),
+        ("offers=x", []),
         ("municipality__county__code__exact=LT-MR", ["Šviesos fabrikas"]),
-    ):  # fmt: skip
+    ):
         assert names(desk.get(f"{LIST}?{query}")) == found, query
 
 
@@ -215,9 +220,13 @@ def test_people_are_found_by_role_member_and_last_log_in(desk, applicant, coordi
     member = factories.member("Žalia alfa")
     Representative.objects.create(member=member, user=applicant, role="owner")
     for query, found in (
-        ("role=owner", {applicant}), ("role=voter", set()), ("role=none", {coordinator}), ("member=ZALIA", {applicant}),
-        ("last_log_in=month", {coordinator}), ("last_log_in=never", {applicant}),
-    ):  # fmt: skip
+        ("role=owner", {applicant}),
+        ("role=voter", set()),
+        ("role=none", {coordinator}),
+        ("member=ZALIA", {applicant}),
+        ("last_log_in=month", {coordinator}),
+        ("last_log_in=never", {applicant}),
+    ):
         assert set(desk.get(f"/admin/members/user/?{query}").context["cl"].result_list) == found, query
 
 
@@ -299,9 +308,12 @@ def test_the_box_to_choose_a_person_from_tells_two_of_one_name_from_each_other(d
 def test_a_member_admitted_elsewhere_is_entered_with_its_decision_and_its_contact_person_is_invited(desk, coordinator):
     factories.member("Žąsis", status="former")
     typed = {
-        "name": "UAB „Zasis“", "kind": "company", "contact_email": "ona@example.org", "decided_on": "2024-05-14",
+        "name": "UAB „Zasis“",
+        "kind": "company",
+        "contact_email": "ona@example.org",
+        "decided_on": "2024-05-14",
         "decision": "Visuotinio susirinkimo protokolas Nr. 3",
-    }  # fmt: skip
+    }
     asked = desk.post(f"{LIST}add/", typed)
     assert "Žąsis</a> (buvęs): tas pats pavadinimas" in asked.content.decode()
     assert Member.objects.count() == 1

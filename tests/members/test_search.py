@@ -114,14 +114,54 @@ def test_a_name_comes_before_a_description():
 
 
 def test_names_sort_by_the_lithuanian_alphabet_whatever_their_legal_form():
-    names = ["Zala", "Čiurlys", "Cukrus", "„Ąžuolas“", "Azija", "Yla", "Ilga", "Jonas", "Įla", "Ėja", "Eglė", "Šalna",
-             "Suvalkai", "Žala", "Ūla", "Una", "abc", "Dainava", "UAB „Žara“", "VšĮ Gama", "Abšilas"]  # fmt: skip
+    names = [
+        "Zala",
+        "Čiurlys",
+        "Cukrus",
+        "„Ąžuolas“",
+        "Azija",
+        "Yla",
+        "Ilga",
+        "Jonas",
+        "Įla",
+        "Ėja",
+        "Eglė",
+        "Šalna",
+        "Suvalkai",
+        "Žala",
+        "Ūla",
+        "Una",
+        "abc",
+        "Dainava",
+        "UAB „Žara“",
+        "VšĮ Gama",
+        "Abšilas",
+    ]
     for name in names:
         factories.member(name)
     assert [member.name for member in Member.objects.order_by("sort_key")] == [
-        "abc", "Abšilas", "Azija", "„Ąžuolas“", "Cukrus", "Čiurlys", "Dainava", "Eglė", "Ėja", "VšĮ Gama", "Yla", "Įla",
-        "Ilga", "Jonas", "Suvalkai", "Šalna", "Ūla", "Una", "Zala", "Žala", "UAB „Žara“",
-    ]  # fmt: skip
+        "abc",
+        "Abšilas",
+        "Azija",
+        "„Ąžuolas“",
+        "Cukrus",
+        "Čiurlys",
+        "Dainava",
+        "Eglė",
+        "Ėja",
+        "VšĮ Gama",
+        "Yla",
+        "Įla",
+        "Ilga",
+        "Jonas",
+        "Suvalkai",
+        "Šalna",
+        "Ūla",
+        "Una",
+        "Zala",
+        "Žala",
+        "UAB „Žara“",
+    ]
 
 
 def test_diacritics_only_break_ties():

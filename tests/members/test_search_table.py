@@ -382,20 +382,28 @@ def test_the_news_are_found(settled):
 
 @pytest.mark.parametrize(
     ("query", "meant"),
-    [("baltlet", "baltled"), ("pazangios inovacyjos", "pazangios inovacijos"), ("baltled", "baltled"),
-     ("balt led", "balt led"), ("qwxkjh", "qwxkjh"), ("frezavymo darbai", "frezavimo darbai")],
-)  # fmt: skip
+    [
+        ("baltlet", "baltled"),
+        ("pazangios inovacyjos", "pazangios inovacijos"),
+        ("baltled", "baltled"),
+        ("balt led", "balt led"),
+        ("qwxkjh", "qwxkjh"),
+        ("frezavymo darbai", "frezavimo darbai"),
+    ],
+)
 def test_unknown_words_are_corrected_to_known_ones(settled, query, meant):
     assert " ".join(Member.objects.corrected(query_words(query))) == meant
 
 
 @pytest.mark.parametrize(
     ("query", "index"),
-    [(Member.objects.search_words(["kalibravimas"]), "member_search"),
-     (Member.objects.filter(offers__overlap=["LED"]), "member_offers"),
-     (Post.objects.search_words(["paroda"]), "post_search")],
+    [
+        (Member.objects.search_words(["kalibravimas"]), "member_search"),
+        (Member.objects.filter(offers__overlap=["LED"]), "member_offers"),
+        (Post.objects.search_words(["paroda"]), "post_search"),
+    ],
     ids=["search", "tags", "news"],
-)  # fmt: skip
+)
 def test_an_index_answers(settled, query, index):
     with connection.cursor() as cursor:
         # So few rows are read faster without; what is estimated of them depends on when autovacuum came by.

@@ -146,9 +146,24 @@ def test_usual_titles_are_known(column, titles):
 
 @pytest.mark.parametrize(
     "text",
-    ["2020-04-27", "2020.04.27", "2020/4/27", "27.04.2020", "27/04/2020", "4/27/2020", "2020 m. balandžio 27 d.", "2020 balandžio 27",
-     "2020-04-27 00:00:00", "nuo 2020-04-27 (protokolas Nr. 3)", "2020m. balandžio 27d.", "20200427", "27 April 2020", "Apr 27th, 2020", "43948"],
-)  # fmt: skip
+    [
+        "2020-04-27",
+        "2020.04.27",
+        "2020/4/27",
+        "27.04.2020",
+        "27/04/2020",
+        "4/27/2020",
+        "2020 m. balandžio 27 d.",
+        "2020 balandžio 27",
+        "2020-04-27 00:00:00",
+        "nuo 2020-04-27 (protokolas Nr. 3)",
+        "2020m. balandžio 27d.",
+        "20200427",
+        "27 April 2020",
+        "Apr 27th, 2020",
+        "43948",
+    ],
+)
 def test_days_are_read_as_people_write_them(text):
     assert possible_days(text) == [date(2020, 4, 27)]
 

@@ -22,9 +22,14 @@ def sent_back(page: Any) -> dict[str, Any]:
     """What the browser would send of a form at the desk as the page shows it."""
     form = page.context["adminform"].form
     found: dict[str, Any] = {}
-    for one in (form, *(part for inline in page.context["inline_admin_formsets"] for part in (
-        inline.formset.management_form, *inline.formset.forms
-    ))):  # fmt: skip
+    for one in (
+        form,
+        *(
+            part
+            for inline in page.context["inline_admin_formsets"]
+            for part in (inline.formset.management_form, *inline.formset.forms)
+        ),
+    ):
         for field in one:
             value = field.value()
             if value not in (None, False, ""):
@@ -57,8 +62,11 @@ def test_another_voter_in_the_place_of_the_last_is_nothing_to_ask_about(desk, fo
     assert voters() == 5
     new = factories.person()
     replaced = {
-        **removed, "representatives-TOTAL_FORMS": 2, "representatives-1-user": new.pk, "representatives-1-role": "voter",
+        **removed,
+        "representatives-TOTAL_FORMS": 2,
+        "representatives-1-user": new.pk,
+        "representatives-1-role": "voter",
         "representatives-1-member": founders[0].pk,
-    }  # fmt: skip
+    }
     assert desk.post(address, replaced).status_code == 302
     assert [role.user for role in founders[0].representatives.all()] == [new]

@@ -87,8 +87,10 @@ def test_neither_the_text_nor_to_whom_somebody_wrote_is_kept_once_it_is_sent(cli
         assert deliver_due() == 3
     assert Content.objects.count() == 0
     assert {mail.subject for mail in OutgoingMail.objects.all()} == {
-        "Žinutė per portalą", "Message through the portal", "Jūsų žinutės kopija"
-    }  # fmt: skip
+        "Žinutė per portalą",
+        "Message through the portal",
+        "Jūsų žinutės kopija",
+    }
     kept = str([*OutgoingMail.objects.values(), *ReceivedMessage.objects.values()])
     assert [word for word in ("Lęšiai", "lęšių") if word in kept] == []
     assert OutgoingMail.objects.get(to="ona@example.org").topic == ""
@@ -249,8 +251,10 @@ def test_who_was_logged_out_while_writing_goes_on_after_the_log_in(client, membe
     page = signed(client, writer).get(WRITE)
     form = page.context["form"]
     assert (page.status_code, form["sender"].value(), "Ar turite lęšių?" in form["text"].value()) == (
-        200, str(sender.pk), True,
-    )  # fmt: skip
+        200,
+        str(sender.pk),
+        True,
+    )
 
 
 def test_what_a_stranger_wrote_is_not_shown_to_who_logs_in_next(client, member, writer):

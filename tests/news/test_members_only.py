@@ -95,10 +95,22 @@ def test_a_stranger_finds_nothing_of_it_before_or_after_it_was_public(desk, alfa
     desk.post(asked.request["PATH_INFO"], filled_in(asked, "title_lt"))
     picture = Picture.objects.get()
     assert traces(post) >= {
-        "/", "/en/news/", "/naujienos/slaptas/", "/naujienos/sena/", "/naujienos/nauja/", "/naujienos/atom.xml", "/sitemap.xml",
-        "/renginiai/", "/renginiai/kalendorius.ics", "/nariai/alfa/", "/paieska/?q=paslaptinkas", "/api/v1/news", picture.file.url,
-        picture.small.url, post.documents.get().get_absolute_url(),
-    }  # fmt: skip
+        "/",
+        "/en/news/",
+        "/naujienos/slaptas/",
+        "/naujienos/sena/",
+        "/naujienos/nauja/",
+        "/naujienos/atom.xml",
+        "/sitemap.xml",
+        "/renginiai/",
+        "/renginiai/kalendorius.ics",
+        "/nariai/alfa/",
+        "/paieska/?q=paslaptinkas",
+        "/api/v1/news",
+        picture.file.url,
+        picture.small.url,
+        post.documents.get().get_absolute_url(),
+    }
     held = Client().get(picture.file.url)
     again = {"If-None-Match": held["ETag"]}
     assert (held["Cache-Control"], Client().get(picture.file.url, headers=again).status_code) == (

@@ -41,8 +41,11 @@ def test_a_subscription_needs_the_click_in_the_mail_and_then_the_button(client):
     client.post(page)
     subscription = Subscription.objects.get()
     assert (subscription.address, subscription.announcement, subscription.wanted, subscription.language) == (
-        "skaitytojas@example.org", "news", True, "lt",
-    )  # fmt: skip
+        "skaitytojas@example.org",
+        "news",
+        True,
+        "lt",
+    )
 
 
 def test_who_subscribes_on_an_english_page_reads_english(client):

@@ -48,8 +48,11 @@ def test_the_doctor_names_wrong_variables_and_goes_on_without_database_and_redis
         **os.environ,
         "DATABASE_URL": f"postgres://portal@127.0.0.1:{free_port()}/portal",
         "REDIS_URL": f"redis://127.0.0.1:{free_port()}",
-        "STORAGE_URL": "/var/files", "MAIL_RATE": "-5", "DEBUG": "maybe", "DEMO": "0",
-    }  # fmt: skip
+        "STORAGE_URL": "/var/files",
+        "MAIL_RATE": "-5",
+        "DEBUG": "maybe",
+        "DEMO": "0",
+    }
     said = subprocess.run(
         [sys.executable, "manage.py", "doctor", "--json"], cwd=ROOT, env=environment, capture_output=True, text=True
     )

@@ -126,6 +126,12 @@ def test_strangers_make_no_new_series(client):
     client.generic("ANYTHING-1", "/")
     client.generic("ANYTHING-2", "/")
     assert "ANYTHING" not in client.get("/metrics").content.decode()
-    assert json.dumps(REGISTRY.get_sample_value(
-        "django_http_responses_total_by_status_view_method_total", {"status": "405", "view": "none", "method": "other"}
-    )) != "null"  # fmt: skip
+    assert (
+        json.dumps(
+            REGISTRY.get_sample_value(
+                "django_http_responses_total_by_status_view_method_total",
+                {"status": "405", "view": "none", "method": "other"},
+            )
+        )
+        != "null"
+    )

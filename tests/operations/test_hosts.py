@@ -34,7 +34,7 @@ from tests.processes import (
     in_procfile,
     s3_bucket,
     smtp_server,
-)  # fmt: skip
+)
 
 PDF = b"%PDF-1.4\n1 0 obj<</Type/Catalog>>endobj\ntrailer<</Root 1 0 R>>\n%%EOF\n"
 ANNOUNCED = 400  # emails that are on their way when a host dies

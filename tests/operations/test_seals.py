@@ -59,19 +59,25 @@ def doctor(capsys, *arguments: str) -> tuple[int, dict[str, dict]]:
     [
         ("UPDATE applications_votehistory SET choice = 'for' WHERE choice = 'against'", [0]),
         ("DELETE FROM applications_recusalhistory", [0]),
-        ("INSERT INTO applications_ballothistory SELECT (jsonb_populate_record(history, '{\"pgh_id\": -1}')).*"
-         " FROM applications_ballothistory history LIMIT 1", [0]),
+        (
+            "INSERT INTO applications_ballothistory SELECT (jsonb_populate_record(history, '{\"pgh_id\": -1}')).*"
+            " FROM applications_ballothistory history LIMIT 1",
+            [0],
+        ),
         ("UPDATE pghistory_context SET metadata = metadata || '{\"user\": 0}' WHERE metadata->>'verb' = 'recuse'", [0]),
         ("UPDATE applications_minutes SET pdf_lt = 'another'", [0]),
         ("UPDATE applications_decisionrule SET quorum_numerator = 0", [0]),
-        ("DELETE FROM applications_applicationhistory WHERE pgh_id = (SELECT max(pgh_id) FROM applications_applicationhistory)", [1]),
+        (
+            "DELETE FROM applications_applicationhistory WHERE pgh_id = (SELECT max(pgh_id) FROM applications_applicationhistory)",
+            [1],
+        ),
         ("UPDATE operations_seal SET covers = '{}' WHERE id = (SELECT max(id) FROM operations_seal)", [1]),
         ("DELETE FROM operations_seal WHERE id = (SELECT min(id) FROM operations_seal)", [1]),
         # What is no change of the record: a column that a later version brings, and all that goes on
         ("ALTER TABLE applications_votehistory ADD COLUMN added text NOT NULL DEFAULT 'later'", []),
         ("UPDATE members_user SET is_staff = true", []),
     ],
-)  # fmt: skip
+)
 def test_every_later_change_breaks_its_own_seal(records, change, broken):
     made = list(Seal.objects.order_by("pk"))
     assert seals.broken() == []

@@ -60,8 +60,9 @@ def test_load_balancers_need_not_queue_and_all_processes_are_counted_and_logged_
     lines = [json.loads(line) for line in log.read_text().splitlines()]  # gunicorn's own among them
     first, second = ([line for line in lines if path in line["message"]] for path in ("/nera-1/", "/nera-2/"))
     assert {(line["logger"], line["request_id"]) for line in first} == {
-        ("django.request", "of-the-proxy.1"), ("gunicorn.access", "of-the-proxy.1"),
-    }  # fmt: skip
+        ("django.request", "of-the-proxy.1"),
+        ("gunicorn.access", "of-the-proxy.1"),
+    }
     assert first[-1]["message"].startswith('203.0.113.7 "GET /nera-1/ HTTP/1.1" 404 ')
     [request_id] = {line["request_id"] for line in second}
     assert len(request_id) == 32

@@ -41,8 +41,10 @@ def sql(statement: str):
 
 def copy_in():
     with connection.cursor() as cursor:
-        cursor.copy_expert("COPY members_area (slug, name_lt, name_en, description_lt, description_en, position) FROM STDIN",
-                           io.StringIO("nauja\tNauja\tNew\t\t\t9\n"))  # fmt: skip
+        cursor.copy_expert(
+            "COPY members_area (slug, name_lt, name_en, description_lt, description_en, position) FROM STDIN",
+            io.StringIO("nauja\tNauja\tNew\t\t\t9\n"),
+        )
 
 
 def roll_back_a_part():
@@ -153,8 +155,11 @@ def test_changes_at_once_neither_wait_nor_hide_one_another(alfa):
     try:
         for number, other in enumerate(others):
             with other.cursor() as cursor:
-                cursor.execute("UPDATE members_area SET position = position + 1 WHERE id = (SELECT id FROM members_area"
-                               " ORDER BY slug OFFSET %s LIMIT 1)", [number])  # fmt: skip
+                cursor.execute(
+                    "UPDATE members_area SET position = position + 1 WHERE id = (SELECT id FROM members_area"
+                    " ORDER BY slug OFFSET %s LIMIT 1)",
+                    [number],
+                )
         seen = [read()]
         for number in (1, 2, 0):
             others[number].commit()
@@ -255,13 +260,33 @@ def test_every_table_that_a_public_page_reads_is_watched(client, founders, coord
     member.save()
     post = required(Post.objects.first())
     paths = [
-        "/", "/apie/", "/kaip-prisijungti/", "/nariai/", "/nariai/?q=narys&offers=led&county=LT-MR&area=bendradarbiavimas",
-        "/nariai/?view=map", "/nariai/?view=matches", member.get_absolute_url(), "/en/members/",
-        f"/en/members/{member.slug}/", "/naujienos/", post.get_absolute_url(), "/naujienos/atom.xml", "/sitemap.xml",
-        "/api/v1/members", "/api/v1/news", f"/api/v1/members/{member.slug}", "/paieska/?q=narys", "/atviri-duomenys/",
-        "/itraukti/", "/itraukti/siena/", "/asmens-duomenys/", factories.event(places=5).get_absolute_url(), "/renginiai/",
-        "/renginiai/kalendorius.ics", "/api/v1/events",
-    ]  # fmt: skip
+        "/",
+        "/apie/",
+        "/kaip-prisijungti/",
+        "/nariai/",
+        "/nariai/?q=narys&offers=led&county=LT-MR&area=bendradarbiavimas",
+        "/nariai/?view=map",
+        "/nariai/?view=matches",
+        member.get_absolute_url(),
+        "/en/members/",
+        f"/en/members/{member.slug}/",
+        "/naujienos/",
+        post.get_absolute_url(),
+        "/naujienos/atom.xml",
+        "/sitemap.xml",
+        "/api/v1/members",
+        "/api/v1/news",
+        f"/api/v1/members/{member.slug}",
+        "/paieska/?q=narys",
+        "/atviri-duomenys/",
+        "/itraukti/",
+        "/itraukti/siena/",
+        "/asmens-duomenys/",
+        factories.event(places=5).get_absolute_url(),
+        "/renginiai/",
+        "/renginiai/kalendorius.ics",
+        "/api/v1/events",
+    ]
     with CaptureQueriesContext(connection) as queries:
         assert [client.get(path).status_code for path in paths] == [200] * len(paths)
     asked = " ".join(query["sql"] for query in queries)

@@ -34,14 +34,43 @@ set_wait_callback(None)  # the web server's timeout, which `wsgi` has set, is no
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping")]
 
 PAGES = [
-    "/", "/en/", "/apie/", "/en/about/", "/kaip-prisijungti/", "/en/how-to-join/", "/nariai/", "/en/members/",
-    "/nariai/?sort=joined", "/nariai/?kind=company&kind=other", "/nariai/?offers=LED&q=", "/nariai/?view=map",
-    "/en/members/?view=matches", "/nariai/?page=7", "/nariai/alfa/", "/en/members/alfa/", "/naujienos/", "/en/news/",
-    "/naujienos/pirma/", "/en/news/pirma/", "/naujienos/atom.xml", "/en/news/atom.xml", "/sitemap.xml",
-    "/api/v1/members", "/api/v1/members?lang=en&kind=company", "/api/v1/members/alfa", "/api/v1/news",
-    "/api/v1/openapi.json", "/atviri-duomenys/", "/en/open-data/", "/itraukti/", "/en/embed/", "/itraukti/siena/",
-    "/en/embed/wall/?founders=1", "/asmens-duomenys/", "/en/personal-data/",
-]  # fmt: skip
+    "/",
+    "/en/",
+    "/apie/",
+    "/en/about/",
+    "/kaip-prisijungti/",
+    "/en/how-to-join/",
+    "/nariai/",
+    "/en/members/",
+    "/nariai/?sort=joined",
+    "/nariai/?kind=company&kind=other",
+    "/nariai/?offers=LED&q=",
+    "/nariai/?view=map",
+    "/en/members/?view=matches",
+    "/nariai/?page=7",
+    "/nariai/alfa/",
+    "/en/members/alfa/",
+    "/naujienos/",
+    "/en/news/",
+    "/naujienos/pirma/",
+    "/en/news/pirma/",
+    "/naujienos/atom.xml",
+    "/en/news/atom.xml",
+    "/sitemap.xml",
+    "/api/v1/members",
+    "/api/v1/members?lang=en&kind=company",
+    "/api/v1/members/alfa",
+    "/api/v1/news",
+    "/api/v1/openapi.json",
+    "/atviri-duomenys/",
+    "/en/open-data/",
+    "/itraukti/",
+    "/en/embed/",
+    "/itraukti/siena/",
+    "/en/embed/wall/?founders=1",
+    "/asmens-duomenys/",
+    "/en/personal-data/",
+]
 
 
 @pytest.fixture
@@ -127,8 +156,17 @@ CHANGES = {
     ),
     "a post": (
         lambda: Post.objects.update(title_lt="Antras pavadinimas"),
-        ["/", "/en/", "/nariai/alfa/", "/naujienos/", "/en/news/", "/naujienos/pirma/", "/naujienos/atom.xml",
-         "/en/news/atom.xml", "/api/v1/news"],
+        [
+            "/",
+            "/en/",
+            "/nariai/alfa/",
+            "/naujienos/",
+            "/en/news/",
+            "/naujienos/pirma/",
+            "/naujienos/atom.xml",
+            "/en/news/atom.xml",
+            "/api/v1/news",
+        ],
         "Antras pavadinimas",
     ),
     "the decision rule": (
@@ -141,7 +179,7 @@ CHANGES = {
         ["/atviri-duomenys/", "/en/open-data/", "/api/v1/openapi.json"],
         "CC0 1.0",
     ),
-}  # fmt: skip
+}
 
 
 @pytest.mark.parametrize(("change", "paths", "words"), CHANGES.values(), ids=CHANGES)
@@ -156,8 +194,18 @@ def test_a_change_is_seen_within_a_second_wherever_it_shows(change, paths, words
 
 def test_an_admission_is_seen_in_both_languages_in_lists_feeds_api_and_counters(alfa, founders, coordinator, applicant):
     approved = factories.approved(applicant, coordinator, founders, name="Naujoka")
-    listing = ["/", "/en/", "/nariai/", "/en/members/", "/naujienos/", "/en/news/", "/naujienos/atom.xml",
-            "/en/news/atom.xml", "/api/v1/members", "/api/v1/news"]  # fmt: skip
+    listing = [
+        "/",
+        "/en/",
+        "/nariai/",
+        "/en/members/",
+        "/naujienos/",
+        "/en/news/",
+        "/naujienos/atom.xml",
+        "/en/news/atom.xml",
+        "/api/v1/members",
+        "/api/v1/news",
+    ]
     counted = {"/nariai/": "7 nariai", "/api/v1/members": '"count": 7'}
     for _round in range(2):
         assert [path for path in listing if "Naujoka" in text(path)] == []
@@ -277,9 +325,18 @@ def test_a_foreign_cookie_changes_nothing(alfa):
 
 @pytest.mark.parametrize(
     "path",
-    ["/nariai/?utm_source=x", "/nariai/?kind=company&x=1", "/nariai/?q=alfa", "/nariai/?offers=" + "a" * 600,
-     "/paieska/?q=alfa", "/naujienos/?page=1&q=%00", "/paskyra/login/", "/naujienos/prenumerata/", "/healthz"],
-)  # fmt: skip
+    [
+        "/nariai/?utm_source=x",
+        "/nariai/?kind=company&x=1",
+        "/nariai/?q=alfa",
+        "/nariai/?offers=" + "a" * 600,
+        "/paieska/?q=alfa",
+        "/naujienos/?page=1&q=%00",
+        "/paskyra/login/",
+        "/naujienos/prenumerata/",
+        "/healthz",
+    ],
+)
 def test_what_is_not_named_is_not_kept(path, alfa):
     for _round in range(2):
         Client().get(path)
@@ -299,11 +356,25 @@ def test_the_public_pages_are_these_and_no_others():
     }
     filters = {"q", "sort", "view", "page", "area", "kind", "role", "county", "municipality", "offers", "seeks"}
     assert named == {
-        "home": set(), "about": set(), "how-to-join": set(), "sitemap": set(), "sitemap-file": set(), "open-data": set(), "embed": set(),
-        "personal-data": set(), "mark": set(), "icon": set(),
-        "embed-wall": {"founders"}, "members:list": filters, "members:detail": set(), "news:list": {"page"},
-        "news:detail": set(), "news:feed": set(), "events:list": {"page"}, "events:calendar": set(),
-    }  # fmt: skip
+        "home": set(),
+        "about": set(),
+        "how-to-join": set(),
+        "sitemap": set(),
+        "sitemap-file": set(),
+        "open-data": set(),
+        "embed": set(),
+        "personal-data": set(),
+        "mark": set(),
+        "icon": set(),
+        "embed-wall": {"founders"},
+        "members:list": filters,
+        "members:detail": set(),
+        "news:list": {"page"},
+        "news:detail": set(),
+        "news:feed": set(),
+        "events:list": {"page"},
+        "events:calendar": set(),
+    }
 
 
 def test_the_languages_do_not_mix(alfa):
@@ -361,9 +432,18 @@ def test_head_says_what_get_would(alfa):
 
 @pytest.mark.parametrize(
     ("accepted", "encoding"),
-    [("br, gzip", "br"), ("gzip, deflate, br;q=1.0", "br"), ("gzip;q=0.5", "gzip"), ("br;q=0, gzip", "gzip"),
-     ("br;q=0.0,gzip;q=0", ""), ("identity", ""), ("", ""), ("*", ""), ("deflate", "")],
-)  # fmt: skip
+    [
+        ("br, gzip", "br"),
+        ("gzip, deflate, br;q=1.0", "br"),
+        ("gzip;q=0.5", "gzip"),
+        ("br;q=0, gzip", "gzip"),
+        ("br;q=0.0,gzip;q=0", ""),
+        ("identity", ""),
+        ("", ""),
+        ("*", ""),
+        ("deflate", ""),
+    ],
+)
 def test_pages_are_compressed_as_the_client_wants(accepted, encoding, alfa):
     plain = text("/nariai/")
     unpack = {"br": brotli.decompress, "gzip": gzip.decompress, "": bytes}[encoding]

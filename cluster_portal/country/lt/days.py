@@ -8,9 +8,19 @@ from cluster_portal.base.text.cleaning import bare
 
 # How the months begin, in Lithuanian and in English.
 MONTHS = (
-    ("saus", "jan"), ("vas", "feb"), ("kov", "mar"), ("bal", "apr"), ("geg", "may"), ("birz", "jun"),
-    ("liep", "jul"), ("rugp", "aug"), ("rugs", "sep"), ("spal", "oct"), ("lapk", "nov"), ("gruo", "dec"),
-)  # fmt: skip
+    ("saus", "jan"),
+    ("vas", "feb"),
+    ("kov", "mar"),
+    ("bal", "apr"),
+    ("geg", "may"),
+    ("birz", "jun"),
+    ("liep", "jul"),
+    ("rugp", "aug"),
+    ("rugs", "sep"),
+    ("spal", "oct"),
+    ("lapk", "nov"),
+    ("gruo", "dec"),
+)
 # What people add: "nuo 2021-03-05", "2021-03-05 (protokolas Nr. 3)".
 BESIDE = re.compile(r"^(nuo|from|since) |\(.*\)$")
 HOUR = re.compile(r"[ t,]+[0-9]{1,2}:[0-9]{2}.*$")

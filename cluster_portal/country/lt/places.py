@@ -22,9 +22,13 @@ CITY, DISTRICT = "city", "district"
 POSTCODE, PARTS = re.compile(r"\b(LT-?)?[0-9]{5}\b", re.IGNORECASE), re.compile("[,;()]")
 # Towns that are not called as their municipality is.
 SEATS = {
-    "gargzdai": ("klaipeda", DISTRICT), "kursenai": ("siauliai", DISTRICT), "garliava": ("kaunas", DISTRICT), "nida": ("neringa", ""),
-    "naujoji akmene": ("akmene", ""), "n akmene": ("akmene", ""),
-}  # fmt: skip
+    "gargzdai": ("klaipeda", DISTRICT),
+    "kursenai": ("siauliai", DISTRICT),
+    "garliava": ("kaunas", DISTRICT),
+    "nida": ("neringa", ""),
+    "naujoji akmene": ("akmene", ""),
+    "n akmene": ("akmene", ""),
+}
 KINDS = dict.fromkeys(("miestas", "miesto", "m", CITY), CITY)
 KINDS |= dict.fromkeys(("rajonas", "rajono", "raj", "r", DISTRICT), DISTRICT)
 

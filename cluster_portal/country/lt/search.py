@@ -25,11 +25,43 @@ QUERY_WORDS = 8
 # Legal forms and small words stand in some names and not in others; they decide nothing unless they are all there is.
 SMALL_WORDS = frozenset(
     (
-        "uab", "ab", "mb", "všį", "vsi", "vši", "iį", "ii", "vį", "bį", "žūb", "kb", "tūb", "kūb", "ltd", "llc",
-        "ir", "bei", "arba", "su", "iš", "į", "prie", "the", "and", "of", "for", "in", "a",
-        "www", "http", "https", "lt", "eu", "com",
+        "uab",
+        "ab",
+        "mb",
+        "všį",
+        "vsi",
+        "vši",
+        "iį",
+        "ii",
+        "vį",
+        "bį",
+        "žūb",
+        "kb",
+        "tūb",
+        "kūb",
+        "ltd",
+        "llc",
+        "ir",
+        "bei",
+        "arba",
+        "su",
+        "iš",
+        "į",
+        "prie",
+        "the",
+        "and",
+        "of",
+        "for",
+        "in",
+        "a",
+        "www",
+        "http",
+        "https",
+        "lt",
+        "eu",
+        "com",
     )
-)  # fmt: skip
+)
 # A whole company code (nine digits, once seven) or VAT code.
 CODE = re.compile(r"[0-9]{7}|[0-9]{9}|lt[0-9]{9}|lt[0-9]{12}")
 # How the stems of nouns and adjectives end that are made from verbs and nouns: "suvirinimas", "frezavimas", "dažymas", "plieninis".

@@ -14,19 +14,40 @@ from cluster_portal.operations.checks.finding import Finding, State, fault
 Check = Callable[[], Finding]
 
 CHECKS: list[Check] = [
-    configuration.environment, configuration.purpose, configuration.deployment, configuration.disk,
-    services.redis, services.mail_server, services.bucket, services.certificate,
-]  # fmt: skip
+    configuration.environment,
+    configuration.purpose,
+    configuration.deployment,
+    configuration.disk,
+    services.redis,
+    services.mail_server,
+    services.bucket,
+    services.certificate,
+]
 # Those that ask the database: without an answer none of them is waited for.
 OF_DATABASE: list[Check] = [
-    database.clock, database.connections, database.migrations, work.restored, work.beat, work.worker, work.mail,
+    database.clock,
+    database.connections,
+    database.migrations,
+    work.restored,
+    work.beat,
+    work.worker,
+    work.mail,
     work.backup,
-    record.roles, record.guards, record.record, record.erasing,
-]  # fmt: skip
+    record.roles,
+    record.guards,
+    record.record,
+    record.erasing,
+]
 # These must be quick.
 WATCHED: list[Check] = [
-    configuration.disk, services.redis, work.restored, work.beat, work.worker, work.mail, work.backup,
-]  # fmt: skip
+    configuration.disk,
+    services.redis,
+    work.restored,
+    work.beat,
+    work.worker,
+    work.mail,
+    work.backup,
+]
 
 
 def findings(checks: Iterable[Check]) -> Iterator[Finding]:

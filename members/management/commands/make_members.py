@@ -14,27 +14,55 @@ from cluster_portal.country.lt.codes import check_digit
 from members.models import Area, Kind, Member, MemberAddress, Municipality, Tag
 
 PLACES = [
-    "Kauno", "Vilniaus", "Klaipėdos", "Šiaulių", "Panevėžio", "Alytaus", "Utenos",
-    "Telšių", "Tauragės", "Marijampolės", "Baltijos", "Nemuno", "Neries",
-]  # fmt: skip
+    "Kauno",
+    "Vilniaus",
+    "Klaipėdos",
+    "Šiaulių",
+    "Panevėžio",
+    "Alytaus",
+    "Utenos",
+    "Telšių",
+    "Tauragės",
+    "Marijampolės",
+    "Baltijos",
+    "Nemuno",
+    "Neries",
+]
 ROOTS = [
-    "Žalgiris", "Ąžuolas", "Šilas", "Vėtra", "Gintaras", "Aušra", "Žaibas", "Perkūnas",
-    "Eglė", "Lūšis", "Čiobrelis", "Ūla", "Sėkmė", "Ėriukas", "Granitas",
-]  # fmt: skip
+    "Žalgiris",
+    "Ąžuolas",
+    "Šilas",
+    "Vėtra",
+    "Gintaras",
+    "Aušra",
+    "Žaibas",
+    "Perkūnas",
+    "Eglė",
+    "Lūšis",
+    "Čiobrelis",
+    "Ūla",
+    "Sėkmė",
+    "Ėriukas",
+    "Granitas",
+]
 # A word of the name, and what such organisations offer and look for, in both languages
 TRADES = [
-    ("metalas", "metalo apdirbimas", "metalworking"), ("plastikas", "plastiko liejimas", "plastic moulding"),
+    ("metalas", "metalo apdirbimas", "metalworking"),
+    ("plastikas", "plastiko liejimas", "plastic moulding"),
     ("mediena", "medienos gaminiai", "wood products"),
     ("elektronika", "elektronikos surinkimas", "electronics assembly"),
-    ("robotika", "robotų diegimas", "robot integration"), ("optika", "tikslioji optika", "precision optics"),
-    ("maistas", "maisto gamyba", "food production"), ("chemija", "pramoninė chemija", "industrial chemicals"),
+    ("robotika", "robotų diegimas", "robot integration"),
+    ("optika", "tikslioji optika", "precision optics"),
+    ("maistas", "maisto gamyba", "food production"),
+    ("chemija", "pramoninė chemija", "industrial chemicals"),
     ("tekstilė", "techninė tekstilė", "technical textiles"),
     ("pakuotė", "pakuočių gamyba", "packaging production"),
     ("automatika", "linijų automatizavimas", "line automation"),
     ("staklės", "staklių priežiūra", "machine tool maintenance"),
-    ("lazeriai", "lazerinis pjovimas", "laser cutting"), ("baldai", "baldų gamyba", "furniture production"),
+    ("lazeriai", "lazerinis pjovimas", "laser cutting"),
+    ("baldai", "baldų gamyba", "furniture production"),
     ("matavimai", "matavimo paslaugos", "measurement services"),
-]  # fmt: skip
+]
 BATCH = 1000  # rows that one statement writes
 
 

@@ -51,8 +51,12 @@ def test_a_fault_is_named_at_its_field(desk, changes, field):
 
 @pytest.mark.parametrize(
     ("offers", "ticked", "expected"),
-    [("PJOVIMAS", {}, ["alfa"]), ("pjovimas", {"to_members": "on"}, ["alfa", "beta", "gama"]), ("", {}, ["alfa", "beta", "gama"])],
-)  # fmt: skip
+    [
+        ("PJOVIMAS", {}, ["alfa"]),
+        ("pjovimas", {"to_members": "on"}, ["alfa", "beta", "gama"]),
+        ("", {}, ["alfa", "beta", "gama"]),
+    ],
+)
 def test_it_is_emailed_to_matching_members_or_to_all(desk, offers, ticked, expected):
     call = factories.call(status="draft")
     edit(desk, call, offers=offers)

@@ -227,8 +227,10 @@ def test_registrations_are_in_ones_download_and_erasing_passes_the_places_on(cli
     assert "Žilvinas" in str(downloaded(client)[0])
     anonymise(ona)
     assert list(event.registrations.values_list("name", "email", "status")) == [
-        ("Žilvinas", "", "coming"), ("", "", "cancelled"), ("Jonas", "jonas@example.org", "coming"),
-    ]  # fmt: skip
+        ("Žilvinas", "", "coming"),
+        ("", "", "cancelled"),
+        ("Jonas", "jonas@example.org", "coming"),
+    ]
 
 
 def test_a_guest_without_an_account_is_forgotten_by_the_command(event):

@@ -52,11 +52,22 @@ def test_programs_are_told_when_and_where(client, settings):
     url = f"{settings.SITE_URL}/en/news/mokymai/"
     assert client.get("/api/v1/events?lang=en").json()["results"] == [
         {
-            "slug": "mokymai", "title": "Training", "summary": "", "language": "en", "starts_at": "2027-05-14T07:00:00Z",
-            "ends_at": "2027-05-14T10:00:00Z", "venue": "Kaunas", "is_online": True, "places": 20, "last_day": None,
-            "admits_guests": True, "is_open": True, "is_cancelled": False, "url": url,
+            "slug": "mokymai",
+            "title": "Training",
+            "summary": "",
+            "language": "en",
+            "starts_at": "2027-05-14T07:00:00Z",
+            "ends_at": "2027-05-14T10:00:00Z",
+            "venue": "Kaunas",
+            "is_online": True,
+            "places": 20,
+            "last_day": None,
+            "admits_guests": True,
+            "is_open": True,
+            "is_cancelled": False,
+            "url": url,
         }
-    ]  # fmt: skip
+    ]
     (data,) = re.findall(r'ld\+json">(.*?)</script>', client.get("/en/news/mokymai/").text)
     (event,) = [thing for thing in json.loads(data)["@graph"] if thing["@type"] == "Event"]
     assert (event["startDate"], event["eventStatus"]) == (
@@ -101,8 +112,9 @@ def test_a_guest_is_registered_only_by_the_button_behind_the_emailed_link():
     }
     assert "Registracija patvirtinta" in guest.post(page.request["PATH_INFO"], typed, follow=True).text
     assert [(row.name, row.email, row.organisation) for row in event.registrations.all()] == [
-        ("Ona", "ona@example.org", "Kolegija"), ("Jonas", "ona@example.org", "Kolegija"),
-    ]  # fmt: skip
+        ("Ona", "ona@example.org", "Kolegija"),
+        ("Jonas", "ona@example.org", "Kolegija"),
+    ]
 
 
 def test_a_guests_second_link_offers_the_second_name_until_it_is_registered(client):

@@ -122,8 +122,11 @@ def test_members_are_known_by_their_peoples_addresses_and_never_by_what_a_guest_
         register(event, who)
     registering.register(event, Respondent("svecias@example.org"), ["Rūta"], "lt", "Alfa")
     assert [(row.member, row.organisation) for row in event.registrations.all()] == [
-        (alfa, ""), (beta, ""), (None, ""), (None, "Alfa"),
-    ]  # fmt: skip
+        (alfa, ""),
+        (beta, ""),
+        (None, ""),
+        (None, "Alfa"),
+    ]
 
 
 def test_a_place_is_passed_on_after_the_last_day_but_never_after_the_start(clock, desk):
@@ -223,8 +226,10 @@ def test_registrations_follow_their_person_to_a_new_address():
     register(event, "jonas")
     move_along("Ona@example.org", "nauja@example.org")
     assert list(event.registrations.coming().values_list("name", "email")) == [
-        ("Kolegė", "nauja@example.org"), ("Ona", "nauja@example.org"), ("Jonas", "jonas@example.org"),
-    ]  # fmt: skip
+        ("Kolegė", "nauja@example.org"),
+        ("Ona", "nauja@example.org"),
+        ("Jonas", "jonas@example.org"),
+    ]
 
 
 def test_cancelling_the_event_tells_all_and_stops_the_invitations_that_have_not_left():
