@@ -1,7 +1,8 @@
 """Counting the founders' votes. Pure: everything goes in as arguments, nothing is read or written.
 
-What was recorded from paper or a meeting, a vote or a recusal, counts, but its founder may still object to it; so, for the question
-whether a missing vote can change the outcome, it is as open as one. What founders have said themselves is taken as it stands.
+What was recorded from paper or a meeting, a vote or a recusal, counts, but its founder may still object to it; so, for
+the question whether a missing vote can change the outcome, it is as open as one. What founders have said themselves is
+taken as it stands.
 """
 
 from collections import Counter
@@ -33,7 +34,9 @@ ALL = Fraction(1)
 
 @dataclass(frozen=True)
 class Tally:
-    """The state of a ballot, in numbers of founders; `outcome` is OPEN while the missing votes could still change it."""
+    """The state of a ballot, in numbers of founders; `outcome` is OPEN while the missing votes could still
+    change it.
+    """
 
     founders: int
     recused: int
@@ -67,14 +70,18 @@ class Tally:
 
 
 def votes_needed(entitled: int, share: Fraction) -> int:
-    """How many votes a share of the entitled founders is, that of the quorum or of the threshold: rounded up, and at least one."""
+    """How many votes a share of the entitled founders is, that of the quorum or of the threshold: rounded up, and at
+    least one.
+    """
     return max(1, -(-entitled * share.numerator // share.denominator))
 
 
 def result(
     entitled: int, for_: int, against: int, abstain: int, quorum: Fraction, threshold: str, share: Fraction = ALL
 ) -> Result:
-    """The outcome of a ballot closed with these votes; a tie rejects. `share` is that of the threshold SHARE_OF_ENTITLED."""
+    """The outcome of a ballot closed with these votes; a tie rejects. `share` is that of the threshold
+    SHARE_OF_ENTITLED.
+    """
     if for_ + against + abstain < votes_needed(entitled, quorum):
         return Result.INQUORATE
     passed = {
@@ -96,13 +103,13 @@ def count(
     recused: int = 0,
     recorded: Sequence[str] = (),
 ) -> Tally:
-    """Count the ballot of `founders`, of which `recused` stepped aside: `choices` are the votes that founders cast themselves,
-    `recorded` what the coordinator recorded for others ("recused" as well).
+    """Count the ballot of `founders`, of which `recused` stepped aside: `choices` are the votes that founders cast
+    themselves, `recorded` what the coordinator recorded for others ("recused" as well).
     """
     entitled, said = founders - recused, Counter(choices)
-    # Three ways to go on show every end there is: nobody votes, all that are open vote for, all vote against. Whatever else
-    # they do, abstaining and recusing themselves included: if that approves, all voting for does; if it rejects, all voting
-    # against does; and if it leaves no quorum, silence does.
+    # Three ways to go on show every end there is: nobody votes, all that are open vote for, all vote against. Whatever
+    # else they do, abstaining and recusing themselves included: if that approves, all voting for does; if it rejects,
+    # all voting against does; and if it leaves no quorum, silence does.
     open_ = entitled - len(choices)
     possible = {
         result(entitled, said["for"] + f, said["against"] + a, said["abstain"], quorum, threshold, share)

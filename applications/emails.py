@@ -1,5 +1,5 @@
-"""Who gets the emails about an application; what each says is in `mail_kinds.py` and `templates/applications/emails/`. They are
-queued in the transaction that causes them, mostly by a verb of `workflow/`.
+"""Who gets the emails about an application; what each says is in `mail_kinds.py` and `templates/applications/emails/`.
+They are queued in the transaction that causes them, mostly by a verb of `workflow/`.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -85,8 +85,8 @@ def call_to_vote(
     after: datetime | None = None,
     **about: Any,
 ) -> None:
-    """To those voters of the founders (`among` them) who may vote by now, each with a link of their own that votes without a
-    password: nobody else reads it, the coordinator's staff included. `after`: see `VoteLink.make`.
+    """To those voters of the founders (`among` them) who may vote by now, each with a link of their own that votes
+    without a password: nobody else reads it, the coordinator's staff included. `after`: see `VoteLink.make`.
     """
     ballot, roles = application.ballot, voters(founders).filter(among or Q()).exclude(votes_from__gt=timezone.now())
     called = [
@@ -114,11 +114,11 @@ def member_admitted(
     words: Mapping[str, Words] | None = None,
     put: Callable[..., None] = queue_mails,
 ) -> None:
-    """A welcome to the applicant; the announcement to the contact person and every representative, in `words` (by language)
-    where the coordinator wrote some for this admission.
+    """A welcome to the applicant; the announcement to the contact person and every representative, in `words` (by
+    language) where the coordinator wrote some for this admission.
 
-    The key is the post's: whoever hears of it here gets no second email as a subscriber of the news. `put` takes the emails:
-    the outbox, or a `MailPreview`, for which neither `member` nor `post` need be saved.
+    The key is the post's: whoever hears of it here gets no second email as a subscriber of the news. `put` takes the
+    emails: the outbox, or a `MailPreview`, for which neither `member` nor `post` need be saved.
     """
     welcomed, *others = admission_recipients(application)
     about = {"post": post, "member": member}
@@ -152,8 +152,8 @@ def recipient(user: User, **alone: Any) -> Recipient:
 
 
 def applicant(application: Application) -> list[Recipient]:
-    """The applicant, and the contact person, who is told only once the coordinator has dealt with the application: it may be a
-    stranger.
+    """The applicant, and the contact person, who is told only once the coordinator has dealt with the application: it
+    may be a stranger.
     """
     person = recipient(application.applicant)
     contact = Recipient(application.contact_email, person.language, application.contact_name)

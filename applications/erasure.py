@@ -13,8 +13,8 @@ from members.privacy.erasure import ErasureHook
 from members.privacy.tables import BY_NUMBER, Excerpt, Kept, addressed, invited
 
 EFFECT = _(
-    "Drafts and the contact data in applications are erased; what was submitted, votes and history stay on record, and the name in "
-    "the minutes of decisions."
+    "Drafts and the contact data in applications are erased; what was submitted, votes and history stay on record, and"
+    " the name in the minutes of decisions."
 )
 
 
@@ -34,7 +34,9 @@ def obstacle(user: User) -> str:
 
 
 def erase(user: User) -> None:
-    """Applications that were never submitted are the person's own and go with their files; the others lose the contacts."""
+    """Applications that were never submitted are the person's own and go with their files; the others lose the
+    contacts.
+    """
     user.applications.filter(submitted_at=None).delete()
     user.applications.update(**NO_CONTACT)
 
@@ -60,8 +62,8 @@ AS_TOLD = {
     "told_reason": Case(When(UNTOLD, then=Value("")), default=F("rejection_reason"), output_field=TextField()),
 }
 ORGANISATION = (
-    "name legal_name kind company_code vat_code municipality__name_lt address website summary_lt summary_en description_lt "
-    "description_en offers seeks motivation created_at submitted_at public_status told_on told_reason"
+    "name legal_name kind company_code vat_code municipality__name_lt address website summary_lt summary_en"
+    " description_lt description_en offers seeks motivation created_at submitted_at public_status told_on told_reason"
 )
 TABLES = [
     Kept(
@@ -87,7 +89,9 @@ TABLES = [
         _("Files that you attached"),
         "application__name name size uploaded_at",
         "application__applicant",
-        stays="They go with a draft; others are part of what was decided on, for as long as the rule for old files says.",
+        stays=(
+            "They go with a draft; others are part of what was decided on, for as long as the rule for old files says."
+        ),
     ),
     Kept(
         "submitted_versions",

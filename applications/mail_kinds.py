@@ -43,7 +43,9 @@ def day(name: str, meaning, path: str) -> Placeholder:
 
 
 def link(name: str, meaning, address: Callable[[Context], str], *, required: bool = False) -> Placeholder:
-    """The page at the address; none where that is empty. It is asked for as the email is written, and so in its language."""
+    """The page at the address; none where that is empty. It is asked for as the email is written, and so in its
+    language.
+    """
 
     def absolute(context: Context) -> str:
         path = address(context)

@@ -1,7 +1,8 @@
 """The minutes of a decision: numbered, in both languages, proved by checksums.
 
-The content is gathered once, at the closing, and kept as data beside the PDFs: ISO moments, codes and names, no words of either
-language. `words_of` puts it into words, that of older versions too, and `templates/applications/minutes.typ` sets them.
+The content is gathered once, at the closing, and kept as data beside the PDFs: ISO moments, codes and names, no words
+of either language. `words_of` puts it into words, that of older versions too, and `templates/applications/minutes.typ`
+sets them.
 """
 
 import hashlib
@@ -31,7 +32,9 @@ LAYOUT = Path(settings.BASE_DIR, "templates", "applications", "minutes.typ")
 
 
 def issue(application: Application, ballot: Ballot) -> Minutes:
-    """The minutes of the ballot that was just closed, in the closing's transaction, numbered in the year of its closing in Vilnius."""
+    """The minutes of the ballot that was just closed, in the closing's transaction, numbered in the year of its closing
+    in Vilnius.
+    """
     closed_at = required(ballot.closed_at)
     year = timezone.localtime(closed_at, timezone.get_default_timezone()).year
     number = {"year": year, "sequence": next_number(Minutes, "sequence", year=year), "round": ballot.round}
@@ -40,7 +43,9 @@ def issue(application: Application, ballot: Ballot) -> Minutes:
 
 
 def issue_admission(application: Application) -> Minutes:
-    """A second edition of the decision's minutes, which adds the admission: all else stays, whatever has changed in the register."""
+    """A second edition of the decision's minutes, which adds the admission: all else stays, whatever has changed in the
+    register.
+    """
     minutes, member = required(application.minutes.filter(edition=1).last()), required(application.member)
     admission = {"member": member.number, "on": required(member.joined_on).isoformat()}
     if application.outside_decision:
@@ -111,8 +116,8 @@ def place(municipality: Municipality | None) -> dict[str, str] | None:
 
 
 def course_of(ballot: Ballot) -> list[dict[str, Any]]:
-    """What happened between the opening and the present closing: earlier closings and new deadlines. Others, as reminders, leave
-    rows as well.
+    """What happened between the opening and the present closing: earlier closings and new deadlines. Others, as
+    reminders, leave rows as well.
     """
     events: list[dict[str, Any]] = []
     for row in ballot.history.select_related("pgh_context").order_by("pgh_id"):
@@ -132,8 +137,8 @@ def course_of(ballot: Ballot) -> list[dict[str, Any]]:
 
 
 def voters_of(ballot: Ballot) -> list[dict[str, Any]]:
-    """Who was appointed to vote for an entitled founder, or removed, while the ballot was under way; the voters with whom the
-    portal began were not appointed.
+    """Who was appointed to vote for an entitled founder, or removed, while the ballot was under way; the voters with
+    whom the portal began were not appointed.
     """
     changes = VoterEvent.objects.filter(
         member__in=ballot.entitled.all(), pgh_created_at__range=(ballot.opened_at, ballot.closed_at)

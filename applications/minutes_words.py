@@ -46,7 +46,8 @@ def words_of(minutes: Minutes, language: str) -> dict[str, Any]:
         settable_words = printable(words)
         if MARK in json.dumps(settable_words, ensure_ascii=False):
             about_mark = _(
-                "The sign %(mark)s stands for a character that this document’s font lacks; the portal keeps the original."
+                "The sign %(mark)s stands for a character that this document’s font lacks; the portal keeps the"
+                " original."
             )
             settable_words["sections"][-1]["sentences"].append(about_mark % {"mark": MARK})
         return settable_words

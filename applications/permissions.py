@@ -10,7 +10,9 @@ from members.permissions import founder_of
 
 
 def may_edit(user: User | AnonymousUser, application: Application) -> bool:
-    """The applicant and the colleagues who fill it in, while the application is a draft or was asked to be clarified."""
+    """The applicant and the colleagues who fill it in, while the application is a draft or was asked to be
+    clarified.
+    """
     return application.is_editable and (
         is_applicant(user, application)
         or Colleague.objects.editors_of(application).filter(accepted_by=user.pk).exists()
@@ -18,7 +20,9 @@ def may_edit(user: User | AnonymousUser, application: Application) -> bool:
 
 
 def is_applicant(user: User | AnonymousUser, application: Application) -> bool:
-    """Who declares to represent the organisation, and answers for it: only the applicant submits, answers and withdraws."""
+    """Who declares to represent the organisation, and answers for it: only the applicant submits, answers and
+    withdraws.
+    """
     return application.applicant_id == user.pk
 
 
@@ -32,7 +36,9 @@ def may_see_status(user: User | AnonymousUser, application: Application) -> bool
 
 
 def may_see_attachments(user: User | AnonymousUser, application: Application) -> bool:
-    """The applicant and colleagues, the coordinator, and the founders entitled to vote on it unless it was withdrawn."""
+    """The applicant and colleagues, the coordinator, and the founders entitled to vote on it unless it was
+    withdrawn.
+    """
     return (
         may_see_status(user, application)
         or (may_decide(user) and application.submitted_at is not None)
@@ -61,7 +67,9 @@ def may_see_minutes(user: User | AnonymousUser, application: Application) -> boo
 
 
 def may_see_scan(user: User | AnonymousUser, scan: Scan) -> bool:
-    """The coordinator, and the founders that may see one another's votes: those with a vote, and all once the ballot has closed."""
+    """The coordinator, and the founders that may see one another's votes: those with a vote, and all once the ballot
+    has closed.
+    """
     ballot = scan.ballot
     return may_decide(user) or (
         is_entitled(user, ballot)

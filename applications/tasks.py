@@ -48,7 +48,9 @@ def remind_applicants() -> int:
 
 
 def take(verb: Verb[Any, [], Application], applications: Iterable[Application]) -> int:
-    """Take the step with each where it is due; returns with how many. One broken application must not hold up the others."""
+    """Take the step with each where it is due; returns with how many. One broken application must not hold up the
+    others.
+    """
     count = 0
     for application in applications:
         try:

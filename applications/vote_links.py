@@ -1,8 +1,8 @@
 """The links in the emails of a ballot: each lets one person vote once, for one founder, without a password.
 
-A link is signed; it opens a page, and only that page's POST votes. It is spent as soon as the founder has voted or recused
-itself after it was made, in whatever way, and stays so when the founder takes that back: a forwarded or used link changes
-nothing.
+A link is signed; it opens a page, and only that page's POST votes. It is spent as soon as the founder has voted or
+recused itself after it was made, in whatever way, and stays so when the founder takes that back: a forwarded or used
+link changes nothing.
 """
 
 from dataclasses import dataclass

@@ -18,7 +18,9 @@ os.environ.setdefault("DJANGO_SETTINGS_MODULE", "cluster_portal.settings")
 
 
 class PortalTask(Task):
-    """A task of the portal. None acts while the portal is a restored copy that nobody has resumed (`base/restored.py`)."""
+    """A task of the portal. None acts while the portal is a restored copy that nobody has resumed
+    (`base/restored.py`).
+    """
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
         stop_in_a_copy()

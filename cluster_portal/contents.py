@@ -1,7 +1,8 @@
-"""What the portal is made of, as `urls.py` says where it is: for each shared page and service what the apps bring to it, in the
-order in which it is shown.
+"""What the portal is made of, as `urls.py` says where it is: for each shared page and service what the apps bring to
+it, in the order in which it is shown.
 
-Each list is defined, explained and read in the module before its dot; it is filled here once, when all models are there.
+Each list is defined, explained and read in the module before its dot; it is filled here once, when all models are
+there.
 """
 
 from django.utils.translation import gettext_lazy as _
@@ -237,10 +238,15 @@ members.directory.member_page.FACTS |= {
 generation.SCHEDULED_CHANGES += [
     "(SELECT max(published_at) FROM news_post WHERE status = 'published' AND published_at <= %s)",
     # An event's registration closes, it begins, it ends
-    "(SELECT max(moment) FROM news_post, unnest(ARRAY[starts_at, ends_at,"
-    " (last_day + 1)::timestamp AT TIME ZONE 'Europe/Vilnius']) moment WHERE is_event AND moment <= %s)",
+    (
+        "(SELECT max(moment) FROM news_post, unnest(ARRAY[starts_at, ends_at,"
+        " (last_day + 1)::timestamp AT TIME ZONE 'Europe/Vilnius']) moment WHERE is_event AND moment <= %s)"
+    ),
     # A call closes
-    "(SELECT max(answer_by) FROM news_post WHERE is_call AND answer_by < (%s::timestamptz AT TIME ZONE 'Europe/Vilnius')::date)",
+    (
+        "(SELECT max(answer_by) FROM news_post WHERE is_call AND answer_by < (%s::timestamptz AT TIME ZONE"
+        " 'Europe/Vilnius')::date)"
+    ),
 ]
 
 # People: where a log-in leads, and what is kept of them, for the download and the erasing

@@ -16,7 +16,9 @@ HEALTH_CHECK = re.compile(rb"(GET|HEAD) /healthz[ ?]")
 
 
 class PortalWorker(ThreadWorker):
-    """Threads that answer requests, and some that answer only load balancers: those need not queue behind slow pages."""
+    """Threads that answer requests, and some that answer only load balancers: those need not queue behind
+    slow pages.
+    """
 
     def init_process(self) -> None:
         self.for_health_checks = ThreadPoolExecutor(2)

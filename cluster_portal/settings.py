@@ -178,7 +178,8 @@ CELERY_BROKER_TRANSPORT_OPTIONS = {
 CELERY_TASK_PUBLISH_RETRY = False
 CELERY_BROKER_CONNECTION_RETRY_ON_STARTUP = True
 CELERY_BROKER_CONNECTION_MAX_RETRIES = None
-# A broker that is out of memory, read-only or without room on its disk refuses what a worker writes: the worker tries on.
+# A broker that is out of memory, read-only or without room on its disk refuses what a worker writes: the worker tries
+# on.
 CELERY_BROKER_CHANNEL_ERROR_RETRY = True
 CELERY_WORKER_PREFETCH_MULTIPLIER = 1
 CELERY_TIMEZONE = "Europe/Vilnius"
@@ -221,8 +222,8 @@ CELERY_BEAT_SCHEDULE = {
     for task in tasks
 }
 CELERY_BEAT_SCHEDULE["cluster_portal.mail.tasks.deliver"]["kwargs"] = {"sweep": True}
-# What waited for an hour is dropped: while no worker runs, the queue holds some hundred tasks and no more. The worker tells
-# the time by its own clock, which may be minutes ahead of the beat's.
+# What waited for an hour is dropped: while no worker runs, the queue holds some hundred tasks and no more. The worker
+# tells the time by its own clock, which may be minutes ahead of the beat's.
 CELERY_TASK_ANNOTATIONS = {"*": {"expires": 3600}}
 
 # People
@@ -276,8 +277,8 @@ ACCOUNT_LOGIN_BY_CODE_TIMEOUT = 10 * 60  # seconds; the mail with the code says 
 ACCOUNT_LOGOUT_REDIRECT_URL = "home"
 ACCOUNT_USER_DISPLAY = str
 ACCOUNT_EMAIL_NOTIFICATIONS = True
-# Tries to get into an account are counted by `members/accounts/attempts.py`, and emails to strangers by `adapter.py`, so that nobody shuts
-# an address's owner out; the rest by allauth.
+# Tries to get into an account are counted by `members/accounts/attempts.py`, and emails to strangers by `adapter.py`,
+# so that nobody shuts an address's owner out; the rest by allauth.
 ACCOUNT_RATE_LIMITS = {"login": None, "request_login_code": None, "reset_password": None, "confirm_email": None}
 ACCOUNT_REAUTHENTICATION_REQUIRED = True
 MFA_ADAPTER = "members.accounts.second_factor.SecondFactorAdapter"
@@ -374,8 +375,8 @@ SESSION_COOKIE_AGE = 14 * 86400  # seconds from the log-in (base/requests/sessio
 SECURE_SSL_REDIRECT = HTTPS
 SECURE_SSL_HOST = urlsplit(SITE_URL).netloc if HTTPS else None
 SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https") if HTTPS else None
-# Of this host alone: what else there is under the domain is not ours to shut out. Browsers hold to it for so long, whatever
-# becomes of the certificate.
+# Of this host alone: what else there is under the domain is not ours to shut out. Browsers hold to it for so long,
+# whatever becomes of the certificate.
 SECURE_HSTS_SECONDS = env.int("HSTS_SECONDS", 3600) if HTTPS else 0
 SILENCED_SYSTEM_CHECKS = ["security.W005", "security.W021"]  # subdomains and preload
 # Reading a page must not open a session or a history context.

@@ -17,7 +17,9 @@ from whitenoise.storage import CompressedManifestStaticFilesStorage
 
 
 class UsedFilesConfig(StaticFilesConfig):
-    """Leaves out of a collection Bootstrap's some forty builds that no page names: compressing them takes longer than all the rest."""
+    """Leaves out of a collection Bootstrap's some forty builds that no page names: compressing them takes longer than
+    all the rest.
+    """
 
     ignore_patterns = [
         *StaticFilesConfig.ignore_patterns,
@@ -43,8 +45,8 @@ class NewFilesCompressor(Compressor):
 class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
     """Keeps for each release, by the name of its folder, which hashed files its pages name.
 
-    Releases have most files in common, and one serves them while another collects its own. So none is deleted first and then
-    written, as Django does: it is written beside and takes its place in one step.
+    Releases have most files in common, and one serves them while another collects its own. So none is deleted first and
+    then written, as Django does: it is written beside and takes its place in one step.
     """
 
     manifest_name = f"{settings.BASE_DIR.name}.json"
@@ -71,7 +73,9 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
 
 
 class StaticFilesMiddleware(WhiteNoiseMiddleware):
-    """Gives the files too that a newer release has collected since this process started: a page of that one may ask for them here."""
+    """Gives the files too that a newer release has collected since this process started: a page of that one may ask for
+    them here.
+    """
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
         super().__init__(get_response)

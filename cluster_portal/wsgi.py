@@ -37,6 +37,6 @@ def application(environ: dict[str, Any], start_response: Callable[..., Any]) -> 
     return django_application(environ, start)
 
 
-# No visitor's question, however odd, keeps the database busy, and no silent database a visitor; migrations, commands and workers take
-# the time they need.
+# No visitor's question, however odd, keeps the database busy, and no silent database a visitor; migrations, commands
+# and workers take the time they need.
 set_wait_callback(Timeouts(settings.STATEMENT_TIMEOUT))

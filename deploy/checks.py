@@ -56,8 +56,8 @@ def check_environment(host: str) -> None:
     site = urlsplit(read_environment(ENVIRONMENT_FILE).get("SITE_URL", "")).hostname
     if site != host:
         raise Refusal(
-            f"The portal of {site} is on this server: one server has one. To rename it, write the new name into {ENVIRONMENT_FILE}"
-            f" and {SITE}, run “portal reload”, then this again."
+            f"The portal of {site} is on this server: one server has one. To rename it, write the new name into"
+            f" {ENVIRONMENT_FILE} and {SITE}, run “portal reload”, then this again."
         )
 
 
@@ -111,7 +111,9 @@ def check_cluster(file: Path) -> None:
 
 
 def mail_settings(file: Path) -> dict[str, str]:
-    """EMAIL_URL and DEFAULT_FROM_EMAIL, made of the file's HOST, PORT, USER, PASSWORD and FROM, with which we have logged in."""
+    """EMAIL_URL and DEFAULT_FROM_EMAIL, made of the file's HOST, PORT, USER, PASSWORD and FROM, with which we have
+    logged in.
+    """
     try:
         given = read_environment(file)
     except OSError as error:

@@ -68,11 +68,11 @@ def become(user: str) -> None:
 
 
 def leave_terminal(user: str) -> None:
-    """Leaves root's terminal. By it whoever has broken into the portal could type what root's shell runs next (TIOCSTI), and
-    read what root types, also when this command has ended.
+    """Leaves root's terminal. By it whoever has broken into the portal could type what root's shell runs next
+    (TIOCSTI), and read what root types, also when this command has ended.
 
-    Whoever sits before it gets another terminal in between, where `runuser` begins all again as the user; else nothing is read
-    from it. A process that leads its session has no such shell around it.
+    Whoever sits before it gets another terminal in between, where `runuser` begins all again as the user; else nothing
+    is read from it. A process that leads its session has no such shell around it.
     """
     if os.getsid(0) == os.getpid():
         return

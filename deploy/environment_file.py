@@ -6,7 +6,8 @@ from pathlib import Path
 from deploy.server import Refusal
 
 LINE = re.compile(r"([A-Za-z_]\w*)=(.*)", re.A)
-# What a value may begin with, several times; between double quotes a backslash stands for itself but before these characters.
+# What a value may begin with, several times; between double quotes a backslash stands for itself but before these
+# characters.
 QUOTED = re.compile(r"""\s*(?:'([^']*)'|"((?:[^"\\]|\\.)*)")""")
 ESCAPED_IN_QUOTES, ESCAPED = re.compile(r'\\(["\\`$])'), re.compile(r"\\(.)")
 
@@ -14,7 +15,8 @@ ESCAPED_IN_QUOTES, ESCAPED = re.compile(r'\\(["\\`$])'), re.compile(r"\\(.)")
 def read_environment(file: Path) -> dict[str, str]:
     """The variables that the file sets. Blanks and `<` need no quotes: `DEFAULT_FROM_EMAIL=Cluster <info@example.org>`.
 
-    Raises Refusal for a line that is none of `NAME=value`, a comment or empty, and OSError where the file cannot be read.
+    Raises Refusal for a line that is none of `NAME=value`, a comment or empty, and OSError where the file cannot be
+    read.
     """
     variables = {}
     for number, line in enumerate(file.read_text().splitlines(), 1):

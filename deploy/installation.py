@@ -1,4 +1,6 @@
-"""`deploy/install`: from a bare Debian to the coordinator's first page. What is there already stays, so it is safe to repeat."""
+"""`deploy/install`: from a bare Debian to the coordinator's first page. What is there already stays, so it is safe to
+repeat.
+"""
 
 import os
 import secrets
@@ -112,7 +114,8 @@ def install_packages(more: tuple[str, ...]) -> None:
 def make_users() -> None:
     """The user that the portal runs as and the one that owns its tables, each with a folder of its own.
 
-    The folder is its home, where many programs look for settings: those of the owner are not for the web server to write.
+    The folder is its home, where many programs look for settings: those of the owner are not for the web server to
+    write.
     """
     for user, folder, mode, group in (
         ("portal", DATA_DIR, 2770, ["--group"]),
@@ -181,7 +184,9 @@ def fill_database(cluster: Path | None) -> None:
 
 
 def put_behind_nginx(host: str, coordinator: str, self_signed: bool) -> None:
-    """The site with a certificate: our own at first, so that nginx starts; then that of Let's Encrypt, which asks the site."""
+    """The site with a certificate: our own at first, so that nginx starts; then that of Let's Encrypt, which asks the
+    site.
+    """
     chain, key = CERTIFICATE / "fullchain.pem", CERTIFICATE / "privkey.pem"
     if not chain.exists():
         CERTIFICATE.mkdir(exist_ok=True)
@@ -209,8 +214,8 @@ def certify(host: str, coordinator: str, chain: Path, key: Path) -> None:
     command = ["certbot", "certonly", *who, *where, "--deploy-hook", "service nginx reload"]
     if subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).returncode:
         say(
-            "There is no certificate yet (/var/log/letsencrypt/letsencrypt.log says why), so browsers warn of the portal: "
-            "see that DNS leads here and port 80 is open, then run this again."
+            "There is no certificate yet (/var/log/letsencrypt/letsencrypt.log says why), so browsers warn of the"
+            " portal: see that DNS leads here and port 80 is open, then run this again."
         )
         return
     for file in (key, chain):

@@ -41,8 +41,8 @@ def install_units() -> None:
 def restart(check_web: Callable[[], None] = lambda: None) -> None:
     """Starts the processes again, with the current release and environment file, after a pause too.
 
-    Requests come by a socket that systemd holds. A second web server on it answers them while the first one is replaced. The worker
-    and beat follow last: what fails before has sent no email and closed no ballot.
+    Requests come by a socket that systemd holds. A second web server on it answers them while the first one is
+    replaced. The worker and beat follow last: what fails before has sent no email and closed no ballot.
     """
     run(CURRENT / "deploy/portal", "check")  # it names a wrong variable
     PAUSED.unlink(missing_ok=True)
@@ -62,7 +62,9 @@ def restart(check_web: Callable[[], None] = lambda: None) -> None:
 
 
 def pause() -> None:
-    """Stops the processes; nginx says meanwhile that the portal comes back. Raises Refusal where nobody can stop them."""
+    """Stops the processes; nginx says meanwhile that the portal comes back. Raises Refusal where nobody can
+    stop them.
+    """
     if not has_systemd() and listener(PORT):
         raise Refusal("The portal must not run meanwhile: stop web, worker and beat, then run this again.")
     PAUSED.touch()

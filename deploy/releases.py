@@ -20,7 +20,9 @@ def git(*words: str | Path) -> str:
 
 
 def keep_repository(clone: Path) -> None:
-    """Makes the repository from the clone that the installation runs from; later versions come from where that came from."""
+    """Makes the repository from the clone that the installation runs from; later versions come from where that came
+    from.
+    """
     if not REPOSITORY.exists():
         aside = REPOSITORY.with_suffix(".new")
         shutil.rmtree(aside, ignore_errors=True)
@@ -32,7 +34,9 @@ def keep_repository(clone: Path) -> None:
 
 
 def commit_of(version: str) -> str:
-    """The commit that a tag, a branch or the beginning of a commit's id names, after asking the source for what is new."""
+    """The commit that a tag, a branch or the beginning of a commit's id names, after asking the source for
+    what is new.
+    """
     git("fetch", "--quiet", "--force", "--tags", "origin", "+refs/heads/*:refs/heads/*")
     try:
         return git("rev-parse", "--verify", "--quiet", "--end-of-options", f"{version}^{{commit}}")

@@ -1,7 +1,8 @@
-"""`portal upgrade`, `rollback` and `reload`: another release in the place of the one that serves, without losing a request.
+"""`portal upgrade`, `rollback` and `reload`: another release in the place of the one that serves, without losing a
+request.
 
-Each can be cut short anywhere and run again. Until then the portal serves with code that works on the tables as they are, or it
-pauses.
+Each can be cut short anywhere and run again. Until then the portal serves with code that works on the tables as they
+are, or it pauses.
 """
 
 import http.client
@@ -16,9 +17,9 @@ from deploy import processes, releases
 from deploy.server import CURRENT, HOME, PORT, Refusal, alone, must_be_root, run, say
 
 RELEASE = Path(__file__).resolve().parents[1]
-# What it takes to go back: the release and, where its code does not work on the tables as they are now, the backup. An upgrade or
-# rollback that is under way, was cut short or has failed has its note here; that of an upgrade which has ended well is in the folder
-# of its release.
+# What it takes to go back: the release and, where its code does not work on the tables as they are now, the backup. An
+# upgrade or rollback that is under way, was cut short or has failed has its note here; that of an upgrade which has
+# ended well is in the folder of its release.
 UNFINISHED = HOME / "unfinished.json"
 BEFORE = "before.json"
 MUST_PAUSE = 3  # the exit status of `migrate --while-serving`
@@ -83,8 +84,8 @@ def upgrade(version: str, anyway: bool, yes: bool) -> None:
             processes.pause()
             releases.make_current(old)
             raise Refusal(
-                f"{new.name} does not serve, and its tables may be half made: the portal pauses. To restore {backup} and let "
-                f"{old.name} serve again: {way_back(backup)}"
+                f"{new.name} does not serve, and its tables may be half made: the portal pauses. To restore {backup}"
+                f" and let {old.name} serve again: {way_back(backup)}"
             ) from None
         go_back(old, needed, *["--stood-still"] * (not is_repeated))
         raise Refusal(f"{new.name} does not serve; {old.name} does. The backup from before is {backup}.") from None
@@ -102,7 +103,9 @@ def diagnose() -> None:
 
 
 def make_backup(old: Path, new: Path) -> str:
-    """The backup from before the upgrade. Where the old code does not work on the new tables, the portal pauses from before it on."""
+    """The backup from before the upgrade. Where the old code does not work on the new tables, the portal pauses from
+    before it on.
+    """
     if backup := noted(UNFINISHED)[1]:  # of an upgrade that was cut short, from before all changes
         return backup
     plan = subprocess.run([new / "deploy/portal", "migrate", "--while-serving", "--plan"], capture_output=True)
@@ -156,8 +159,8 @@ def rollback(yes: bool, identity: str) -> None:
     release, backup = noted(way)
     if backup and (not yes or (is_encrypted(backup) and not identity)):
         raise Refusal(
-            f"{release.name} does not work on the tables as they are now. “{way_back(backup)}” restores {backup}: what has come to "
-            "the portal since then is lost."
+            f"{release.name} does not work on the tables as they are now. “{way_back(backup)}” restores {backup}: what"
+            " has come to the portal since then is lost."
         )
     try:
         go_back(release, backup, *["--identity", identity] * bool(identity))
@@ -171,7 +174,9 @@ def rollback(yes: bool, identity: str) -> None:
 
 
 def go_back(release: Path, backup: str, *options: str) -> None:
-    """Lets an earlier release serve, on the tables as they are or on those of the backup; the options are those of `restore`."""
+    """Lets an earlier release serve, on the tables as they are or on those of the backup; the options are those of
+    `restore`.
+    """
     note(release, backup)
     if backup:
         processes.pause()

@@ -1,4 +1,6 @@
-"""Certificates of membership: issuing and revoking them, their PDF in both languages, and the page behind the QR code."""
+"""Certificates of membership: issuing and revoking them, their PDF in both languages, and the page behind
+the QR code.
+"""
 
 from pathlib import Path
 
@@ -28,7 +30,9 @@ LAYOUT = Path(settings.BASE_DIR, "templates", "members", "certificate.typ")
 
 
 def issue(member: Member, by: User) -> Certificate:
-    """Issue a certificate with the member's present names, and revoke the one that it has. The caller knows of no obstacle."""
+    """Issue a certificate with the member's present names, and revoke the one that it has. The caller knows of no
+    obstacle.
+    """
     with transaction.atomic():
         now = timezone.localtime()
         number = next_number(Certificate, "sequence", year=now.year)  # locks the table: one certificate a member

@@ -1,4 +1,6 @@
-"""The members' part of a cluster's file: areas of activity, founders with their coordinator, members admitted before."""
+"""The members' part of a cluster's file: areas of activity, founders with their coordinator, members
+admitted before.
+"""
 
 from collections.abc import Iterator
 from typing import Any, ClassVar
@@ -51,7 +53,9 @@ class MembersTable(Table):
 
 
 class FoundersTable(MembersTable):
-    """The founders; the file says beside them which one coordinates. A demo gives each of them an account to vote with."""
+    """The founders; the file says beside them which one coordinates. A demo gives each of them an account
+    to vote with.
+    """
 
     name = "founders"
     notes = {**MembersTable.notes, "demo_account": str}

@@ -35,8 +35,8 @@ ERASED = "erased"  # the kind of the email that says so
 def tell(
     kind: str, people: Iterable[User], about: Organisation | None = None, *, confidential: bool = False, **context: Any
 ) -> None:
-    """Email people in words of ours, about an organisation or else their account. Each call is an occasion of its own: what a
-    scheduled task must send only once needs `queue_mails` with a fixed key.
+    """Email people in words of ours, about an organisation or else their account. Each call is an occasion of its own:
+    what a scheduled task must send only once needs `queue_mails` with a fixed key.
     """
     topic = topic_of(about) if about else "account"
     queue_mails(
@@ -50,20 +50,22 @@ def tell(
 
 
 def member_edited(member: Member, by: User, edits: list[Change]) -> None:
-    """To those of the coordinator's staff who work on members, but for the one who did it: what a member's people have changed,
-    old → new.
+    """To those of the coordinator's staff who work on members, but for the one who did it: what a member's people have
+    changed, old → new.
     """
     tell("member_edited", staff(DeskArea.MEMBERS).exclude(pk=by.pk), member, by=by, edits=edits)
 
 
 def record_change_asked(change: RecordChange) -> None:
-    """To those of the coordinator's staff who work on members: what a member's people ask to be changed in its record."""
+    """To those of the coordinator's staff who work on members: what a member's people ask to be changed in
+    its record.
+    """
     tell("record_change_asked", staff(DeskArea.MEMBERS), change.member, by=change.asked_by, edits=change.changes)
 
 
 def record_change_decided(change: RecordChange) -> None:
-    """To who asked for the change, if still at work there, and the member's owners: that it was accepted or refused, with the
-    coordinator's word.
+    """To who asked for the change, if still at work there, and the member's owners: that it was accepted or refused,
+    with the coordinator's word.
     """
     people, _voters = people_acting_for(change.member)
     people = people.filter(Q(pk=change.asked_by_id) | Q(pk__in=change.member.owners()))
@@ -77,7 +79,9 @@ def confirmation_asked(asked: YearlyConfirmation, owner: User, path: str) -> Non
 
 
 def departure(announced: Departure) -> None:
-    """To all who act for the member, and the coordinator's staff: that its people say that it leaves, or have taken that back."""
+    """To all who act for the member, and the coordinator's staff: that its people say that it leaves, or have taken
+    that back.
+    """
     editors, voters = people_acting_for(announced.member)
     others = staff(DeskArea.MEMBERS).exclude(pk__in=editors).exclude(pk__in=voters)
     for people in (editors, voters, others):
@@ -108,8 +112,8 @@ def founder_status_changed(founder: Member, by: User | None) -> None:
 
 
 def tell_of_vote(founder: Member, by: User | None, changes: list[Any]) -> None:
-    """To all who act for the founder, to who no longer votes for it, and to all other founders' voters; but not to new voters,
-    who get an email of their own.
+    """To all who act for the founder, to who no longer votes for it, and to all other founders' voters; but not to new
+    voters, who get an email of their own.
     """
     voters = Q(member__in=Member.objects.founders(), role=Representative.Role.VOTER)
     roles = Representative.objects.filter(Q(member=founder) | voters)
@@ -141,7 +145,9 @@ def account_made(user: User) -> None:
 
 
 def colleague(person: User, by: User) -> None:
-    """To the person: who asks them to work at the desk, and until when; to all others there: whom one of them has let in."""
+    """To the person: who asks them to work at the desk, and until when; to all others there: whom one of them has let
+    in.
+    """
     tell("desk_invitation", [person], person=person, by=by)
     tell("colleague", staff().exclude(pk=person.pk), person=person, by=by)
 
@@ -158,8 +164,8 @@ def reset_second_factor(person: User, by: User, path: str) -> None:
 
 
 def erased(number: int, address: str, language: str) -> None:
-    """To who asked for it: that the data of the account with this number are gone; this email is forgotten as well, once it is
-    sent.
+    """To who asked for it: that the data of the account with this number are gone; this email is forgotten as well,
+    once it is sent.
     """
     queue_mails(
         key=f"{ERASED}:{number}",
@@ -174,8 +180,8 @@ def erased(number: int, address: str, language: str) -> None:
 def message(
     member: Member, to: list[Recipient], by: User, sender: Member | None, subject: str, text: str, key: str
 ) -> None:
-    """To a member's people, or else the coordinator's staff: what somebody has written to it, on behalf of the member `sender`
-    or of nobody. Who wrote gets the answers, and a copy whose row in the outbox does not tell of whom.
+    """To a member's people, or else the coordinator's staff: what somebody has written to it, on behalf of the member
+    `sender` or of nobody. Who wrote gets the answers, and a copy whose row in the outbox does not tell of whom.
     """
     queue_mails(
         key=f"message:{key}",
@@ -198,7 +204,9 @@ def message(
 
 
 def message_code(address: str, code: str) -> None:
-    """To who writes to a member without a log-in: the code that confirms the address. Nothing of it is the writer's words."""
+    """To who writes to a member without a log-in: the code that confirms the address. Nothing of it is the writer's
+    words.
+    """
     queue_mails(
         key=f"message-code:{uuid4()}",
         recipients=[Recipient(address, get_language())],
@@ -232,7 +240,9 @@ def invited(invitation: Invitation, person: User | None, token: str) -> None:
 
 
 def people_changed(access: Access, changes: list[tuple[User, list[Any]]], by: User | None) -> None:
-    """To those who decide who acts for the organisation, and those whom it concerns: who has which roles from now on."""
+    """To those who decide who acts for the organisation, and those whom it concerns: who has which roles
+    from now on.
+    """
     concerned = {person.pk: person for person in (*access.hosts(), *(person for person, _roles in changes))}
     gone = [concerned.pop(person.pk) for person, roles in changes if not roles]
     for people, page in ((concerned.values(), access.people_page), (gone, None)):
@@ -256,7 +266,9 @@ def access_declined(request: AccessRequest) -> None:
 
 
 def people_acting_for(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:
-    """Who acts for the member: those who may open the page on which its data are kept, and its other voters, who may not."""
+    """Who acts for the member: those who may open the page on which its data are kept, and its other voters, who may
+    not.
+    """
     people = User.objects.filter(is_active=True).order_by("email")
     roles, voter = member.representatives.all(), Representative.Role.VOTER
     editors = people.filter(pk__in=roles.exclude(role=voter).values("user"))

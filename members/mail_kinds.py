@@ -85,7 +85,9 @@ def changed_by(context: Context) -> str:
 
 
 def voter_changes(context: Context) -> str:
-    """Who votes for a founder from now on and who no longer does, with their addresses: a name proves nothing; and who did it."""
+    """Who votes for a founder from now on and who no longer does, with their addresses: a name proves nothing; and who
+    did it.
+    """
     lines = []
     if not context["changes"]:
         votes = _("Its voters may vote again: the membership is active.")
@@ -130,7 +132,9 @@ def named_page(context: Context) -> str:
 
 
 def my_organisation(context: Context) -> object:
-    """Where its representatives keep the member's data, or the coordinator ends a membership; empty for who may open neither."""
+    """Where its representatives keep the member's data, or the coordinator ends a membership; empty for who may open
+    neither.
+    """
     if context.get("at_desk"):
         return page_of("admin:members_member_end", "member.pk")(context)
     return "" if context.get("is_closed") else page_of("edit-organisation", "member.slug")(context)

@@ -124,8 +124,8 @@ def obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
 
 
 def send(mailing: Mailing, by: User, shown: str | None = None) -> int:
-    """Send it to all at once; returns to how many. Raises MailingRefused, also where the email or who gets it is no longer what
-    was `shown` (see `seen`).
+    """Send it to all at once; returns to how many. Raises MailingRefused, also where the email or who gets it is no
+    longer what was `shown` (see `seen`).
     """
     with transaction.atomic():
         locked = Mailing.objects.select_for_update().get(pk=mailing.pk)

@@ -54,8 +54,8 @@ def editing(user: User) -> QuerySet[Representative]:
 
 
 def keeps_organisation(user: User, member: Member) -> bool:
-    """Whether the person may still edit the member's page, and until the transaction ends (see `keeps_rights`). The caller has
-    locked the table of members.
+    """Whether the person may still edit the member's page, and until the transaction ends (see `keeps_rights`). The
+    caller has locked the table of members.
     """
     return (
         keeps_rights(user)
@@ -79,7 +79,9 @@ def keeps_ownership(user: User, member: Member) -> bool:
 
 
 def keeps_vote(user: User, founder: Member) -> bool:
-    """Whether the person still votes for the founder; if so, it does until the transaction ends (see `keeps_rights`)."""
+    """Whether the person still votes for the founder; if so, it does until the transaction ends (see
+    `keeps_rights`).
+    """
     role = Representative.objects.filter(user=user, member=founder, role=Representative.Role.VOTER)
     return (
         keeps_rights(user) and lock_for_share(Member.objects.founders().filter(pk=founder.pk)) and lock_for_share(role)

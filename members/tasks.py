@@ -33,7 +33,9 @@ def end_memberships() -> int:
 
 @shared_task
 def end_colleagues() -> int:
-    """Take the right to the desk from those whose last day has passed, which no longer lets them in; returns from how many."""
+    """Take the right to the desk from those whose last day has passed, which no longer lets them in; returns from how
+    many.
+    """
     return User.objects.filter(is_staff=True, desk_until__lt=timezone.localdate()).update(is_staff=False)
 
 

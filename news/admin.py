@@ -83,7 +83,9 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
 
     def get_fieldsets(self, request: HttpRequest, obj: Post | None = None) -> Any:
-        """Readers are told of corrections to what they may have read; a call is closed, and has an outcome, once it is out."""
+        """Readers are told of corrections to what they may have read; a call is closed, and has an outcome, once it is
+        out.
+        """
         was_read = obj and (obj.corrections_lt or Post.objects.live().filter(pk=obj.pk).exists())
         was_out = obj and (was_read or obj.is_closed_early or obj.outcome)
         files = ["removed_files", "new_files"] if obj and obj.documents.exists() else ["new_files"]
@@ -112,7 +114,9 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
 
     @admin.display(description=_("published at"), ordering="published_at")
     def public_from(self, post: Post) -> datetime | None:
-        """A draft has no such time: the one that it was planned for, or begun at, reads as if it would still appear then."""
+        """A draft has no such time: the one that it was planned for, or begun at, reads as if it would still appear
+        then.
+        """
         return None if post.status == Post.Status.DRAFT else post.published_at
 
     @admin.display(description=_("event or call"), ordering="starts_at")
@@ -156,7 +160,8 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
             self.log_done(request, obj, gettext_noop("Files were added or removed."))
         if "slug" in form.changed_data and (former := Post.objects.formerly_at(obj.slug).first()):
             words = gettext(
-                "“%(title)s” had this address before. Old links to it will lead to this post once this one is published."
+                "“%(title)s” had this address before. Old links to it will lead to this post once this one is"
+                " published."
             )
             messages.warning(request, words % {"title": former})
         if before and not obj.is_hidden and obj.members_only != before.members_only:
@@ -190,7 +195,9 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         remove_unshown([obj.body_lt, obj.body_en])
 
     def preview(self, request: HttpRequest, record: Post) -> HttpResponse:
-        """The post's page in the language of the button; the chosen picture waits in the form until something is saved."""
+        """The post's page in the language of the button; the chosen picture waits in the form until
+        something is saved.
+        """
         if "picture" in request.FILES:
             messages.info(request, gettext("The chosen picture is put into the text once the post is saved."))
         if "new_files" in request.FILES:

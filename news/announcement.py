@@ -13,8 +13,8 @@ from members.directory.tags import shown_tags
 from members.models import Kind, Member
 from news.models import Post
 
-# What CommonMark reads as a sign anywhere, and at the start of a line; no more, for the coordinator edits the text with its
-# backslashes.
+# What CommonMark reads as a sign anywhere, and at the start of a line; no more, for the coordinator edits the text with
+# its backslashes.
 SIGN = re.compile(r"([\\`*_\[\]<@]|:(?=//)|(?<=www)\.|&(?=#?\w+;))")
 FIRST_SIGN = re.compile(r"^(\d+(?=[.)])|(?=[#>+~=-]))")
 

@@ -43,8 +43,8 @@ SUBJECT_LENGTH = 200  # of an email to members
 DAY = 24 * 3600  # seconds
 LINK_VALID = 7 * DAY
 
-# Emails that ask for a confirmation, in an hour: strangers can make us write to anybody, but not to everybody. Once many
-# are asked for, each client may ask for few, so that those who ask for hundreds leave room for all others.
+# Emails that ask for a confirmation, in an hour: strangers can make us write to anybody, but not to everybody. Once
+# many are asked for, each client may ask for few, so that those who ask for hundreds leave room for all others.
 HOURLY, MANY = 500, 100
 BY_CLIENT, BY_CLIENT_OF_MANY = 10, 2
 
@@ -61,7 +61,9 @@ def may_ask(client: str) -> bool:
 
 
 def confirm_subscription(address: str, language: str) -> None:
-    """To whoever owns the address, at most once a day: do you want the news? Nothing is remembered until they confirm."""
+    """To whoever owns the address, at most once a day: do you want the news? Nothing is remembered until
+    they confirm.
+    """
     if not within(f"{TOPIC} mailbox", mailbox(address), 1, DAY):
         return
     queue_mails(
@@ -162,7 +164,9 @@ def _as_mailing(post: Post) -> dict[str, str]:
 
 
 def invite(post: Post, people: list[Recipient], announcement: str = Announcement.NEWS) -> None:
-    """To an event or a call, each by a link of their own that answers without a log-in; as subscribers, or as members' people."""
+    """To an event or a call, each by a link of their own that answers without a log-in; as subscribers, or as members'
+    people.
+    """
     people = not_yet_told(invitation_key(post), people)  # no link is written that nobody gets
     reason = KINDS[INVITATION if announcement == Announcement.NEWS else "members/emails/mailing"].reason
     queue_mails(

@@ -82,7 +82,8 @@ RULES = [
         "registrations",
         _("Registrations for events and answers to calls"),
         _(
-            "Counted from the end of the event or call. Names, addresses and answers are erased; which members took part stays."
+            "Counted from the end of the event or call. Names, addresses and answers are erased; which members took"
+            " part stays."
         ),
         730,
         30,

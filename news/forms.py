@@ -97,8 +97,8 @@ class PostForm(EditForm):
             "is_closed_early": _("Another last day opens it again."),
             "shares_answers": _("They are told so before they answer. Answers that were given earlier stay private."),
             "outcome": _(
-                "The joint project, bid or stand. Writing it closes the call; members read it there, and the reports list it. "
-                "Leave it empty if nothing came of it."
+                "The joint project, bid or stand. Writing it closes the call; members read it there, and the reports"
+                " list it. Leave it empty if nothing came of it."
             ),
             "venue": _("The address and the room. Leave it empty if the event is online only."),
             "online_url": _(
@@ -199,8 +199,8 @@ class PostForm(EditForm):
     def ask_before_opening(self) -> None:
         """What was public for a minute may have been copied, so the form comes back once."""
         words = gettext(
-            "Not saved yet: “For members only” is unticked, so everyone would see this post and its files. If that is what "
-            "you want, save again."
+            "Not saved yet: “For members only” is unticked, so everyone would see this post and its files. If that is"
+            " what you want, save again."
         )
         self.ask_once("asked", None, words)
 

@@ -17,7 +17,9 @@ NOTHING = "news/closed_link.html"
 
 @by_emailed_link
 def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
-    """The invitation and every later email lead here. Only a button does anything, for mail programs look at links by themselves."""
+    """The invitation and every later email lead here. Only a button does anything, for mail programs look at links by
+    themselves.
+    """
     typed = request.POST.get("names") or request.POST.get("text", "")
     try:
         key, person = read_token(token)
@@ -38,7 +40,9 @@ def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
 
 
 def may_know(person: Respondent, post: Post) -> bool:
-    """Of a post for members only a link shows what its email said, and to nobody else but a guest who is still expected."""
+    """Of a post for members only a link shows what its email said, and to nobody else but a guest who is still
+    expected.
+    """
     if not post.members_only or person.member():
         return True
     is_expected = post.is_event and post.registrations.listed().filter(email=person.email).exists()

@@ -21,7 +21,9 @@ QUALITY = 82  # of WebP: nobody sees a difference
 
 
 def fitting(upload: Any) -> ContentFile:
-    """The picture that was chosen, of at most LARGE_SIDE, under the name that it will have. Raises ValidationError in words."""
+    """The picture that was chosen, of at most LARGE_SIDE, under the name that it will have. Raises ValidationError in
+    words.
+    """
     if upload.size > settings.PICTURE_MAX_BYTES:
         size = {"max": settings.PICTURE_MAX_BYTES // 1024**2}
         raise ValidationError(gettext("The file is larger than %(max)d MB."), "too_big", size)

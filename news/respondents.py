@@ -1,4 +1,6 @@
-"""Who answers an event or a call: an address, whose owner has proved it by a log-in or by a link that was emailed there."""
+"""Who answers an event or a call: an address, whose owner has proved it by a log-in or by a link that was emailed
+there.
+"""
 
 from collections.abc import Callable
 from typing import NamedTuple
@@ -25,7 +27,9 @@ class Respondent(NamedTuple):
         return User.objects.filter(email__iexact=self.email, is_active=True).first()
 
     def member(self) -> Member | None:
-        """The active member that the address is a representative's of, else the one whose own or contact address it is."""
+        """The active member that the address is a representative's of, else the one whose own or contact
+        address it is.
+        """
         members = represented_by(self.email)
         return members.filter(representatives__user__email__iexact=self.email).first() or members.first()
 

@@ -41,7 +41,9 @@ def coming_events() -> QuerySet:
 
 
 def answered() -> QuerySet:
-    """Calls with answers and no outcome. One that was marked as seen comes back with each answer, and after its last day."""
+    """Calls with answers and no outcome. One that was marked as seen comes back with each answer, and after its last
+    day.
+    """
     answers = CallAnswer.objects.filter(post=OuterRef("pk")).order_by("-changed_at")
     ended = Case(
         When(answer_by__lt=timezone.localdate(), then=Cast(F("answer_by") + timedelta(days=1), DateTimeField()))

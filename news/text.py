@@ -35,8 +35,8 @@ def own_pictures(element: str, attribute: str, value: str) -> str | None:
 
 
 def clean_html(html: str) -> str:
-    """Only harmless elements, with no invisible characters ("&#12;" breaks the feed's XML). These go before the addresses are
-    judged: "java&#8203;script:" is harmless only as long as the character in it stays.
+    """Only harmless elements, with no invisible characters ("&#12;" breaks the feed's XML). These go before the
+    addresses are judged: "java&#8203;script:" is harmless only as long as the character in it stays.
     """
     return nh3.clean(clean_text(nh3.clean(html)), attribute_filter=own_pictures, url_schemes=LINKED)
 

@@ -35,7 +35,9 @@ PAGE_SIZE = 12
 @require_safe
 @public_page("page")
 def post_list(request: HttpRequest) -> HttpResponse:
-    """The posts that the visitor may read, newest first, twelve a page; a page number out of range shows the nearest page."""
+    """The posts that the visitor may read, newest first, twelve a page; a page number out of range shows the nearest
+    page.
+    """
     posts = Post.objects.visible_to(request.user)
     page = Paginator(posts, PAGE_SIZE).get_page(request.GET.get("page"))
     return render(request, "news/list.html", {"page_obj": page})

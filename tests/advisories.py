@@ -1,8 +1,8 @@
 """Whether anything installed has a known weakness: `python -m tests.advisories`, part of `make lint`.
 
-`tests/advisories.json` has the advisories for each package in the version that we install, for CI reaches no service that
-knows them. It is renewed by `make audit`, where one is reached. What it lists fails; that it is old, or lacks a package, is
-said and does not: nothing turns red by the mere passing of time.
+`tests/advisories.json` has the advisories for each package in the version that we install, for CI reaches no service
+that knows them. It is renewed by `make audit`, where one is reached. What it lists fails; that it is old, or lacks a
+package, is said and does not: nothing turns red by the mere passing of time.
 """
 
 import json

@@ -1,8 +1,8 @@
 """The check of the portal's texts: `python -m tests.catalogue`, part of `make lint`.
 
-It reads the catalogues under locale/lt, the Lithuanian templates (`*_lt.*`), the clusters' files and the demo's texts, and
-looks for retired words in the code; it prints one line a fault (file:entry: reason) and exits 1 when there is any. A part
-whose tool is missing is named and skipped.
+It reads the catalogues under locale/lt, the Lithuanian templates (`*_lt.*`), the clusters' files and the demo's texts,
+and looks for retired words in the code; it prints one line a fault (file:entry: reason) and exits 1 when there is any.
+A part whose tool is missing is named and skipped.
 """
 
 import ast
@@ -148,8 +148,8 @@ def cluster_files() -> Iterator[tuple[Path, dict[str, Any]]]:
 
 
 def english() -> Iterator[tuple[str, str]]:
-    """(file and entry, text) of the English texts: the messages' ids, our words for allauth's, the English emails, the clusters'
-    files.
+    """(file and entry, text) of the English texts: the messages' ids, our words for allauth's, the English emails, the
+    clusters' files.
     """
     for entry in polib.pofile(str(ROOT / CATALOGUE)):
         if entry.msgctxt not in TECHNICAL_CONTEXTS:

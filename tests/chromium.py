@@ -1,7 +1,7 @@
 """The browser of the journeys and of the benchmarks: Chromium, from Debian.
 
-Its headless shell opens a window with a quarter of the work of the whole browser (0.2 s instead of 0.75 s of processor time), and
-the journeys open hundreds. Only the whole browser keeps pages for Back.
+Its headless shell opens a window with a quarter of the work of the whole browser (0.2 s instead of 0.75 s of processor
+time), and the journeys open hundreds. Only the whole browser keeps pages for Back.
 """
 
 import os

@@ -62,8 +62,8 @@ def pytest_configure(config: pytest.Config) -> None:
 def settle_for_tests() -> None:
     """Plain static files and quick password hashing.
 
-    Public pages are made each time: a test writes and looks in one transaction, in less time than a change may take to be
-    seen. `tests/page_cache/` turns their keeping on.
+    Public pages are made each time: a test writes and looks in one transaction, in less time than a change may take to
+    be seen. `tests/page_cache/` turns their keeping on.
     """
     from django.conf import settings
 
@@ -74,13 +74,16 @@ def settle_for_tests() -> None:
     settings.PAGE_CACHE = False
     # pytest-django's server gives static files where it finds the app by this name; ours is made of it.
     settings.INSTALLED_APPS = [*settings.INSTALLED_APPS, "django.contrib.staticfiles"]
-    # Where no test has the mark for it, pytest-django makes no database; but some tests only open connections of their own.
+    # Where no test has the mark for it, pytest-django makes no database; but some tests only open connections of their
+    # own.
     pytest_django.fixtures._get_databases_for_setup = lambda items: ({"default"}, set())
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Begin with the test that takes longest: at the end one xdist worker would be busy with it, the other with nothing."""
+    """Begin with the test that takes longest: at the end one xdist worker would be busy with it, the other with
+    nothing.
+    """
     items.sort(key=lambda item: item.path.name != "test_bench.py")
 
 
@@ -99,7 +102,9 @@ def pytest_testnodedown(node) -> None:
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """No log that the tests have written, in whatever process, may hold a token of a link: whoever reads it could vote."""
+    """No log that the tests have written, in whatever process, may hold a token of a link: whoever reads it
+    could vote.
+    """
     from tests import logs
 
     if hasattr(session.config, "workeroutput"):
@@ -114,7 +119,9 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
 
 
 def pytest_runtest_setup() -> None:
-    """Begin no test in the last half minute of a day: what it works out itself would be of another day than the portal's."""
+    """Begin no test in the last half minute of a day: what it works out itself would be of another day than the
+    portal's.
+    """
     for zone in (ZoneInfo("Europe/Vilnius"), UTC):
         now = datetime.now(zone)
         left = 24 * 3600 - (now.hour * 3600 + now.minute * 60 + now.second)
@@ -157,7 +164,8 @@ def start_services(config: pytest.Config) -> None:
 
 
 def load_the_cluster(sender, **details):
-    """Our cluster's identity and areas, and the places: in a new database, and again after a transactional test's flush.
+    """Our cluster's identity and areas, and the places: in a new database, and again after a transactional test's
+    flush.
 
     Its members and posts are the tests' own.
     """
@@ -243,7 +251,8 @@ def put_back_quickly():
                     cursor.execute("; ".join(script))
                 return
             except OperationalError as error:
-                # A request that the browser did not wait for held one table and wanted another: it ends, and we come again.
+                # A request that the browser did not wait for held one table and wanted another: it ends, and we come
+                # again.
                 if getattr(error.__cause__, "pgcode", "") != "40P01":
                     raise
 
@@ -257,8 +266,8 @@ def module_folder(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def module_rows(django_db_setup, django_db_blocker, module_folder):
-    """A transaction around all tests of a module: rows and files that are written `with module_rows():`, in a fixture of its
-    scope, all of them find, each in a savepoint of its own. Not for a module with tests that commit.
+    """A transaction around all tests of a module: rows and files that are written `with module_rows():`, in a fixture
+    of its scope, all of them find, each in a savepoint of its own. Not for a module with tests that commit.
     """
     from django.db import transaction
     from django.test import override_settings

@@ -79,7 +79,8 @@ def founder(name: str | None = None, **fields) -> Any:
 def founders() -> list[Any]:
     """The five founders of the seed, each with one voter (`founder.voter`); the third coordinates.
 
-    Their ballots end as soon as no missing vote can change the outcome; a test of the time to object has a rule of its own.
+    Their ballots end as soon as no missing vote can change the outcome; a test of the time to object has a rule of its
+    own.
     """
     if not DecisionRule.objects.exists():
         DecisionRule.objects.create(objection_hours=0)
@@ -202,7 +203,9 @@ def rejected(applicant: User, coordinator: User, founders: list[Any], **fields) 
 
 
 def past_deadline(application: Application) -> None:
-    """Let the open ballot's deadline be this moment, after all that is done on it: who is at work on it is waited for."""
+    """Let the open ballot's deadline be this moment, after all that is done on it: who is at work on it is
+    waited for.
+    """
     with transaction.atomic(), guard_lifted():
         Application.objects.select_for_update().get(pk=application.pk)
         now = timezone.now()

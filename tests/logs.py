@@ -1,4 +1,6 @@
-"""What the tests have logged, all processes that they started included, and whether a link from an email could be taken from there."""
+"""What the tests have logged, all processes that they started included, and whether a link from an email could be taken
+from there.
+"""
 
 import re
 from collections.abc import Iterable, Iterator
@@ -20,7 +22,9 @@ emailed: set[str] = set()  # the tokens of all links in this process's emails
 
 
 def remember(text: str) -> None:
-    """Note the tokens of the links in an email. The addresses of the portal tell them, not the patterns that mask them."""
+    """Note the tokens of the links in an email. The addresses of the portal tell them, not the patterns
+    that mask them.
+    """
     for address in ADDRESS.findall(text):
         emailed.update(tokens_in(urlsplit(address).path))
 

@@ -1,5 +1,5 @@
-"""The messages of the source beside their Lithuanian catalogue: `make messages` adds the new ones, untranslated, takes out those
-that neither the source nor a package has any longer, and changes nothing else.
+"""The messages of the source beside their Lithuanian catalogue: `make messages` adds the new ones, untranslated, takes
+out those that neither the source nor a package has any longer, and changes nothing else.
 """
 
 import subprocess
@@ -50,8 +50,8 @@ def read() -> polib.POFile:
 
 
 def update(catalogue: polib.POFile, extracted: polib.POFile, others: Set[Key] = frozenset()) -> None:
-    """Gives the catalogue the entries of the source; a new one comes after the one that it follows there. Of the `others` it keeps
-    what it has.
+    """Gives the catalogue the entries of the source; a new one comes after the one that it follows there. Of the
+    `others` it keeps what it has.
     """
     kept = {key(entry) for entry in extracted} | others
     catalogue[:] = [entry for entry in catalogue if key(entry) in kept]
@@ -77,8 +77,8 @@ def in_source() -> polib.POFile:
 
 
 def of_packages() -> set[Key]:
-    """The messages of Django and others. What people meet of them here is in our catalogue, which wins over theirs: those have
-    gaps, mistakes, and our nouns in the wrong case.
+    """The messages of Django and others. What people meet of them here is in our catalogue, which wins over theirs:
+    those have gaps, mistakes, and our nouns in the wrong case.
     """
     return {
         key(entry)

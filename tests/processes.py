@@ -1,4 +1,6 @@
-"""The processes beside the web server that a story needs: an SMTP server that keeps what it gets, and Celery workers."""
+"""The processes beside the web server that a story needs: an SMTP server that keeps what it gets, and
+Celery workers.
+"""
 
 import asyncio
 import logging
@@ -107,7 +109,8 @@ def smtp_server(inbox: Inbox):
 @contextmanager
 def as_the_portal():
     """Connections that are opened in this block are those of the portal's own role, which owns nothing, as on a
-    server; the test's own stays its owner's as long as it is open. A server that asks for passwords has none for that role.
+    server; the test's own stays its owner's as long as it is open. A server that asks for passwords has none for that
+    role.
     """
     connection.ensure_connection()
     owner = connection.settings_dict["USER"]
@@ -246,8 +249,8 @@ def web_server(log: Path, processes: int = 2, **environment: str):
 def eventually(condition, seconds: float = 90):
     """Wait until `condition()` is true and return its value; fail after `seconds`.
 
-    That is longer than the sweep of the mail (20 s) and the turn of the scheduled task (60 s), which do what a lost wake-up
-    did not: on a busy machine the broker may not answer within the second that a request gives it.
+    That is longer than the sweep of the mail (20 s) and the turn of the scheduled task (60 s), which do what a lost
+    wake-up did not: on a busy machine the broker may not answer within the second that a request gives it.
     """
     until = time.monotonic() + seconds
     while not (value := condition()):

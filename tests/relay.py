@@ -1,4 +1,6 @@
-"""Stands between the portal and its PostgreSQL, as a process of its own: stopped, it is a server that hangs (`Relay`)."""
+"""Stands between the portal and its PostgreSQL, as a process of its own: stopped, it is a server that hangs
+(`Relay`).
+"""
 
 import asyncio
 import os

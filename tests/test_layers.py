@@ -1,5 +1,5 @@
-"""Imports run one way (docs/architecture.md, “Layers”): a room sees those below it and never those above. Names of classes
-are the project's: each is there once.
+"""Imports run one way (docs/architecture.md, “Layers”): a room sees those below it and never those above. Names of
+classes are the project's: each is there once.
 """
 
 import ast
@@ -138,7 +138,9 @@ def test_a_room_knows_nothing_above_it_by_name(name):
 
 
 def test_no_two_classes_have_one_name():
-    """So that a name means one thing, wherever one meets it. Management commands are found by the name of their file."""
+    """So that a name means one thing, wherever one meets it. Management commands are found by the name of
+    their file.
+    """
     places: dict[str, list[str]] = {}
     folders = ("applications", "cluster_portal", "members", "news")
     for path in (path for folder in folders for path in sorted((ROOT / folder).rglob("*.py"))):

@@ -1,4 +1,6 @@
-"""The portal as a package: installed from the source that is published, in an environment of its own, and run from any folder."""
+"""The portal as a package: installed from the source that is published, in an environment of its own, and run from any
+folder.
+"""
 
 import re
 import signal

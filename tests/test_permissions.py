@@ -89,7 +89,8 @@ STAFF = ("coordinator", "superuser")
 VOTERS = ("voter", "second voter", "later voter")
 ENTITLED = {**only("voter", "second voter"), "later voter": 404}
 ACTION = {**ENTITLED, "voter": 302, "second voter": 302}  # a GET leads to the ballot
-# The link in a voter's email is its own key; to others it does nothing while they are logged in. Only a POST does anything.
+# The link in a voter's email is its own key; to others it does nothing while they are logged in. Only a POST does
+# anything.
 LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "voter": 200}
 LINK_ACTION = {**LINK, "stranger": 302, "voter": 302}
 OWNERS_LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "owner": 200}  # likewise
@@ -648,7 +649,8 @@ def test_a_coordinator_sees_only_what_they_work_on(client, world):
     lists = {path for path in seen if path.count("/") == 4 and path.split("/")[2] not in ("desk", "password_change")}
     assert lists == {"/admin/news/post/", "/admin/news/registration/"}
     areas = ("members", "applications", "mail", "identity", "reports")
-    # To another page, for everybody: Django's addresses of apps, its former ones of records, and pages that were merged.
+    # To another page, for everybody: Django's addresses of apps, its former ones of records, and pages that were
+    # merged.
     leads_on = re.compile(rf"/admin/(\w+/(\w+/\d+/)?|{'|'.join(site.REDIRECTS)})")
     foreign = [path for path in paths if path.split("/")[2] in areas and not leads_on.fullmatch(path)]
     assert len(foreign) > 80

@@ -1,5 +1,5 @@
-"""Words that the portal and its code do not use, each with what to write instead; `tests/catalogue.py` looks for them in
-the texts and in the code, `python -m tests.wording` in the code alone.
+"""Words that the portal and its code do not use, each with what to write instead; `tests/catalogue.py` looks for them
+in the texts and in the code, `python -m tests.wording` in the code alone.
 
 The lists come from the copy edits: a kind of mistake once corrected is named here, so that it does not come back.
 """
@@ -43,13 +43,20 @@ LITHUANIAN = {
     r"lapkričio|gruodžio) \d": "nepertraukiami tarpai datoje, kaip formats.py",
     r"\bjos nebeatstovauja|apie \w+ \w+ nebesprendžia|[Pp]rie „(?:Siunčiami|Laiškų)": "jai, dėl, skiltyje",
     r"nebegal\w+ [^.;]*nesutikti|negal[ėi]\w* [^.;]*nesutikti|\bprieštarau\w+": "pareikšti nesutikimą, nesutikti",
-    r"\b[Nn]iekas (?:\w+ )?(?:ne|nebe)laukia|[Kk]as (?:laukia manęs|Jūsų laukia)|(?:juodraštis|prašymas) laukia(?! atsakymo)|Prašymas laukia Jūsų": "reikia atlikti, atsakyti nebereikia",
+    r"\b[Nn]iekas (?:\w+ )?(?:ne|nebe)laukia|[Kk]as (?:laukia manęs|Jūsų laukia)|(?:juodraštis"
+    r"|prašymas) laukia(?! atsakymo)|Prašymas laukia Jūsų": ("reikia atlikti, atsakyti nebereikia"),
     r"\bniekas ne\w+(?:ama|oma|iama)\b|%\(count\)d k\.|ištrint\w+ %\(count\)s\.": "nieko ne…, kartus, įrašų",
     r"\bdirb\w+ su (?:prašym|įraš|tuo)|su (?:tokiais įrašais|tuo) nebe?dirba": "pildyti, tvarkyti",
     r"(?:[Oo]rganizacijos|[Nn]ario|[Jj]os|Jūsų) žmon\w+": "atstovai",
-    r"iškeliau|persigalvojo|pusiaukel|dar neatėjo|\bgyvai\b|savo reikalus|juo pasirūpins": "paprastai: atšaukė, asmeniškai, veikla",
-    r"kas jo padaryta|neatima iš savęs|kurio balso trūktų|^To, su kuo|Kas dirba visose srityse, nustato|^Ko portale nėra|gavusiems lieka pagal ją|neatiduoti balsai": "veiksnys, tarinys, papildinys",
-    r"\b[Aa]tidar\w+|\b[Uu]ždarykite\b|\b[Pp]rie darbastalio|[Pp]alik?o klasterį|posėdžio diena|užklausos dėl|\biškart\b|Įrašykite savo slaptažodį|(?:^|[.:] )(?:To atšaukti|Atšaukti to|[Aa]tšaukti nebus)": "atverti, užverti, darbastalyje, išstoti, data, prašymas, iš karto, įvesti",
+    r"iškeliau|persigalvojo|pusiaukel|dar neatėjo|\bgyvai\b|savo reikalus|juo pasirūpins": (
+        "paprastai: atšaukė, asmeniškai, veikla"
+    ),
+    r"kas jo padaryta|neatima iš savęs|kurio balso trūktų|^To, su kuo|Kas dirba visose srityse, nustato"
+    r"|^Ko portale nėra|gavusiems lieka pagal ją|neatiduoti balsai": ("veiksnys, tarinys, papildinys"),
+    r"\b[Aa]tidar\w+|\b[Uu]ždarykite\b|\b[Pp]rie darbastalio|[Pp]alik?o klasterį|posėdžio diena|užklausos dėl"
+    r"|\biškart\b|Įrašykite savo slaptažodį|(?:^|[.:] )(?:To atšaukti|Atšaukti to|[Aa]tšaukti nebus)": (
+        "atverti, užverti, darbastalyje, išstoti, data, prašymas, iš karto, įvesti"
+    ),
     r"\b(?:[Oo]rganizacija|[Pp]askyr(?:a|os)) su (?:šiuo|tokiu)": "kurios toks kodas, šiuo adresu",
     r"paieškos kvietim|[Aa]tsak\w+ į (?:šį )?kvietim|[Rr]engin\w+ (?:ir|ar|arba) kvietim": "partnerių paieška",
     r"[Kk]vietim\w+ (?:jau )?(?:bus )?(?:pasi)?bai[gk]|[Bb]aig\w+ kvietim": "partnerių paieška",
@@ -69,7 +76,9 @@ LITHUANIAN = {
 ENGLISH = {
     r"\b[Ee]-mails?\b": "email",
     r"\b[Mm]ails\b": "emails",
-    r"\b(?:[Aa]|[Tt]he|[Tt]his|[Tt]hat|[Ee]very|[Ee]ach|[Oo]ne|[Nn]o|first|old|chosen|\)[sd]) mail\b(?! server)": "email",
+    r"\b(?:[Aa]|[Tt]he|[Tt]his|[Tt]hat|[Ee]very|[Ee]ach|[Oo]ne|[Nn]o|first|old|chosen|\)[sd]) mail\b(?! server)": (
+        "email"
+    ),
     r"\b[Mm]ailed\b": "emailed, sent",
     r"\banew\b": "again",
     r"\blook\w* (?:it |them |your application |the application )?through\b": "review, check",
@@ -88,23 +97,40 @@ ENGLISH = {
     r"(?<=\w)'(?!ve sent|ll send)(?=\w)|s'(?=\s)": "’",
     r"\bgoes on\b|\bgo on with\b": "continues, continue",
     r"^To who\b|(?:^|\. )Who (?:has|was) |Then those get it as well who": "anyone who, people who",
-    r"(?<!There )\bis no (?:VAT|founder)\b|is none of|\b(?:is|are|it) (?:called )?so already|no longer so\b|leave it so|called almost": "is not a, already has",
+    r"(?<!There )\bis no (?:VAT|founder)\b|is none of|\b(?:is|are|it) (?:called )?so already|no longer so\b"
+    r"|leave it so|called almost": ("is not a, already has"),
     r"\bvotes? for(?: \(|\.| than)": "vote in favour",
     r"keeps? of you|[Ll]og in by|\bin a meeting\b|^By how many days": "about you, log in with, at a meeting",
-    r"study institution|\bowners?\b|^mark$|\ba new mark\b|^A new mark$|for a mark\b|contact, mark": "higher education institution, main representative, logo",
-    r"^The application is (?:rejected|withdrawn)\. This|^The minutes are written; |becomes member no|^A news post is published|a week and a day before|[Ss]top the change|change (?:has been|was not) stopped|stop this change": "will be, undo the change",
-    r"^Of a member |\. About spam no |What can wait you|\. Of tries |^Whoever works on everything|takes this right from themselves|To the member that stays move|cannot become those of one": "subject, verb, object",
+    r"study institution|\bowners?\b|^mark$|\ba new mark\b|^A new mark$|for a mark\b|contact, mark": (
+        "higher education institution, main representative, logo"
+    ),
+    r"^The application is (?:rejected|withdrawn)\. This|^The minutes are written; |becomes member no"
+    r"|^A news post is published|a week and a day before|[Ss]top the change|change (?:has been|was not) stopped"
+    r"|stop this change": ("will be, undo the change"),
+    r"^Of a member |\. About spam no |What can wait you|\. Of tries |^Whoever works on everything"
+    r"|takes this right from themselves|To the member that stays move|cannot become those of one": (
+        "subject, verb, object"
+    ),
     r"\b[Bb]egin (?:an|a|another|at|with|a separate)\b|Ready to begin|^You can begin|to begin this": "start",
-    r"[Nn]othing waits|^Waiting for me$|the draft waits|\bwaits? for (?:you|the|your)|they wait|wait to be": "to do, needs your decision",
-    r"\b(?:[Tt]akes?|[Tt]ook|[Tt]aken) (?:this |it |that |them |the \w+ |its \w+ )?back": "withdraw, unpublish, readmit, cancel",
+    r"[Nn]othing waits|^Waiting for me$|the draft waits|\bwaits? for (?:you|the|your)|they wait|wait to be": (
+        "to do, needs your decision"
+    ),
+    r"\b(?:[Tt]akes?|[Tt]ook|[Tt]aken) (?:this |it |that |them |the \w+ |its \w+ )?back": (
+        "withdraw, unpublish, readmit, cancel"
+    ),
     r"\bmissing votes?\b|founder’s vote is missing": "once the result is clear",
-    r"\b[Ii]ts people|’s (?:own )?people|people of (?:the|your) organisation|your people|The people of the": "representatives",
-    r"\bstands? (?:on|with|too|for it|alone)\b|how it stands|\blies ahead|for ever$|for ever[;,.]|\bholds? (?:from|for|what|more|no)\b|longer holds|still holds": "appears, is valid, contains, always",
+    r"\b[Ii]ts people|’s (?:own )?people|people of (?:the|your) organisation|your people|The people of the": (
+        "representatives"
+    ),
+    r"\bstands? (?:on|with|too|for it|alone)\b|how it stands|\blies ahead|for ever$|for ever[;,.]"
+    r"|\bholds? (?:from|for|what|more|no)\b|longer holds|still holds": ("appears, is valid, contains, always"),
     r"^Give a (?:day|year)|give (?:today|that day|the company)|\bin digits\b|^Say ": "enter a date, describe",
     r"worked through|laid out|all the same|All else|sent away|last word": "processed, set up, anyway, everything else",
     r"\b(?:is|are|all of it is|still) right\b(?! there)|^[Kk]ind of organisation": "correct, type",
     r"^[Ss]eeks$|^Looks for$|^We look for$": "looking for",
-    r"[Ww]hoever runs the server|who runs the server|[Cc]ome back tomorrow|press (?:again|the button)": "the server administrator, try again tomorrow",
+    r"[Ww]hoever runs the server|who runs the server|[Cc]ome back tomorrow|press (?:again|the button)": (
+        "the server administrator, try again tomorrow"
+    ),
     r"^Who (?:looks for|offers) this": "members who need this, members who supply this",
     r"another needs comes first|\bThe nearest:": "matches are listed first, closest results",
     r"to which it answers|answer will come": "they will reply, replies will go to",
@@ -139,7 +165,8 @@ CODE = {
     r"\bby commas\b(?<!separated by commas)": "separated by commas",
     r"\b[Ee]-mails?\b": "email",
     r"\bmails\b": "emails",
-    r"\b(?:[Aa]|[Tt]his|[Tt]hat|[Ee]very|[Ee]ach) mail\b(?![- ](?:server|program|app|log|queue|worker|client|folder))": "email",
+    r"\b(?:[Aa]|[Tt]his|[Tt]hat|[Ee]very|[Ee]ach) mail\b(?![- ](?:server|program|app|log|queue|worker|client"
+    r"|folder))": ("email"),
 }
 # Names are nouns for things and verbs for actions.
 NAMES = {

@@ -46,7 +46,8 @@ class BallotForm(Prompts, forms.Form):
             self.data = sent = sent.copy()
             sent[self.add_prefix("seen")] = self.newest  # who sends it again means it
             words = gettext(
-                "%(person)s has voted “%(choice)s” for your organisation since you opened this page. Send your vote again to replace it."
+                "%(person)s has voted “%(choice)s” for your organisation since you opened this page. Send your vote"
+                " again to replace it."
             )
             self.add_error("choice", words % {"person": vote.voter, "choice": vote.get_choice_display()})
         return cleaned

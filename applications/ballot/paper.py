@@ -98,7 +98,8 @@ def for_voters(view: View) -> View:
         if founder is None:
             if typed_words(request):  # the role ended while the page was open
                 why = gettext(
-                    "You no longer vote for a founder, so nothing was recorded. If this is a mistake, ask the coordinator."
+                    "You no longer vote for a founder, so nothing was recorded. If this is a mistake, ask the"
+                    " coordinator."
                 )
                 return refused(request, why, status=403, no_voter=True)
             raise PermissionDenied
@@ -137,7 +138,8 @@ def by_link(view: View) -> View:
             return refused(
                 request,
                 gettext(
-                    "The person to whom this link was emailed no longer votes for that founder. Another of its voters can vote."
+                    "The person to whom this link was emailed no longer votes for that founder. Another of its voters"
+                    " can vote."
                 ),
             )
         only_for(person, request, typed_words(request))

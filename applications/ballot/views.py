@@ -139,7 +139,9 @@ def object_to_vote(request: HttpRequest, paper: Paper) -> HttpResponseBase:
 
 @contextmanager
 def refusals_shown(request: HttpRequest) -> Iterator[None]:
-    """The words of a refusal on the page; what is checked before the form is valid says them whatever the form lacks."""
+    """The words of a refusal on the page; what is checked before the form is valid says them whatever the
+    form lacks.
+    """
     try:
         yield
     except Refused as refusal:

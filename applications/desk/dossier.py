@@ -1,4 +1,6 @@
-"""Everything that the coordinator sees about one application on one screen, and what the log tells: the words of the verbs."""
+"""Everything that the coordinator sees about one application on one screen, and what the log tells: the words of the
+verbs.
+"""
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace

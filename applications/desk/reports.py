@@ -48,7 +48,9 @@ def participation(year: int) -> list[ReportRow]:
 
 
 def evidence(year: int) -> list[ReportRow]:
-    """What cluster labels ask for, as far as the portal has it on record; what it has not is said to be so, and is no zero."""
+    """What cluster labels ask for, as far as the portal has it on record; what it has not is said to be so, and is no
+    zero.
+    """
     today, formed, of_year = timezone.localdate(), identity().formed_on, reverse("admin:report-year")
     year_ago = (timezone.now() - timedelta(days=365)).isoformat(timespec="minutes")
     members, people = Member.objects.public(), get_user_model()._default_manager.all()

@@ -46,7 +46,9 @@ class DaysField(SimpleArrayField):
 
 
 class DecisionRuleForm(EditForm):
-    """A new version of the rule, made of the one in force, whose quorum and majority may be others than today's choices."""
+    """A new version of the rule, made of the one in force, whose quorum and majority may be others than today's
+    choices.
+    """
 
     holds_unsaved = True
     field_order = ("approves_by", "quorum")
@@ -124,7 +126,9 @@ class DecisionRuleAdmin(DeskAdmin):
         return " ".join(rule.in_words(Member.objects.founders().count()))
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """The versions below the rule in force, which is none of them until one has been adopted or a vote was opened."""
+        """The versions below the rule in force, which is none of them until one has been adopted or a vote
+        was opened.
+        """
         rule = DecisionRule.current()
         context = {"rule": rule, "words": rule.in_words(Member.objects.founders().count()), **(extra_context or {})}
         return super().changelist_view(request, context)
@@ -132,8 +136,8 @@ class DecisionRuleAdmin(DeskAdmin):
     def add_view(
         self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """The rule in force, to be changed. The first POST shows the new one in plain words; only the POST that sends those
-        very words back puts it in force.
+        """The rule in force, to be changed. The first POST shows the new one in plain words; only the POST that sends
+        those very words back puts it in force.
         """
         if request.method == "POST":
             lock_table(DecisionRule)

@@ -1,5 +1,5 @@
-"""The steps that the coordinator takes with an application, each a verb of the workflow: pages, addresses and buttons are made
-of them.
+"""The steps that the coordinator takes with an application, each a verb of the workflow: pages, addresses and buttons
+are made of them.
 """
 
 from collections.abc import Iterator, Mapping
@@ -72,7 +72,8 @@ class ApplicationStep(Step):
         seen = key_of(Application, self.data.get("seen", ""))
         news = self.happened[seen:] if seen else []
         words = _(
-            "While this page was open, the application changed: “%(what)s”. Your action was not carried out. If it still applies, confirm it again."
+            "While this page was open, the application changed: “%(what)s”. Your action was not carried out. If it"
+            " still applies, confirm it again."
         )
         return words % {"what": "; ".join(": ".join(filter(None, (one.what, one.text))) for one in news)}
 
@@ -128,7 +129,8 @@ class RequestInformation(ApplicationStep):
     answer_by = day_field(
         label=_("Until when may the applicant answer?"),
         help_text=_(
-            "Reminders are sent one week before and again one day before. If you set no date, the applicant has two weeks."
+            "Reminders are sent one week before and again one day before. If you set no date, the applicant has two"
+            " weeks."
         ),
         required=False,
         validators=[joining.day_to_answer],
@@ -449,8 +451,8 @@ class RecordVotes(ApplicationStep):
 
     @property
     def lines(self) -> Iterator[tuple[FoundersVote, forms.BoundField | None, str]]:
-        """How each entitled founder stands, with its field, unless nothing can be recorded for it, and what is to be known of
-        its emails.
+        """How each entitled founder stands, with its field, unless nothing can be recorded for it, and what is to be
+        known of its emails.
         """
         addresses: dict[Member, list[str]] = {stand.founder: [] for stand in self.stands}
         for role in emails.voters(addresses):
@@ -475,7 +477,8 @@ class RecordVotes(ApplicationStep):
         if day and day < opened and self.data.get("early") != day.isoformat():
             self.early = day.isoformat()
             words = gettext(
-                "The vote was opened later, on %(day)s. If founders have voted on this application before, confirm again."
+                "The vote was opened later, on %(day)s. If founders have voted on this application before, confirm"
+                " again."
             )
             self.add_error("decided_on", words % {"day": formats.date_format(opened, "DATE_FORMAT")})
         return {"choices": choices, **{name: data.get(name) for name in ("decided_on", "reference", "scan")}}
@@ -486,7 +489,8 @@ class RecordVotes(ApplicationStep):
         sentences = [
             gettext("The votes count and are marked everywhere as cast on paper or at a meeting."),
             gettext(
-                "The voters of each founder get an email. They may confirm the vote, change it or object until %(moment)s."
+                "The voters of each founder get an email. They may confirm the vote, change it or object until"
+                " %(moment)s."
             )
             % {"moment": closes},
         ]
@@ -498,7 +502,8 @@ class RecordVotes(ApplicationStep):
             )
             sentences.append(
                 gettext(
-                    "If the recorded votes decide, you can close the vote from %(moment)s; otherwise it closes at its deadline."
+                    "If the recorded votes decide, you can close the vote from %(moment)s; otherwise it closes at its"
+                    " deadline."
                 )
                 % {"moment": until}
             )
@@ -518,8 +523,8 @@ def warning(voters: list[str], bad: set[str]) -> str:
 
 
 class Admit(ApplicationStep):
-    """Asks for the words of the announcement, for this admission only, and where all founders recused themselves for the
-    decision that admits. `ApplicationStep.take` gives what `clean` returns to the verb.
+    """Asks for the words of the announcement, for this admission only, and where all founders recused themselves for
+    the decision that admits. `ApplicationStep.take` gives what `clean` returns to the verb.
     """
 
     verb = admission.admit
@@ -538,9 +543,9 @@ class Admit(ApplicationStep):
             self.fields["outside_decision"] = forms.CharField(
                 label=gettext("Decision that admits the organisation"),
                 help_text=gettext(
-                    "All founders have recused themselves. Name the decision taken outside the portal, for example “Decision "
-                    "of the general meeting of 20 November 2026 (minutes no. 4)”. The minutes and the member’s public "
-                    "page show it, so do not name people."
+                    "All founders have recused themselves. Name the decision taken outside the portal, for example"
+                    " “Decision of the general meeting of 20 November 2026 (minutes no. 4)”. The minutes and the"
+                    " member’s public page show it, so do not name people."
                 ),
                 max_length=200,
                 widget=forms.Textarea(attrs={"rows": 1}),
@@ -613,7 +618,9 @@ class Admit(ApplicationStep):
         return member, announcement(member)
 
     def letters(self) -> list[Letter]:
-        """Every email that the step would cause, with the words that are typed, or where they have a fault the usual ones."""
+        """Every email that the step would cause, with the words that are typed, or where they have a fault the usual
+        ones.
+        """
         admission.refuse_duplicate(self.record)
         member, post = self.to_come
         preview = MailPreview()

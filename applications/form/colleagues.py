@@ -85,8 +85,8 @@ class AccessForm(NameForm):
 
 
 def ask_access(request: HttpRequest) -> HttpResponse:
-    """Ask to act for the organisation with the company code `?code=`, which the form that has refused it (`CompanyCodeForm`)
-    signs: whoever tries others here learns nothing.
+    """Ask to act for the organisation with the company code `?code=`, which the form that has refused it
+    (`CompanyCodeForm`) signs: whoever tries others here learns nothing.
     """
     person = signed_in(request)
     try:

@@ -43,7 +43,9 @@ from members.permissions import signed_in
 
 
 def own_application(request: HttpRequest, pk: int) -> Application:
-    """The application if this person is its applicant or a colleague; else 404, so that nobody learns of others' applications."""
+    """The application if this person is its applicant or a colleague; else 404, so that nobody learns of others'
+    applications.
+    """
     application = get_object_or_404(Application.objects.select_related("municipality", "member"), pk=pk)
     if not may_see_status(request.user, application):
         raise Http404
@@ -88,7 +90,9 @@ class ConsentForm(Prompts, forms.Form):
 @keeps_typed
 @login_required(login_url=reverse_lazy("account_request_login_code"))
 def new(request: HttpRequest) -> HttpResponse:
-    """Begin an application, with `?from=` on what a closed one held. A person has one draft at a time: a double click makes one."""
+    """Begin an application, with `?from=` on what a closed one held. A person has one draft at a time: a double click
+    makes one.
+    """
     person = signed_in(request)
     draft = person.applications.filter(status=Status.DRAFT).first()
     typed_before = unsent.typed(request)
@@ -178,8 +182,8 @@ def fill_in(
 ) -> HttpResponse:
     """Show or save one section; what else was saved since the sent form was opened is not overwritten.
 
-    `typed_before` came while the person was logged out: it is shown, not saved. `earlier` is an application whose areas a new
-    one takes over.
+    `typed_before` came while the person was logged out: it is shown, not saved. `earlier` is an application whose areas
+    a new one takes over.
     """
     leaving = "later" in request.POST
     sent = request.POST if request.method == "POST" else typed_before

@@ -56,8 +56,8 @@ class SectionForm(OpenedForm):
         return self.cleaned_data
 
     def leave_conflicts(self) -> list[tuple[str, str]]:
-        """(label, saved text) of the fields that were saved otherwise since the page was opened, and that this validated form would
-        overwrite: saving it now keeps what is stored there.
+        """(label, saved text) of the fields that were saved otherwise since the page was opened, and that this
+        validated form would overwrite: saving it now keeps what is stored there.
         """
         opened_new = self.data.get("seen") in ("", "{}")  # before there was an application: it has seen nothing of it
         conflicts = [
@@ -154,8 +154,9 @@ class CompanyCodeForm(CodeForm):
             del self.fields["separate"]
 
     def others_apply(self, code: str) -> bool:
-        """Whether to tell that somebody else's application for this organisation is under way: to few codes a day, or whoever tries
-        them all learns who applies. The person may begin another in spite of it, and the coordinator sees both.
+        """Whether to tell that somebody else's application for this organisation is under way: to few codes a day, or
+        whoever tries them all learns who applies. The person may begin another in spite of it, and the coordinator sees
+        both.
         """
         if self.data.get("separate"):  # whatever the code
             return True
@@ -184,7 +185,9 @@ class CompanyCodeForm(CodeForm):
         return name != "company_code" or not self.data.get("without_code", self.instance.without_code)
 
     def settle(self) -> None:
-        """Call the applicant by the names that were given here, and let them be the contact person unless there is another."""
+        """Call the applicant by the names that were given here, and let them be the contact person unless there is
+        another.
+        """
         person, names = self.instance.applicant, {}
         for name in ("first_name", "last_name"):
             if typed := self.cleaned_data.get(name):

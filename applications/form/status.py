@@ -212,8 +212,8 @@ def preview(request: HttpRequest, pk: int) -> HttpResponse:
 
 @keeps_typed
 def answer(request: HttpRequest, pk: int) -> HttpResponse:
-    """Answer the coordinator's question and hand the application in again. A POST that names a section in `change` goes there
-    first; the answer begun waits meanwhile.
+    """Answer the coordinator's question and hand the application in again. A POST that names a section in `change` goes
+    there first; the answer begun waits meanwhile.
     """
     application = own_application(request, pk)
     typed_before = unsent.typed(request)

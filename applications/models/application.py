@@ -1,4 +1,6 @@
-"""An organisation's application to join, and its attachments. Its state changes only through the verbs of `applications/workflow/`."""
+"""An organisation's application to join, and its attachments. Its state changes only through the verbs of
+`applications/workflow/`.
+"""
 
 import re
 from collections.abc import Iterable
@@ -30,7 +32,9 @@ def end_of_day(day: date) -> datetime:
 
 
 def reminder_due(last_day: date, days_before: Iterable[int], since: datetime, now: datetime) -> bool:
-    """Whether a reminder so many days before the last one falls between `since`, when people last heard of it, and now."""
+    """Whether a reminder so many days before the last one falls between `since`, when people last heard of
+    it, and now.
+    """
     zone = timezone.get_default_timezone()
     mornings = (datetime.combine(last_day - timedelta(days=days), REMINDERS_AT, tzinfo=zone) for days in days_before)
     return any(since < morning <= now for morning in mornings)
@@ -367,7 +371,9 @@ class Application(Organisation):
 
     @property
     def public_status(self) -> str:
-        """The status as the applicant may know it: a decision against it is told by the coordinator, with its reason."""
+        """The status as the applicant may know it: a decision against it is told by the coordinator, with
+        its reason.
+        """
         if self.status == Status.REJECTED and not self.applicant_told_at:
             return Status.VOTING
         return self.status

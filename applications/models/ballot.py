@@ -81,7 +81,8 @@ class Ballot(models.Model):
     entitled = models.ManyToManyField(Member, related_name="ballots", verbose_name=_("entitled founders"))
     opened_at = models.DateTimeField(_("opened"))
     closes_at = models.DateTimeField(_("closes"))
-    # Set while the ballot is open and no missing vote can change the outcome: the end of the time that the rule leaves founders to object.
+    # Set while the ballot is open and no missing vote can change the outcome: the end of the time that the rule leaves
+    # founders to object.
     closes_early_at = models.DateTimeField(_("closes early"), null=True, blank=True)
     closed_at = models.DateTimeField(_("closed"), null=True, blank=True)
     outcome = models.CharField(_("outcome"), max_length=10, choices=Outcome, blank=True)
@@ -113,7 +114,9 @@ class Ballot(models.Model):
 
     @property
     def outcome_in_words(self) -> str:
-        """The outcome as people are told it; a ballot that all founders left had no quorum, but that is not the reason."""
+        """The outcome as people are told it; a ballot that all founders left had no quorum, but that is not
+        the reason.
+        """
         if self.outcome == self.Outcome.INQUORATE and self.tally().all_recused:
             return gettext("all founders have recused themselves")
         return self.get_outcome_display()
@@ -125,7 +128,9 @@ class Ballot(models.Model):
 
     @property
     def ends_early(self) -> bool:
-        """Whether that is before its deadline; what is decided in the last hours leaves time to object until the deadline."""
+        """Whether that is before its deadline; what is decided in the last hours leaves time to object until the
+        deadline.
+        """
         return self.ends_at < self.closes_at
 
     @property
@@ -144,7 +149,9 @@ class Ballot(models.Model):
         return timezone.localtime(self.closes_at, timezone.get_default_timezone()).date()
 
     def stands(self) -> list[FoundersVote]:
-        """Every entitled founder with its vote or recusal; read again each time, but for a ballot that came by `with_ballot`."""
+        """Every entitled founder with its vote or recusal; read again each time, but for a ballot that came by
+        `with_ballot`.
+        """
         votes = {vote.founder_id: vote for vote in self.votes.all()}
         recusals = {recusal.founder_id: recusal for recusal in self.recusals.all()}
         return [

@@ -149,8 +149,8 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
 
 
 class DraftEdit(models.Model):
-    """Which fields of an application somebody has changed, within half an hour of one another; of their values a draft leaves
-    no trace.
+    """Which fields of an application somebody has changed, within half an hour of one another; of their values a draft
+    leaves no trace.
     """
 
     TOGETHER = timedelta(minutes=30)

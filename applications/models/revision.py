@@ -91,7 +91,9 @@ class Revision(models.Model):
 
     @classmethod
     def keep(cls, application: Application) -> "Revision":
-        """The application as it is being handed in; the caller has locked it, and it holds the answer if it was asked."""
+        """The application as it is being handed in; the caller has locked it, and it holds the answer if it
+        was asked.
+        """
         answered = {
             "question": application.information_request,
             "section": application.question_section,

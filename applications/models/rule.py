@@ -34,7 +34,9 @@ def default_reminder_days() -> list[int]:
 
 @pghistory.track(pghistory.InsertEvent(), obj_field=pghistory.ObjForeignKey(related_name="events"))
 class DecisionRule(models.Model):
-    """How founders decide. Never edited: a change makes a new version, and a ballot keeps the one it was opened under."""
+    """How founders decide. Never edited: a change makes a new version, and a ballot keeps the one it was
+    opened under.
+    """
 
     Threshold = Majority  # Version 1.0.0 released this name.
 
@@ -55,7 +57,8 @@ class DecisionRule(models.Model):
         default=24,
         validators=[MaxValueValidator(240)],
         help_text=_(
-            "How long founders can still change or withdraw their votes once the result is clear. With 0 the ballot closes at once."
+            "How long founders can still change or withdraw their votes once the result is clear. With 0 the ballot"
+            " closes at once."
         ),
     )
     reminder_days = ArrayField(
@@ -141,7 +144,9 @@ class DecisionRule(models.Model):
 
     @classmethod
     def current(cls) -> "DecisionRule":
-        """The newest version; the design's defaults, not saved, until the coordinator has set another or a vote is opened."""
+        """The newest version; the design's defaults, not saved, until the coordinator has set another or a vote is
+        opened.
+        """
         return cls.objects.first() or cls()
 
     @classmethod
@@ -183,7 +188,8 @@ def rule_in_words(rule: Mapping[str, Any], entitled: int) -> list[str]:
     if hours := rule["objection_hours"]:
         time_to_object = ngettext(
             "Before such an early end founders have %(hours)d hour from the last vote to change or withdraw their own.",
-            "Before such an early end founders have %(hours)d hours from the last vote to change or withdraw their own.",
+            "Before such an early end founders have %(hours)d hours from the last vote to change or withdraw their"
+            " own.",
             hours,
         )
         sentences.append(time_to_object % {"hours": hours})
@@ -216,8 +222,10 @@ def threshold(kind: str, share: Fraction, entitled: int) -> str:
     if kind == Majority.UNANIMITY:
         return gettext("An application is approved when every entitled founder votes in favour.")
     return ngettext(
-        "An application is approved when at least %(needed)d of the %(entitled)d entitled founder votes in favour (%(share)s of all).",
-        "An application is approved when at least %(needed)d of the %(entitled)d entitled founders vote in favour (%(share)s of all).",
+        "An application is approved when at least %(needed)d of the %(entitled)d entitled founder votes in favour"
+        " (%(share)s of all).",
+        "An application is approved when at least %(needed)d of the %(entitled)d entitled founders vote in favour"
+        " (%(share)s of all).",
         entitled,
     ) % {
         "needed": votes_needed(entitled, share),

@@ -35,8 +35,8 @@ def only_by_workflow() -> pgtrigger.Trigger:
 
 
 class HistoryContext(pghistory.models.Context):
-    """Who did what a history row tells, and by which verb. Only the transaction that made it may add to it: a record that could
-    be changed later would prove nothing.
+    """Who did what a history row tells, and by which verb. Only the transaction that made it may add to it: a record
+    that could be changed later would prove nothing.
     """
 
     class Meta:
@@ -134,7 +134,9 @@ class Vote(models.Model):
     model_name="RecusalHistory",
 )
 class Recusal(models.Model):
-    """A founder steps aside because of a declared interest; it leaves the quorum's denominator, until it takes that back."""
+    """A founder steps aside because of a declared interest; it leaves the quorum's denominator, until it takes that
+    back.
+    """
 
     class Interest(models.TextChoices):
         COMPETITOR = "competitor", pgettext_lazy("interest", "competitor")

@@ -31,7 +31,8 @@ def admit(
 ) -> Application:
     """The member, its owner and editors, the announcement and the emails, all or nothing.
 
-    From a lapse, and only then, `outside_decision` names the decision that admits. `words` by language are the announcement's.
+    From a lapse, and only then, `outside_decision` names the decision that admits. `words` by language are the
+    announcement's.
     """
     lock_table(Member)  # numbers and addresses are each given once
     refuse_duplicate(application)
@@ -53,8 +54,8 @@ def admit(
 
 
 def member_to_be(application: Application) -> Member:
-    """The member with the application's data, not saved: the record of an earlier membership, or a new one. Who was a founder
-    is none by this: the founders have decided on a member.
+    """The member with the application's data, not saved: the record of an earlier membership, or a new one. Who was a
+    founder is none by this: the founders have decided on a member.
     """
     former = Member.objects.filter(status=Member.Status.FORMER).exclude(company_code="")
     member = former.filter(company_code=application.company_code).first()

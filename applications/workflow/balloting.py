@@ -41,8 +41,8 @@ def being_counted(ballot: Ballot) -> str:
 
 
 def settle(application: Application, ballot: Ballot) -> None:
-    """Let the ballot close early where no missing vote can change its outcome, once founders have had the rule's time to object
-    to what was last done in their name; and go on where one can.
+    """Let the ballot close early where no missing vote can change its outcome, once founders have had the rule's time
+    to object to what was last done in their name; and go on where one can.
     """
     now, decided = timezone.now(), not ballot.tally().can_change
     closes_early_at = min(now + ballot.rule.time_to_object, ballot.closes_at) if decided else None
@@ -55,15 +55,16 @@ def settle(application: Application, ballot: Ballot) -> None:
 def record_outcome(application: Application, ballot: Ballot) -> None:
     """Close the locked application's ballot, write the minutes, tell those concerned.
 
-    What ended by itself was closed at that moment, whenever the scheduled task comes to it: a ballot of 31 December belongs to
-    that year.
+    What ended by itself was closed at that moment, whenever the scheduled task comes to it: a ballot of 31 December
+    belongs to that year.
     """
     tally, closed_at = ballot.tally(), min(timezone.now(), ballot.ends_at)
     tell_moment(closed_at)
     result = Ballot.Outcome(tally.if_closed_now)
     update(ballot, outcome=result, closed_at=closed_at, closes_early_at=None)
     status = STATUSES[result]
-    # Nothing that the applicant can see changes before it is told of a rejection: not even when the application changed last.
+    # Nothing that the applicant can see changes before it is told of a rejection: not even when the application changed
+    # last.
     save = update if status == Status.REJECTED else set_status
     save(application, status=status, decided_at=None if status == Status.LAPSED else closed_at)
     minutes = issue(application, ballot)
@@ -139,7 +140,9 @@ def closing_early(ballot: Ballot) -> str:
     obstacle=nobody_to_remind,
 )
 def remind_voters(application: Application, by: User | None) -> Application:
-    """Mail the voters of the founders that have not voted; by the coordinator at will, by the scheduled task when one is due."""
+    """Mail the voters of the founders that have not voted; by the coordinator at will, by the scheduled task when one
+    is due.
+    """
     ballot, now = application.ballot, timezone.now()
     if by is None and not ballot.reminder_due(now):
         raise Refused(_("No reminder is due."))
@@ -152,7 +155,9 @@ def remind_voters(application: Application, by: User | None) -> Application:
 
 @verb(Actor.CLOCK, sources=(Status.VOTING,), targets=(Status.VOTING,))
 def call_new_voters(application: Application, by: None) -> Application:
-    """Ask those to vote who were appointed during the ballot, once they may: `call_to_vote` leaves out who must wait."""
+    """Ask those to vote who were appointed during the ballot, once they may: `call_to_vote` leaves out who
+    must wait.
+    """
     ballot = application.ballot
     roles = ballot.new_voters()
     if not roles:
@@ -214,7 +219,8 @@ def extend_voting(application: Application, by: User, days: int, reason: str) ->
     obstacle=nobody_to_vote,
 )
 def reopen_voting(application: Application, by: User, days: int, reason: str) -> Application:
-    """Founders vote again, for `days` (1–90) from today, on what was rejected but not yet told, or approved but not yet admitted.
+    """Founders vote again, for `days` (1–90) from today, on what was rejected but not yet told, or approved but not yet
+    admitted.
 
     The votes of the first round are set aside and stay in the history and its minutes; recusals stay.
     """
@@ -237,15 +243,16 @@ def too_early(application: Application) -> str:
     if until := ballot.objections_until():
         moment = formats.date_format(timezone.localtime(until), "DATETIME_FORMAT")
         return _(
-            "You can close the vote from %(moment)s: until then founders may object to the votes recorded for them or change their own."
+            "You can close the vote from %(moment)s: until then founders may object to the votes recorded for them or"
+            " change their own."
         ) % {"moment": moment}
     return ""
 
 
 @verb(Actor.COORDINATOR, sources=(Status.VOTING,), targets=ENDS, scheduled=True, obstacle=too_early)
 def close_voting(application: Application, by: User | None) -> Application:
-    """At the deadline or the early end; the coordinator also once recorded votes have decided and founders had their time to
-    object.
+    """At the deadline or the early end; the coordinator also once recorded votes have decided and founders had their
+    time to object.
     """
     ballot = application.ballot
     if by is None and not ballot.is_over:

@@ -50,7 +50,9 @@ def left_to_the_founders(application: Application) -> str:
     obstacle=left_to_the_founders,
 )
 def close(application: Application, by: User, reason: str, words: str = "") -> Application:
-    """End it without a decision; its codes are free again. The applicant reads the reason and `words`; spam gets no email."""
+    """End it without a decision; its codes are free again. The applicant reads the reason and `words`; spam gets no
+    email.
+    """
     if reason not in reasons_to_close(application):
         raise Refused(_("Choose why the application is closed."))
     closed = {"closing_reason": reason, "closing_words": words.strip(), "closed_at": timezone.now()}

@@ -1,4 +1,6 @@
-"""The verbs of the applicant, and the coordinator’s question; and what an application needs before it can be submitted."""
+"""The verbs of the applicant, and the coordinator’s question; and what an application needs before it can
+be submitted.
+"""
 
 from datetime import date, timedelta
 from functools import partial
@@ -58,7 +60,9 @@ MOST_DAYS_TO_ANSWER = 365
 
 @verb(Actor.APPLICANT, sources=(Status.DRAFT,), targets=(Status.SUBMITTED,), history_line=HistoryLine(_("Submitted")))
 def submit(application: Application, by: User) -> Application:
-    """Raises Incomplete, or AlreadyKnown where the organisation is a member or this person has applied for it already."""
+    """Raises Incomplete, or AlreadyKnown where the organisation is a member or this person has applied for
+    it already.
+    """
     if missing := missing_fields(application):
         raise Incomplete(missing)
     set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=timezone.now())
@@ -84,8 +88,8 @@ def day_to_answer(day: date) -> None:
 def request_information(
     application: Application, by: User, question: str, answer_by: date | None = None, section: str = ""
 ) -> Application:
-    """The applicant is asked `question`, about one `section` or all, to be answered until the end of the day `answer_by` (14
-    days from now), and may edit again. Asking again gives another day.
+    """The applicant is asked `question`, about one `section` or all, to be answered until the end of the day
+    `answer_by` (14 days from now), and may edit again. Asking again gives another day.
     """
     question = required_text(question, gettext("Write what the applicant should clarify."))
     answer_by = answer_by or timezone.localdate() + timedelta(days=DAYS_TO_ANSWER)
@@ -189,8 +193,8 @@ def withdraw(application: Application, by: User) -> Application:
     holds=is_not_told_of_a_rejection,
 )
 def withdraw_for_applicant(application: Application, by: User, requested_on: date, reference: str) -> Application:
-    """The same for an applicant that asked for it on the day `requested_on` by a letter or email, which `reference` says where
-    to find.
+    """The same for an applicant that asked for it on the day `requested_on` by a letter or email, which `reference`
+    says where to find.
     """
     check(day_until_now, requested_on)
     reference = required_text(reference, gettext("Enter where the applicant’s letter or email can be found."))
@@ -208,8 +212,8 @@ def end_withdrawn(application: Application, request: str = "") -> None:
 
 
 def set_status_unless_duplicate(application: Application, status: Status, **values: Any) -> None:
-    """Save it in a status of an open application, of which a person has one for an organisation; of two at once the database
-    takes one.
+    """Save it in a status of an open application, of which a person has one for an organisation; of two at once the
+    database takes one.
     """
     refuse_duplicate(application)
     try:

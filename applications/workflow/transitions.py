@@ -1,8 +1,9 @@
 """Transitions of an application's state: what a verb declares, and what happens at every call of it.
 
-Calling a verb opens a transaction, locks and re-reads the application, checks what `@verb` declares of it, and only then runs the
-function, on the locked row. Last it looks whether the actor still has the right. The database's guard of votes, recusals and
-ballots (see `models/vote.py`) is lifted for that long. A refusal is a `Refused` and leaves everything as it was.
+Calling a verb opens a transaction, locks and re-reads the application, checks what `@verb` declares of it, and only
+then runs the function, on the locked row. Last it looks whether the actor still has the right. The database's guard of
+votes, recusals and ballots (see `models/vote.py`) is lifted for that long. A refusal is a `Refused` and leaves
+everything as it was.
 """
 
 from collections.abc import Callable, Iterator
@@ -43,8 +44,8 @@ class Actor(Enum):
 class HistoryLine:
     """How the coordinator's history tells a verb.
 
-    `text` and `choice` name the fields of the history row with the words and the choice that went with it. `of_ballot`: the
-    ballot's row tells it, not the application's. `new_deadline`: how the minutes tell that it sets one.
+    `text` and `choice` name the fields of the history row with the words and the choice that went with it. `of_ballot`:
+    the ballot's row tells it, not the application's. `new_deadline`: how the minutes tell that it sets one.
     """
 
     words: str | Promise
@@ -82,7 +83,9 @@ class Verb(Generic[By, P, R]):
         return application.status in self.sources and self.holds(application)
 
     def refusal(self, application: Application) -> Refused | None:
-        """Why the verb is refused as the application stands, in words for its actor; None where nothing is in the way."""
+        """Why the verb is refused as the application stands, in words for its actor; None where nothing is
+        in the way.
+        """
         if not self.is_legal(application):
             if self.actor == Actor.VOTER:
                 return VotingClosed()
@@ -94,8 +97,8 @@ class Verb(Generic[By, P, R]):
 
     @contextmanager
     def step(self, application: Application, by: User | None) -> Iterator[Application]:
-        """The locked, re-read application in one transaction; raises NotEntitled, WrongStatus, VotingClosed or Refused. For a
-        scheduled task, without a `by`, only the status is checked here.
+        """The locked, re-read application in one transaction; raises NotEntitled, WrongStatus, VotingClosed or Refused.
+        For a scheduled task, without a `by`, only the status is checked here.
         """
         if self.actor == Actor.COORDINATOR and not (works_on(by, DeskArea.APPLICATIONS) if by else self.scheduled):
             raise NotEntitled(_("Only the coordinator may do this."))
@@ -115,7 +118,8 @@ class Verb(Generic[By, P, R]):
                 raise RuntimeError(f"{self.name} does not declare that it leads to {locked.status}")
 
 
-# Every verb by its name; `contents.py` imports the desk's steps at the start, and with them each module that defines one.
+# Every verb by its name; `contents.py` imports the desk's steps at the start, and with them each module that defines
+# one.
 VERBS: dict[str, Verb[Any, ..., Any]] = {}
 
 

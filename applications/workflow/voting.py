@@ -1,4 +1,6 @@
-"""The verbs of a founder's vote: casting, stepping aside, taking either back, recording one from paper, objecting to that."""
+"""The verbs of a founder's vote: casting, stepping aside, taking either back, recording one from paper, objecting to
+that.
+"""
 
 from collections.abc import Mapping
 from datetime import date
@@ -24,8 +26,8 @@ from members.permissions import founder_of, waits_until
 def cast_vote(
     application: Application, by: User, choice: str, comment: str = "", *, link: VoteLink | None = None
 ) -> Vote:
-    """Record or change the vote of the founder for which `by` votes, maybe by an emailed `link`. Raises NotEntitled, LinkSpent, or
-    VotingClosed.
+    """Record or change the vote of the founder for which `by` votes, maybe by an emailed `link`. Raises NotEntitled,
+    LinkSpent, or VotingClosed.
     """
     ballot = application.ballot
     founder = founder_to_speak(ballot, by, link)
@@ -50,8 +52,8 @@ def write_vote(ballot: Ballot, founder: Member, by: User, choice: str, manner: s
 def recuse(
     application: Application, by: User, interest: str, word: str = "", *, link: VoteLink | None = None
 ) -> Recusal:
-    """The founder for which `by` votes steps aside: it leaves the denominator, and a vote of it does not count until it takes
-    that back.
+    """The founder for which `by` votes steps aside: it leaves the denominator, and a vote of it does not count until it
+    takes that back.
     """
     ballot = application.ballot
     founder = founder_to_speak(ballot, by, link)
@@ -76,9 +78,9 @@ def recuse(
 
 @verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *ENDS))
 def take_back(application: Application, by: User, *, seen: str = "", link: VoteLink | None = None) -> None:
-    """Undo what was last said in the name of the founder for which `by` votes: its recusal, and a vote from before it counts
-    again; else its vote. `seen`: when that was said which the page showed, so that a second press does not undo what was said
-    before it.
+    """Undo what was last said in the name of the founder for which `by` votes: its recusal, and a vote from before it
+    counts again; else its vote. `seen`: when that was said which the page showed, so that a second press does not undo
+    what was said before it.
     """
     ballot = application.ballot
     founder, said = to_take_back(ballot, by, link)
@@ -116,12 +118,12 @@ def record_votes(
     reference: str,
     scan: tuple[str, str, ContentFile] | None = None,
 ) -> list[Vote]:
-    """Record how founders have voted on paper or in a meeting, all or none; the voters of each are told and may object until
-    closing. Returns the votes that were not recorded so before.
+    """Record how founders have voted on paper or in a meeting, all or none; the voters of each are told and may object
+    until closing. Returns the votes that were not recorded so before.
 
     `reference` says where the paper or minutes can be looked up, `scan` is the checked file (`form/uploads.py`). They
-    count, but do not end the ballot early. Raises Refused for a founder that has spoken itself, or has no voter that could be
-    told.
+    count, but do not end the ballot early. Raises Refused for a founder that has spoken itself, or has no voter that
+    could be told.
     """
     ballot = application.ballot
     check(day_until_now, decided_on)
@@ -154,7 +156,9 @@ def record_votes(
 
 @verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING,))
 def object_to_vote(application: Application, by: User, objection: str, *, link: VoteLink | None = None) -> Vote:
-    """The founder for which `by` votes objects to the vote recorded for it: it no longer counts; the coordinator is told."""
+    """The founder for which `by` votes objects to the vote recorded for it: it no longer counts; the coordinator is
+    told.
+    """
     vote = vote_to_object_to(application.ballot, by, link)
     objection = required_text(objection, _("Describe what is wrong with the recorded vote."))
     update(vote, objection=objection, objected_at=timezone.now())
@@ -165,10 +169,11 @@ def object_to_vote(application: Application, by: User, objection: str, *, link: 
 def send_receipt(
     application: Application, founder: Member, by: User, link: VoteLink | None, taken_back: Vote | Recusal | None = None
 ) -> None:
-    """To the voters of the founder: what was just said in its name and until when it can be changed; or that this was `taken_back`.
+    """To the voters of the founder: what was just said in its name and until when it can be changed; or that this was
+    `taken_back`.
 
-    Who said it while logged in knows; by an emailed `link` it may have been somebody else. Of a closed ballot the outcome tells
-    them.
+    Who said it while logged in knows; by an emailed `link` it may have been somebody else. Of a closed ballot the
+    outcome tells them.
     """
     if application.ballot.closed_at:
         return
@@ -202,7 +207,9 @@ def founder_to_speak(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
 
 
 def vote_to_object_to(ballot: Ballot, by: User, link: VoteLink | None) -> Vote:
-    """The vote recorded for the founder for which `by` votes; raises as `founder_to_speak` does, and Refused without one."""
+    """The vote recorded for the founder for which `by` votes; raises as `founder_to_speak` does, and Refused without
+    one.
+    """
     founder = founder_to_speak(ballot, by, link)
     vote = ballot.votes.filter(founder=founder, manner=Vote.Manner.RECORDED, objected_at=None).first()
     if vote is None:

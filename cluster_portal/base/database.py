@@ -27,7 +27,9 @@ def as_owner() -> Iterator[None]:
 
 @contextmanager
 def connected_with(**changes: Any) -> Iterator[None]:
-    """Connect with these settings of Django's instead; `NAME=None` is the database `postgres`, which every server has."""
+    """Connect with these settings of Django's instead; `NAME=None` is the database `postgres`, which every
+    server has.
+    """
     usual = connection.settings_dict
     connection.close()
     connection.settings_dict = {**usual, **changes}
@@ -41,8 +43,8 @@ def connected_with(**changes: Any) -> Iterator[None]:
 def lock_table(model: type[models.Model]) -> None:
     """Let nobody else write into the model's table until the transaction ends; reading goes on.
 
-    For what is worked out from all rows: the next number, a free address. Whoever may need it takes it before any lock of a
-    row: to write, a row's holder waits for the table's, who may be waiting for the row.
+    For what is worked out from all rows: the next number, a free address. Whoever may need it takes it before any lock
+    of a row: to write, a row's holder waits for the table's, who may be waiting for the row.
     """
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute(f"LOCK TABLE {connection.ops.quote_name(model._meta.db_table)} IN SHARE ROW EXCLUSIVE MODE")

@@ -98,6 +98,8 @@ def refusal(environ: Mapping[str, str]) -> str:
 
 
 def usable(environ: Mapping[str, str]) -> dict[str, str]:
-    """What is set and right, with an address of nowhere for what must be there; one that is set to nothing is not set."""
+    """What is set and right, with an address of nowhere for what must be there; one that is set to nothing
+    is not set.
+    """
     right = {name: value for name, value in environ.items() if value and name not in wrong(environ)}
     return right | {name: NOWHERE[name] for name in missing(right)}

@@ -1,4 +1,6 @@
-"""Where the portal's files are: all in its repository, or, where it was installed as a package, in that and in the person's home."""
+"""Where the portal's files are: all in its repository, or, where it was installed as a package, in that and in the
+person's home.
+"""
 
 from pathlib import Path
 

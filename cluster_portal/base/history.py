@@ -27,7 +27,8 @@ class Edition:
 def editions(record: Any, besides: Besides | None = None) -> list[Edition]:
     """The record's history, the newest first, at most HISTORY_SHOWN lines of it.
 
-    `besides`: changes of which its own rows do not tell, by their moments, each with a history row that tells who made it.
+    `besides`: changes of which its own rows do not tell, by their moments, each with a history row that tells who made
+    it.
     """
     besides = dict(besides or {})
     rows = list(record.events.select_related("pgh_context").order_by("-pgh_id")[: HISTORY_SHOWN + 1])
@@ -48,7 +49,9 @@ def editions(record: Any, besides: Besides | None = None) -> list[Edition]:
 
 
 def kept_fields(model: Any) -> list[str]:
-    """The fields whose changes the model's history tells; what the portal works out by itself is no change that somebody made."""
+    """The fields whose changes the model's history tells; what the portal works out by itself is no change that
+    somebody made.
+    """
     kept = {field.name for field in model.events.rel.related_model._meta.concrete_fields}
     return [field.name for field in model._meta.concrete_fields if field.name in kept and field.editable]
 

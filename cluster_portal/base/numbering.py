@@ -16,5 +16,7 @@ def next_number(model: type[Model], field: str = "number", **scope: Any) -> int:
 
 
 def number_after_the_last(model: type[Model], field: str = "number", **scope: Any) -> int:
-    """The number after the highest of the model's rows (of those in `scope`), from 1: to be shown, or given under a lock."""
+    """The number after the highest of the model's rows (of those in `scope`), from 1: to be shown, or given under a
+    lock.
+    """
     return (model._base_manager.filter(**scope).aggregate(highest=Max(field))["highest"] or 0) + 1

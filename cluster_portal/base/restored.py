@@ -1,5 +1,6 @@
 """Whether this portal is a copy from a backup. Until `manage.py resume` such a copy is quiet: no task acts in it
-(`cluster_portal/celery.py`), so it emails nobody, closes no ballot and reminds nobody beside the portal that it was taken of.
+(`cluster_portal/celery.py`), so it emails nobody, closes no ballot and reminds nobody beside the portal that it was
+taken of.
 """
 
 from datetime import datetime

@@ -21,8 +21,8 @@ ROOM = 10
 def free_slug(model: type[Model], text: str, fallback: str, used: set[str] | None = None) -> str:
     """A slug made of `text` that no row has, and that leads to no other page: "alfa", then "alfa-2".
 
-    `fallback` stands for a text without a letter of the alphabet. Whoever goes on to write the row locks the table first
-    (`lock_table`). `used` are the slugs of all rows, where many are given at once; the new one joins them.
+    `fallback` stands for a text without a letter of the alphabet. Whoever goes on to write the row locks the table
+    first (`lock_table`). `used` are the slugs of all rows, where many are given at once; the new one joins them.
     """
     length = own_field(model, "slug").max_length or 0
     base = slugify(text)[: length - ROOM].strip("-_") or fallback
@@ -54,7 +54,9 @@ def is_of_another_page(model: type[Model], slug: str) -> bool:
 
 
 class PageSlugField(SlugField):
-    """The slug of a record's page: none whose page nobody could open, whether it comes from a form, a file or a command."""
+    """The slug of a record's page: none whose page nobody could open, whether it comes from a form, a file or a
+    command.
+    """
 
     def validate(self, value: Any, model_instance: Any) -> None:
         super().validate(value, model_instance)

@@ -53,8 +53,8 @@ class RecordSelect(AutocompleteSelect):
 
 
 class StaffOnly:
-    """Those of the coordinator's staff who work on its area may see and change; nothing is deleted, for everything here is kept as
-    record.
+    """Those of the coordinator's staff who work on its area may see and change; nothing is deleted, for everything here
+    is kept as record.
     """
 
     area: Any = ""  # `DeskArea`; nobody but administrators comes to what has none
@@ -111,7 +111,9 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         return [name for name in super().get_fields(request, obj) if name != "seen"]
 
     def formfield_for_dbfield(self, db_field: Any, request: HttpRequest, **kwargs: Any) -> Any:
-        """Without the signs that Django puts beside a choice, but for the plus where people are searched for: some are new."""
+        """Without the signs that Django puts beside a choice, but for the plus where people are searched for: some are
+        new.
+        """
         field = super().formfield_for_dbfield(db_field, request, **kwargs)
         if field and isinstance(signs := field.widget, RelatedFieldWidgetWrapper):
             signs.can_add_related = signs.can_add_related and db_field.name in self.autocomplete_fields
@@ -191,7 +193,9 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         return super().change_view(request, object_id, form_url, {**context, **(extra_context or {})})
 
     def construct_change_message(self, request: HttpRequest, form: Any, formsets: Any, add: bool = False) -> list[Any]:
-        """For Django's log, by the names that the catalogue has; not what the database's history of the records tells."""
+        """For Django's log, by the names that the catalogue has; not what the database's history of the
+        records tells.
+        """
         fields, has_history = model_fields(form.instance), hasattr(self.model, "events")
         if add:
             return [] if has_history else [{"added": {}}]
@@ -203,8 +207,8 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         return [{"changed": {"fields": changed}}] if changed else []
 
     def log_done(self, request: HttpRequest, record: models.Model, what: str) -> None:
-        """Tell the log what was done with the record, by a message of the catalogue; how it is called is kept with the record
-        alone.
+        """Tell the log what was done with the record, by a message of the catalogue; how it is called is kept with the
+        record alone.
         """
         LogEntry.objects.create(
             user_id=required(request.user.pk),
@@ -243,7 +247,9 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         return super().changeform_view(request, object_id, form_url, context)
 
     def removed_meanwhile(self, request: HttpRequest) -> HttpResponse | None:
-        """In the place of a record that somebody has removed while its page was open: the texts that were sent, to copy."""
+        """In the place of a record that somebody has removed while its page was open: the texts that were sent, to
+        copy.
+        """
         typed = [
             (capfirst(field.verbose_name), text)
             for field in self.opts.concrete_fields
@@ -275,8 +281,8 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         return super().delete_view(request, object_id, extra_context)
 
     def lock(self, object_id: str | None) -> None:
-        """Two who save the same page at once come one after the other (see `EditForm`); None: a new record, or a list that is
-        edited.
+        """Two who save the same page at once come one after the other (see `EditForm`); None: a new record, or a list
+        that is edited.
 
         Within the transaction of the request (see `CoordinatorSite.admin_view`).
         """

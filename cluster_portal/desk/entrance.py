@@ -1,4 +1,6 @@
-"""What stands before the desk's pages: checks (see `contents.py`), each of which answers in their place until it is met."""
+"""What stands before the desk's pages: checks (see `contents.py`), each of which answers in their place until it is
+met.
+"""
 
 from collections.abc import Callable
 from functools import wraps

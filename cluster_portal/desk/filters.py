@@ -16,7 +16,9 @@ LENGTH = 100
 
 
 def filter_of(parameters: QueryDict) -> str:
-    """What an address asks of a list, in one order of its parameters; without the page, which is no part of a filter."""
+    """What an address asks of a list, in one order of its parameters; without the page, which is no part of
+    a filter.
+    """
     kept = parameters.copy()
     for name in [name for name in kept if name in ("p", "e") or name.startswith("_")]:
         del kept[name]
@@ -37,7 +39,9 @@ class SavedFilterForm(Prompts, forms.Form):
 
 
 class TextFilter(admin.SimpleListFilter):
-    """A filter that is typed, for what has too many values to choose from; `matching` says which records the text means."""
+    """A filter that is typed, for what has too many values to choose from; `matching` says which records the text
+    means.
+    """
 
     template = "admin/text_filter.html"
     input_type = "search"

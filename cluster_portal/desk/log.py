@@ -1,6 +1,7 @@
 """One log of all that was done: who, when, with which record, before and after, in words.
 
-`contents.py` lists the tables that tell of it. One statement finds the newest rows of all; then each table is read once.
+`contents.py` lists the tables that tell of it. One statement finds the newest rows of all; then each table is read
+once.
 """
 
 from collections import defaultdict
@@ -51,10 +52,10 @@ def edited(row: Any, before: Any) -> Words:
 class Trail:
     """A table whose rows tell what was done.
 
-    `about` has the models of which a row tells something, each with the path to the record's key; a line of the log names the
-    first, and leads to it if it `has_page`. `words` is given a row and the one before it in the record's history (None for the
-    first, and of tables that are none), and says what was done; None where another row tells it. `at` and `by` are the paths to
-    when and who.
+    `about` has the models of which a row tells something, each with the path to the record's key; a line of the log
+    names the first, and leads to it if it `has_page`. `words` is given a row and the one before it in the record's
+    history (None for the first, and of tables that are none), and says what was done; None where another row tells it.
+    `at` and `by` are the paths to when and who.
     """
 
     table: type[Model]
@@ -76,7 +77,9 @@ class Trail:
         return hasattr(self.table, "pgh_tracked_model")
 
     def read(self, keys: Iterable[int]) -> dict[int, Any]:
-        """The rows with these keys; as `log_before` each has the one before it in the history of the same record, or None."""
+        """The rows with these keys; as `log_before` each has the one before it in the history of the same record, or
+        None.
+        """
         rows = self.table._base_manager.annotate(log_record=Cast(self.about[self.record], BigIntegerField()))
         if self.is_history:
             rows = rows.select_related("pgh_context")
@@ -229,7 +232,9 @@ def tell(rows: list[tuple[Trail, Any]], pages: dict[type[Model], Any]) -> list[L
 
 
 def name_all(rows: Iterable[tuple[Trail, Any]]) -> dict[type[Model], dict[Any, Any]]:
-    """The records that the rows are about, and all to which they refer, put into the rows; one statement for each model."""
+    """The records that the rows are about, and all to which they refer, put into the rows; one statement for each
+    model.
+    """
     wanted: dict[type[Model], set[Any]] = defaultdict(set)
     references = []
     for trail, row in rows:
@@ -249,7 +254,9 @@ def name_all(rows: Iterable[tuple[Trail, Any]]) -> dict[type[Model], dict[Any, A
 
 
 def name_then(row: Any, page: Any) -> str:
-    """How the row itself calls its record; empty where it does not: the names of people and applications are in no history."""
+    """How the row itself calls its record; empty where it does not: the names of people and applications are in no
+    history.
+    """
     if isinstance(row, LogEntry):
         return row.object_repr
     model: Any = getattr(row, "pgh_tracked_model", None)

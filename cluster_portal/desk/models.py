@@ -105,7 +105,9 @@ class Task(models.Model):
 
 
 class Snooze(models.Model):
-    """That somebody does not want to see something that waits (`start_page.py`): until a day, or until it changes again."""
+    """That somebody does not want to see something that waits (`start_page.py`): until a day, or until it changes
+    again.
+    """
 
     person: Any = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, related_name="+")
     source = models.CharField(max_length=40)
@@ -121,7 +123,9 @@ class Snooze(models.Model):
 
 
 class SavedFilter(models.Model):
-    """A list of the desk as somebody has filtered, searched and sorted it, under a name; all who work at the desk see it."""
+    """A list of the desk as somebody has filtered, searched and sorted it, under a name; all who work at the desk see
+    it.
+    """
 
     page = models.CharField(max_length=80)  # the label of the records: "members.member"
     name = LineField(_("name"), max_length=60)

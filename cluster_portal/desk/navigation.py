@@ -45,7 +45,9 @@ class Subject(NamedTuple):
 
 @dataclass(frozen=True)
 class Page:
-    """A page that the navigation leads to. `name` is that of its address, and `purpose` half a line for the list of settings."""
+    """A page that the navigation leads to. `name` is that of its address, and `purpose` half a line for the list of
+    settings.
+    """
 
     title: str | Promise
     name: str
@@ -59,7 +61,9 @@ class Page:
 
 @dataclass(frozen=True)
 class MenuSection:
-    """A section with the pages that the person may see; `current` is the address of the page that they are on, or belong to."""
+    """A section with the pages that the person may see; `current` is the address of the page that they are on, or
+    belong to.
+    """
 
     name: str
     pages: list[Page]

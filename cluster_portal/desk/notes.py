@@ -1,4 +1,6 @@
-"""Notes and tasks at the desk: about a member, a person or an application, on its page; tasks on the start page as well."""
+"""Notes and tasks at the desk: about a member, a person or an application, on its page; tasks on the start page as
+well.
+"""
 
 from datetime import timedelta
 from typing import Any, ClassVar
@@ -44,7 +46,9 @@ def of_kinds(person: Any) -> models.Q:
 
 
 class AboutForm(EditForm):
-    """The form of a note or a task; `about` says of which record, as "content type-key"; of the `kinds` that its writer works on."""
+    """The form of a note or a task; `about` says of which record, as "content type-key"; of the `kinds` that its writer
+    works on.
+    """
 
     kinds: ClassVar[list[ContentType]] = []
 

@@ -36,18 +36,24 @@ class Account(Protocol):
 
 
 def is_coordinator(user: Account) -> bool:
-    """The coordinator's staff: they come to the desk, and see there what they work on; a colleague until the last day."""
+    """The coordinator's staff: they come to the desk, and see there what they work on; a colleague until
+    the last day.
+    """
     last_day = getattr(user, "desk_until", None)
     return user.is_active and user.is_staff and (last_day is None or localdate() <= last_day)
 
 
 def works_on(user: Account, *areas: str) -> bool:
-    """Whether the person is of the coordinator's staff and has the right to all these areas; administrators have it to every one."""
+    """Whether the person is of the coordinator's staff and has the right to all these areas; administrators have it to
+    every one.
+    """
     return is_coordinator(user) and (user.is_superuser or set(areas) <= set(getattr(user, "desk_areas", ())))
 
 
 def is_lead(user: Account) -> bool:
-    """The lead coordinators work on everything, for good: they say who else works at the desk, on what and until when."""
+    """The lead coordinators work on everything, for good: they say who else works at the desk, on what and
+    until when.
+    """
     return works_on(user, *DeskArea.values) and getattr(user, "desk_until", None) is None
 
 
@@ -59,8 +65,8 @@ def staff(*areas: str) -> models.QuerySet:
 
 
 def keeps_rights(user: Account) -> bool:
-    """Whether the person's account still is what it was when the request began; if so, it stays that until the transaction
-    ends. Asked last, after everything that the transaction may have waited for: see "Who may see what" in
+    """Whether the person's account still is what it was when the request began; if so, it stays that until the
+    transaction ends. Asked last, after everything that the transaction may have waited for: see "Who may see what" in
     `docs/architecture.md`.
     """
     rights: dict[str, Any] = {name: True for name in ("is_staff", "is_superuser") if getattr(user, name)}

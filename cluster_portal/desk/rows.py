@@ -20,10 +20,10 @@ from django.utils.translation import ngettext
 class Source:
     """Records of one table, and how a row shows one of them.
 
-    `records` is given the person at the desk, or in a search the words typed. `label` and `moment` are fields or expressions of
-    the record; `page` is the name of the address that takes its key. `whole_list` is the name of a list's address, with the
-    parameters of its filter, for those that are not shown, or for the `step` that is taken there with all at once. `area` is
-    whose work it is, where the page is none of the desk's own.
+    `records` is given the person at the desk, or in a search the words typed. `label` and `moment` are fields or
+    expressions of the record; `page` is the name of the address that takes its key. `whole_list` is the name of a
+    list's address, with the parameters of its filter, for those that are not shown, or for the `step` that is taken
+    there with all at once. `area` is whose work it is, where the page is none of the desk's own.
     """
 
     name: str
@@ -72,7 +72,9 @@ class Group:
 
     @property
     def whole_list(self) -> str:
-        """The address of the list with all of them; empty where no list has them, or all are shown and nothing is done there."""
+        """The address of the list with all of them; empty where no list has them, or all are shown and nothing is done
+        there.
+        """
         name, _mark, parameters = self.source.whole_list.partition("?")
         return f"{reverse(name)}?{parameters}" if name and (self.source.step or self.total > len(self.rows)) else ""
 

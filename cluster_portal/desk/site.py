@@ -37,7 +37,8 @@ from cluster_portal.desk.permissions import DeskArea, is_coordinator, keeps_righ
 from cluster_portal.desk.rows import SEARCHED, Source, search
 
 QUERY_LENGTH = 100
-# Pages that have become part of others: how their addresses begin below the desk's, and the name of the page to which they lead
+# Pages that have become part of others: how their addresses begin below the desk's, and the name of the page to which
+# they lead
 REDIRECTS: dict[str, str] = {}
 # Pages beside those for records: given the site, the addresses with their views (see `contents.py`).
 PAGES: list[Callable[[Any], list[URLPattern]]] = []
@@ -77,7 +78,9 @@ class CoordinatorSite(admin.AdminSite):
         self.disable_action("delete_selected")
 
     def get_urls(self) -> list[Any]:
-        """Django's, but for the address that leads from any row of any table to its page: the desk links to the page itself."""
+        """Django's, but for the address that leads from any row of any table to its page: the desk links to the page
+        itself.
+        """
         ours = [
             path("search/", self.admin_view(self.search), name="search"),
             path("log/", self.admin_view(self.log), name="log"),
@@ -207,8 +210,9 @@ class CoordinatorSite(admin.AdminSite):
         return redirect("admin:index")
 
     def admin_view(self, view: View, cacheable: bool = False) -> View:
-        """Somebody logged in who is not staff, or works on something else, gets 403, not a second log-in form; and so does who
-        was staff until the request had waited for others: nothing that it did stays. Staff come in by the `entrance`.
+        """Somebody logged in who is not staff, or works on something else, gets 403, not a second log-in form; and so
+        does who was staff until the request had waited for others: nothing that it did stays. Staff come in by the
+        `entrance`.
         """
         inner = super().admin_view(view, cacheable)
         page = page_of_view(view)

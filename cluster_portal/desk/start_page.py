@@ -1,5 +1,5 @@
-"""The desk's start page: what a new portal still needs, what waits for the person, what ends or begins when, and what apps show
-beside it. `contents.py` lists all of it.
+"""The desk's start page: what a new portal still needs, what waits for the person, what ends or begins when, and what
+apps show beside it. `contents.py` lists all of it.
 """
 
 import re
@@ -30,8 +30,9 @@ DATES_SHOWN = 10
 
 @dataclass(frozen=True)
 class Item:
-    """What to do and why. `is_done` gives a condition on the person's account; `page` is the name of the address where it is done,
-    with the place there or its parameters ("admin:index#content"). `area` is whose work it is; what has none is everybody's own.
+    """What to do and why. `is_done` gives a condition on the person's account; `page` is the name of the address where
+    it is done, with the place there or its parameters ("admin:index#content"). `area` is whose work it is; what has
+    none is everybody's own.
     """
 
     title: str | Promise
@@ -48,7 +49,9 @@ class Item:
 
 @dataclass(frozen=True)
 class Part:
-    """For those who work on its area: a template, and what it gets as `part` at each visit; nothing is shown of an empty one."""
+    """For those who work on its area: a template, and what it gets as `part` at each visit; nothing is shown of an
+    empty one.
+    """
 
     template: str
     content: Callable[[], Any]
@@ -57,8 +60,8 @@ class Part:
 
 CHECKLIST: list[Item] = []  # nobody ticks anything off: the data say what is done
 CHECKLIST_SNOOZED = "checklist"  # as its `Snooze` names it
-# A row is gone when what it asks for is done. Until then it can be snoozed until a day, or marked as seen: then it comes back when
-# something new has happened to its record, or when the record waits again after it had been done.
+# A row is gone when what it asks for is done. Until then it can be snoozed until a day, or marked as seen: then it
+# comes back when something new has happened to its record, or when the record waits again after it had been done.
 WAITING: list[Source] = []
 DATES: list[Source] = []
 PARTS: list[Part] = []

@@ -25,7 +25,9 @@ class StepRefused(Exception):
 
 @dataclass(frozen=True)
 class Preview:
-    """What a step will do: sentences; the people whom it emails, or where the page shows them, the emails themselves."""
+    """What a step will do: sentences; the people whom it emails, or where the page shows them, the emails
+    themselves.
+    """
 
     sentences: "Sequence[StrOrPromise]"
     recipients: "Sequence[Recipient]" = ()
@@ -45,8 +47,8 @@ class Preview:
 class Step(SeenForm):
     """The base of the steps: a form on one record; without fields the step is only confirmed.
 
-    Reading the page writes and locks nothing. `state` is what the page shows and somebody else may change meanwhile: then the
-    step is refused once, with the words of `why_stale`.
+    Reading the page writes and locks nothing. `state` is what the page shows and somebody else may change meanwhile:
+    then the step is refused once, with the words of `why_stale`.
     """
 
     title: "StrOrPromise"
@@ -55,7 +57,8 @@ class Step(SeenForm):
     stale = _("This page was out of date, so nothing was done. Check it and try again.")
     template: ClassVar[str] = "admin/step.html"
     is_final: ClassVar[bool] = False  # cannot be undone, and looks so
-    # What a link may fill in. Nothing else: else a link could put words into an email, where nobody looks before pressing.
+    # What a link may fill in. Nothing else: else a link could put words into an email, where nobody looks before
+    # pressing.
     from_address: ClassVar[tuple[str, ...]] = ()
 
     do_not_call_in_templates = True  # a record's page lists the classes
@@ -75,7 +78,9 @@ class Step(SeenForm):
 
     @classmethod
     def read(cls, files: Any) -> Any:
-        """The files that were sent, as the form takes them. Called before the record is locked, since it may take a while."""
+        """The files that were sent, as the form takes them. Called before the record is locked, since it may take a
+        while.
+        """
         return files
 
     def state(self) -> str:
@@ -91,10 +96,14 @@ class Step(SeenForm):
 
 
 class TakesSteps:
-    """The part of `DeskAdmin` that shows and takes steps. The view is its method: that is how the site knows whose right it needs."""
+    """The part of `DeskAdmin` that shows and takes steps. The view is its method: that is how the site knows whose
+    right it needs.
+    """
 
     def step_view(self: Any, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
-        """GET says what the step will do, POST does it. Where it is refused, the page says why and what was typed stays."""
+        """GET says what the step will do, POST does it. Where it is refused, the page says why and what was typed
+        stays.
+        """
         is_sent = request.method == "POST"
         sent = [request.POST, step.read(request.FILES)] if is_sent else []
         if is_sent:

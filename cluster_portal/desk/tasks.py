@@ -10,7 +10,8 @@ from cluster_portal.desk.start_page import WAITING
 
 @shared_task
 def forget_snoozed() -> None:
-    """Forget that a row was snoozed or seen once what it asks for is done: if the record waits again later, that is new.
+    """Forget that a row was snoozed or seen once what it asks for is done: if the record waits again later, that is
+    new.
 
     The checklist is not a row, and stays snoozed.
     """

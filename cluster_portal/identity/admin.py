@@ -1,4 +1,6 @@
-"""The identity at the desk: one row, edited on four short pages, with a preview; and the page that sets a new portal up."""
+"""The identity at the desk: one row, edited on four short pages, with a preview; and the page that sets a new portal
+up.
+"""
 
 import copy
 from dataclasses import dataclass

@@ -1,7 +1,7 @@
 """Loading a cluster from its file: checked as a whole first, then each entry becomes a record, once.
 
-Each app says how the tables of the file that are its own are read (see `contents.py`). `LaidOut` remembers which entries have
-become records: run again, they are left as people made them.
+Each app says how the tables of the file that are its own are read (see `contents.py`). `LaidOut` remembers which
+entries have become records: run again, they are left as people made them.
 """
 
 import re
@@ -211,7 +211,9 @@ def check(file: File) -> list[Fault]:
 
 @transaction.atomic
 def load(file: File) -> dict[str, int]:
-    """Make records of all entries that are none yet; returns how many for each table. Raises FileRefused: all or nothing."""
+    """Make records of all entries that are none yet; returns how many for each table. Raises FileRefused: all or
+    nothing.
+    """
     if found := check(file):
         raise FileRefused(*found)
     lock_table(LaidOut)

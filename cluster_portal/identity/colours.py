@@ -12,8 +12,8 @@ from pathlib import Path
 
 HEX = re.compile(r"#[0-9a-f]{6}")
 AT_LEAST = 4.5  # WCAG 2.2, 1.4.3
-# The greys of `static/css/portal.css` on which colours are used: the lightest paper and the grey panel in light mode, the
-# lightest panel in dark mode, the ink of texts.
+# The greys of `static/css/portal.css` on which colours are used: the lightest paper and the grey panel in light mode,
+# the lightest panel in dark mode, the ink of texts.
 WHITE, BLACK, SOFT, DARK_SOFT, INK = "#ffffff", "#000000", "#eff3f0", "#212925", "#1c211f"
 
 
@@ -58,7 +58,9 @@ def primary_soft(primary: str) -> str:
 
 
 def weakest(primary: str, signal: str) -> tuple[float, float]:
-    """The lowest contrast in which the primary colour, and the signal colour, are used as chosen; all else is made readable."""
+    """The lowest contrast in which the primary colour, and the signal colour, are used as chosen; all else is made
+    readable.
+    """
     return min(contrast(primary, ground) for ground in (WHITE, SOFT, primary_soft(primary))), contrast(INK, signal)
 
 

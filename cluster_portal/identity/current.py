@@ -24,7 +24,9 @@ READ_ALONG: dict[str, Callable[[], Subquery]] = {}
 
 
 def identity() -> Identity:
-    """The cluster's identity; before the cluster is set up, an unsaved one that says no more than that. Do not change it."""
+    """The cluster's identity; before the cluster is set up, an unsaved one that says no more than that. Do not change
+    it.
+    """
     shown = _shown.get()
     if shown:
         return shown[0]

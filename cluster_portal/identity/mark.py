@@ -1,4 +1,5 @@
-"""A cluster's mark, of whatever picture it was made: always an SVG drawing, taken apart and written again from what is allowed.
+"""A cluster's mark, of whatever picture it was made: always an SVG drawing, taken apart and written again from what is
+allowed.
 
 It is shown within pages, so it must hold nothing but shapes: no script, no style, no reference to anything elsewhere.
 `currentColor` stands for the cluster's primary colour. Any other picture is stored as a small PNG inside an SVG.
@@ -103,7 +104,9 @@ def mark_of(picture: bytes) -> str:
 
 
 def clean_mark(text: str) -> str:
-    """The drawing with nothing but shapes in it. Raises ValidationError, with words for the person, where there is none."""
+    """The drawing with nothing but shapes in it. Raises ValidationError, with words for the person, where there is
+    none.
+    """
     if PICTURE.fullmatch(text):
         return text
     if len(text) > LENGTH_MAX:
@@ -184,8 +187,8 @@ def in_markup(attributes: dict[str, str]) -> str:
 
 
 def in_page(mark: str, size: int, address: str = "") -> SafeString:
-    """A cleaned mark within a page, beside the name that it belongs to; `color` in the style sheet is its colour. A picture is
-    loaded from its `address`, which that of a preview does not have.
+    """A cleaned mark within a page, beside the name that it belongs to; `color` in the style sheet is its colour. A
+    picture is loaded from its `address`, which that of a preview does not have.
     """
     if picture := PICTURE.fullmatch(mark):
         width, height = map(int, picture.groups())

@@ -36,7 +36,9 @@ class IdentityMiddleware:
             return self.get_response(request)
 
     def process_view(self, request: HttpRequest, view: Callable, *_arguments: Any) -> HttpResponse | None:
-        """What is answered in place of a page that needs the cluster; None once it is there, or where no page needs it."""
+        """What is answered in place of a page that needs the cluster; None once it is there, or where no
+        page needs it.
+        """
         match = request.resolver_match
         name = (match and match.url_name) or ""
         if view in open_views or identity().is_set_up or name.startswith(OPEN_PREFIXES):

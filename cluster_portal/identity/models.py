@@ -239,7 +239,8 @@ class Identity(models.Model):
             if of_primary < colours.AT_LEAST:
                 faults["primary_colour"] = too_weak(
                     _(
-                        "Against the page’s light backgrounds its contrast is only %(figure)s:1; it must be at least 4.5:1."
+                        "Against the page’s light backgrounds its contrast is only %(figure)s:1; it must be at least"
+                        " 4.5:1."
                     ),
                     of_primary,
                 )

@@ -1,4 +1,6 @@
-"""``check``, ``run`` and ``reset``: for the Makefile before anything is installed, and for the portal's own command line."""
+"""``check``, ``run`` and ``reset``: for the Makefile before anything is installed, and for the portal's own command
+line.
+"""
 
 import os
 import shutil
@@ -13,7 +15,9 @@ from cluster_portal.local_services.postgres import socket_dir
 
 
 def reset(data_dir: Path) -> None:
-    """Empties the local data, but for the backups; raises LocalServiceError while it is in use or where the folder is not ours."""
+    """Empties the local data, but for the backups; raises LocalServiceError while it is in use or where the folder is
+    not ours.
+    """
     if not data_dir.exists():
         print(f"There is no local data in {data_dir}.")
         return

@@ -69,7 +69,10 @@ class BackingServices:
         keep_state(self.data_dir, redis_password=password, redis_port=port)
         folder.mkdir(exist_ok=True)
         # By standard input, so that the password does not show in the process list.
-        settings = f'bind 127.0.0.1\nport {port}\nrequirepass {password}\nsave ""\nappendonly {"yes" if self.durable else "no"}\n'
+        settings = (
+            f'bind 127.0.0.1\nport {port}\nrequirepass {password}\nsave ""\nappendonly'
+            f" {'yes' if self.durable else 'no'}\n"
+        )
         valkey = Child("valkey", [str(server_program("valkey-server")), "-"], self.logs, cwd=folder, stdin=settings)
         self.children.append(valkey)
         wait_until(partial(valkey_answers, port, password), [valkey], 30, "Valkey")

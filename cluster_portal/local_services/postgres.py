@@ -60,7 +60,8 @@ def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
     if not durable:
         options |= {"fsync": "off", "synchronous_commit": "off", "full_page_writes": "off"}
     command = [postgres, "-D", str(folder), *(f"--{name}={value}" for name, value in options.items())]
-    # All processes of the server hold this lock. Those of one whose portal was killed may still be writing: wait for them.
+    # All processes of the server hold this lock. Those of one whose portal was killed may still be writing: wait for
+    # them.
     with (data_dir / "postgres.lock").open("w") as lock:
         wait_for_lock(lock, folder)
         # Its number may by now belong to any process, which PostgreSQL would take for a server.

@@ -76,8 +76,8 @@ def refuse_other_version() -> None:
 def seed(cluster: Path | None = None) -> str:
     """Loads the cluster, and a demo's accounts and examples; returns what is said of who may log in to a demo.
 
-    A file that is asked for is loaded, or LocalServiceError is raised; later runs take it from the data. Otherwise a database
-    that has another cluster stays as it is, and that cluster's portal runs.
+    A file that is asked for is loaded, or LocalServiceError is raised; later runs take it from the data. Otherwise a
+    database that has another cluster stays as it is, and that cluster's portal runs.
     """
     kept = settings.DATA_DIR / "cluster.toml"
     if cluster:

@@ -17,8 +17,8 @@ from cluster_portal.local_services.folder import ROOT, LocalServiceError
 
 PR_SET_PDEATHSIG = 1  # from linux/prctl.h
 libc = ctypes.CDLL(None)
-# Leaves root, keeping the one right to pass folders that only root may enter. With the usual securebits access(), by which PostgreSQL
-# looks for its own programs, would not count it.
+# Leaves root, keeping the one right to pass folders that only root may enter. With the usual securebits access(), by
+# which PostgreSQL looks for its own programs, would not count it.
 AS_ANOTHER_USER = (
     "setpriv --clear-groups --securebits=+no_setuid_fixup --inh-caps=+dac_override --ambient-caps=+dac_override"
 )
@@ -33,7 +33,8 @@ def server_program(name: str) -> Path:
         for program in Path(folder).glob(f"{inside}/{name}"):
             return program
     raise LocalServiceError(
-        f"{name} is not installed here: install the portal again, or set DATABASE_URL and REDIS_URL to servers of your own."
+        f"{name} is not installed here: install the portal again, or set DATABASE_URL and REDIS_URL to servers of your"
+        " own."
     )
 
 
@@ -58,7 +59,9 @@ class Child:
         stdin: str = "",
         **options: Any,
     ) -> None:
-        """Begins it: `orphan` is the signal that it gets when we are gone, `owner` the user and group that it runs as."""
+        """Begins it: `orphan` is the signal that it gets when we are gone, `owner` the user and group that
+        it runs as.
+        """
         self.name, self.stop_with, self.log = name, stop_with, logs / f"{name}.log"
         if self.log.exists():
             self.log.replace(logs / f"{name}.previous.log")

@@ -110,8 +110,8 @@ class OutgoingMailAdmin(StaffReads):
         return framed(request, "" if mail.confidential else mail.html)
 
     def test_view(self, request: HttpRequest) -> HttpResponse:
-        """Emails the person, and says what the outbox knows of it. For a minute the page comes again by itself while nothing is
-        known: later that would only disturb whoever reads or types.
+        """Emails the person, and says what the outbox knows of it. For a minute the page comes again by itself while
+        nothing is known: later that would only disturb whoever reads or types.
         """
         person: Any = request.user
         if request.method == "POST":
@@ -178,8 +178,8 @@ class OutgoingMailAdmin(StaffReads):
         return redirect("admin:mail_outgoingmail_changelist")
 
     def open_to(self, request: HttpRequest, mails: QuerySet, verb: str) -> QuerySet:
-        """Those with which the person may do that. What waits goes out by itself; but for announcements only a superuser stops
-        it: it may tell founders or the owner of an account what the coordinator's staff have done.
+        """Those with which the person may do that. What waits goes out by itself; but for announcements only a
+        superuser stops it: it may tell founders or the owner of an account what the coordinator's staff have done.
         """
         if verb == "resend":
             return outbox.resendable(mails)
@@ -256,8 +256,8 @@ class WordingAdmin(StaffReads):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """The words are edited on a page of their own, whether they are the default ones or not; those of an email that the portal
-        no longer writes can only be read.
+        """The words are edited on a page of their own, whether they are the default ones or not; those of an email that
+        the portal no longer writes can only be read.
         """
         wording = self.get_object(request, object_id)
         if wording is None or wording.template not in KINDS:

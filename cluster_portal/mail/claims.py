@@ -30,7 +30,9 @@ FARTHEST = timedelta(hours=5)  # no email waits longer for its next try
 
 
 def due() -> QuerySet[OutgoingMail]:
-    """What may go now. An email from the future was queued, or put off, before the clock was put back: it does not wait."""
+    """What may go now. An email from the future was queued, or put off, before the clock was put back: it does not
+    wait.
+    """
     ready = Q(due_at__lte=Now()) | Q(created_at__gt=Now(), attempts=0) | Q(due_at__gt=Now() + FARTHEST)
     return OutgoingMail.objects.filter(ready, status=Status.QUEUED).in_turn()
 
@@ -45,8 +47,8 @@ def queue_age() -> timedelta:
 def others_at_work() -> bool:
     """Whether another worker is at the outbox: it claimed an email just now, or the next moment of the rate is taken.
 
-    An email that a dead worker left `sending` says nothing, whether its claim is old or, the clock having been put back,
-    still to come.
+    An email that a dead worker left `sending` says nothing, whether its claim is old or, the clock having been put
+    back, still to come.
     """
     claimed = OutgoingMail.objects.filter(status=Status.SENDING, claimed_at__gt=Now() - AT_WORK, claimed_at__lte=Now())
     paced = Pace.objects.filter(next_at__gt=Now(), next_at__lte=farthest_moment())

@@ -20,8 +20,8 @@ from cluster_portal.mail.wire import message_bytes
 
 logger = logging.getLogger(__name__)
 
-# Seconds in which a server that has the content may answer. RFC 5321, 4.5.3.2.6, gives it ten minutes: who asks sooner whether it
-# has the email may send it twice.
+# Seconds in which a server that has the content may answer. RFC 5321, 4.5.3.2.6, gives it ten minutes: who asks sooner
+# whether it has the email may send it twice.
 TO_TAKE = max(120, settings.EMAIL_TIMEOUT)
 LOOK = 0.2  # seconds: how long an urgent mail waits for a worker that waits itself
 
@@ -63,8 +63,8 @@ def reason(error: Exception) -> str:
 
 
 def converse(smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], None]) -> None:
-    """Hand one email to the server; `meanwhile` is done again and again while it takes its time over the content. Raises Refusal,
-    NotTaken or Unknown.
+    """Hand one email to the server; `meanwhile` is done again and again while it takes its time over the content.
+    Raises Refusal, NotTaken or Unknown.
 
     The commands are given one by one, not by `sendmail`, because only so is it known how far a broken one
     came.
@@ -144,8 +144,8 @@ _ABOUT_US = re.compile(r"\b(sender|sending|outgoing|outbound|relay(ing)? (denied
 
 
 def meant(about: About, code: int, answer: bytes) -> About:
-    """What a refusal is about by its codes and words, where they say more than the moment: many servers tell only at the
-    recipient, or after the content, that they dislike the sender or us.
+    """What a refusal is about by its codes and words, where they say more than the moment: many servers tell only at
+    the recipient, or after the content, that they dislike the sender or us.
 
     The second code is that of RFC 3463: x.1.7 and x.1.8 speak of the sender's address, x.3 of the server,
     x.7 of what is allowed.

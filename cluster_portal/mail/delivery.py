@@ -6,8 +6,8 @@ So a worker that dies mid-send leaves one email `sending`; nobody can know wheth
 for a conversation that breaks after the mail's content began to flow; one that breaks before is simply tried
 again.
 
-An email is claimed when its turn comes, not in a batch, and what became of it is recorded before the next: a kill leaves at most
-one email a connection in doubt.
+An email is claimed when its turn comes, not in a batch, and what became of it is recorded before the next: a kill
+leaves at most one email a connection in doubt.
 """
 
 import logging
@@ -75,7 +75,9 @@ def deliver_due() -> int:
 
 
 class DeliveryRun:
-    """One worker's run through the outbox: `RUN_SECONDS` seconds at most, over one connection (None: a demo's pretence)."""
+    """One worker's run through the outbox: `RUN_SECONDS` seconds at most, over one connection (None: a demo's
+    pretence).
+    """
 
     def __init__(self, smtp: EmailBackend | None, *, is_aside: bool = False) -> None:
         self.smtp, self.end, self.is_aside = smtp, time.monotonic() + RUN_SECONDS, is_aside
@@ -117,8 +119,8 @@ class DeliveryRun:
         return True
 
     def let_urgent_go(self) -> None:
-        """While the server takes its time over an email, what a person waits for goes over another connection; if it takes nothing
-        there, not again in this run.
+        """While the server takes its time over an email, what a person waits for goes over another connection; if it
+        takes nothing there, not again in this run.
         """
         try:
             if self.takes_urgent and due().filter(urgent=True).exists():
@@ -168,8 +170,8 @@ class DeliveryRun:
         return send(mail, self.smtp, (lambda: None) if self.is_aside else self.let_urgent_go)
 
     def weighed(self, attempt: Attempt) -> Attempt:
-        """What is to be recorded: an email that is refused, and not for its address, waits until it is known whether the
-        server takes others.
+        """What is to be recorded: an email that is refused, and not for its address, waits until it is known whether
+        the server takes others.
         """
         if attempt.status == Status.SENT:
             self.fail_doubted()
@@ -203,8 +205,8 @@ class DeliveryRun:
 
     @transaction.atomic
     def write_down(self, attempt: Attempt) -> None:
-        """Whoever claimed the email knows best what became of it, even after the lease ran out. It says something of the address and
-        of the server as well.
+        """Whoever claimed the email knows best what became of it, even after the lease ran out. It says something of
+        the address and of the server as well.
         """
         mail, fields = attempt.mail, dict(attempt.fields)
         final = attempt.status != Status.QUEUED

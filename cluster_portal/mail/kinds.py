@@ -1,7 +1,7 @@
 """The kinds of mail that the portal writes: what each is for and which placeholders its words may use.
 
-An app declares its kinds in its `mail_kinds.py`; `contents.py` lists them in the order in which the coordinator sees them. The
-default words of a kind are `templates/<template>_<language>.txt`; `words.py` says how they are written.
+An app declares its kinds in its `mail_kinds.py`; `contents.py` lists them in the order in which the coordinator sees
+them. The default words of a kind are `templates/<template>_<language>.txt`; `words.py` says how they are written.
 """
 
 from collections.abc import Callable, Mapping
@@ -42,8 +42,8 @@ class Placeholder:
 @dataclass(frozen=True)
 class EmailKind:
     """One kind of mail. `announcement`: which announcement it is, for emails that one may choose not to get. `urgent`:
-    somebody has just asked for it and waits, so it leaves before all others, whatever the rate. `comes_first`: in the list of the
-    texts at the desk, for many people read it.
+    somebody has just asked for it and waits, so it leaves before all others, whatever the rate. `comes_first`: in the
+    list of the texts at the desk, for many people read it.
     """
 
     template: str

@@ -38,8 +38,8 @@ class Announcement(models.TextChoices):
 
 
 class Content(models.Model):
-    """What an email says, shared by all its recipients of one language unless it has words for one alone; pruned when it is old
-    and all is sent.
+    """What an email says, shared by all its recipients of one language unless it has words for one alone; pruned when
+    it is old and all is sent.
     """
 
     # Where a person wrote it: longer than that of the email's row, which stays when the text is gone.
@@ -112,7 +112,9 @@ class OutgoingMailQuerySet(models.QuerySet):
 
 
 class OutgoingMail(models.Model):
-    """One email to one recipient. `delivery.py` alone moves it on from `queued`; people resend or discard by `outbox.py`."""
+    """One email to one recipient. `delivery.py` alone moves it on from `queued`; people resend or discard by
+    `outbox.py`.
+    """
 
     class Status(models.TextChoices):
         QUEUED = "queued", _("queued")
@@ -318,8 +320,8 @@ class Wording(models.Model):
 
 
 class Pace(models.Model):
-    """The one row that all workers share where MAIL_RATE is set: when the next email may go, and how many urgent ones went
-    since another did.
+    """The one row that all workers share where MAIL_RATE is set: when the next email may go, and how many urgent ones
+    went since another did.
     """
 
     next_at = models.DateTimeField()
@@ -333,7 +335,9 @@ class Pace(models.Model):
 
 
 class Stoppage(models.Model):
-    """The one row that is there while the mail server takes nothing from us: why, since when, and how often we tried."""
+    """The one row that is there while the mail server takes nothing from us: why, since when, and how often
+    we tried.
+    """
 
     answer = models.TextField(_("the server’s answer"))
     tries = models.PositiveIntegerField(_("attempts"), default=1)

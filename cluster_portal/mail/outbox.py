@@ -107,10 +107,10 @@ def queue_mails(
     not queued. `topic` says what it concerns ("application:12"). A `confidential` body (a log-in code) is wiped once
     it is sent or has failed (but see `topics.KEPT_ON_FAILURE`), and never shown to staff.
     `words` by language stand in for the current ones, this time only.
-    What somebody has just asked for (a test) comes whatever they have chosen. `about` is what a person wrote as the subject:
-    it follows that of the words, and is kept no longer than the text. Answers go to `reply_to`, else to the cluster;
-    `attach` makes in a language what is attached. `announcement`: what unsubscribing from it stops, where that is not the kind's own.
-    `pdf` is the name that `attach` had in version 1.0.0.
+    What somebody has just asked for (a test) comes whatever they have chosen. `about` is what a person wrote as the
+    subject: it follows that of the words, and is kept no longer than the text. Answers go to `reply_to`, else to the
+    cluster; `attach` makes in a language what is attached. `announcement`: what unsubscribing from it stops, where that
+    is not the kind's own. `pdf` is the name that `attach` had in version 1.0.0.
 
     To find the emails later, filter by `topic` or by these columns. `occasion` is the `key` as it is given here.
     `series` names emails that follow one another, such as those to the participants of an event ("event:12").
@@ -222,7 +222,8 @@ def wake_up(after: timedelta = timedelta()) -> None:
 
 
 def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
-    """Those that a person may send again: failed, uncertain, or waiting for their next try; with their words still here.
+    """Those that a person may send again: failed, uncertain, or waiting for their next try; with their words still
+    here.
 
     An email that was recalled, or overtaken by a later one, is no longer true.
     """
@@ -275,7 +276,9 @@ def forget_mails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
 
 
 def old_contents(keep: timedelta) -> QuerySet[Content]:
-    """What was written longer ago than `keep` and no mail needs any more: what failed or is uncertain may be sent again."""
+    """What was written longer ago than `keep` and no mail needs any more: what failed or is uncertain may be sent
+    again.
+    """
     return Content.objects.filter(created_at__lt=Now() - keep).exclude(
         pk__in=OutgoingMail.objects.filter(status__in=NEEDED, content__isnull=False).values("content")
     )

@@ -20,14 +20,16 @@ def interval() -> timedelta:
 
 
 def farthest_moment() -> CombinedExpression:
-    """No moment of the rate is farther away than those of the emails that went ahead, one more and a run: a clock put back
-    must not stop the mail.
+    """No moment of the rate is farther away than those of the emails that went ahead, one more and a run: a clock put
+    back must not stop the mail.
     """
     return Now() + (AHEAD + 1) * interval() + timedelta(seconds=RUN_SECONDS)
 
 
 def may_go_ahead() -> bool:
-    """Whether an email that a person waits for need not wait for its moment; so many have done so that the rate is kept."""
+    """Whether an email that a person waits for need not wait for its moment; so many have done so that the rate is
+    kept.
+    """
     used_up = Pace.objects.filter(next_at__gt=Now() + AHEAD * interval(), next_at__lte=farthest_moment())
     return not used_up.exists()
 

@@ -55,7 +55,9 @@ def page_in(
 
 
 def framed(request: HttpRequest, words: str, content_type: str = "text/html") -> HttpResponseBase:
-    """An email's part for a frame of our own page: its inline styles apply, nothing in it runs and nothing is fetched."""
+    """An email's part for a frame of our own page: its inline styles apply, nothing in it runs and nothing
+    is fetched.
+    """
 
     @xframe_options_sameorigin
     @csp_replace({"default-src": [NONE], "style-src": [UNSAFE_INLINE], "frame-ancestors": [SELF]})

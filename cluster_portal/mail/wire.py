@@ -1,5 +1,5 @@
-"""An email as it goes over the wire: its texts are quoted-printable, which every server takes and none changes, so that a
-signature (DKIM) holds.
+"""An email as it goes over the wire: its texts are quoted-printable, which every server takes and none changes, so that
+a signature (DKIM) holds.
 """
 
 from django.core.mail import EmailMultiAlternatives

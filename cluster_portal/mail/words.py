@@ -1,14 +1,15 @@
 """The words of an email: a subject and a text, from which the plain text and the HTML are made alike.
 
-The text is written as people write (`base/text/rendering.py`). `{name}` is a placeholder of the mail's kind. A paragraph may be
+The text is written as people write (`base/text/rendering.py`). `{name}` is a placeholder of the mail's kind. A
+paragraph may be
 
     [Read the news post]({post})    a link; the first one of an email becomes a button
     > {question}                    a quotation, such as what somebody wrote
     # {code}                        something to be read from afar
 
-and a paragraph of placeholders alone that are all empty is left out, as is a link to a page that is closed to those who get
-the email. There is no more to it, so that nobody can break an email or read through it what is not theirs. What is put in for a
-placeholder is text; in a quotation its links can be pressed, and say where they lead.
+and a paragraph of placeholders alone that are all empty is left out, as is a link to a page that is closed to those who
+get the email. There is no more to it, so that nobody can break an email or read through it what is not theirs. What is
+put in for a placeholder is text; in a quotation its links can be pressed, and say where they lead.
 """
 
 import re
@@ -60,7 +61,9 @@ class Words(NamedTuple):
 
 
 class Paragraph(NamedTuple):
-    """One paragraph as the layout shows it: `kind` is paragraph, quotation, large, button or link; the first two have HTML."""
+    """One paragraph as the layout shows it: `kind` is paragraph, quotation, large, button or link; the first two have
+    HTML.
+    """
 
     kind: str
     text: str
@@ -82,8 +85,8 @@ def current(kind: EmailKind, language: str) -> Words:
 
 
 def sendable(kind: EmailKind, languages: Iterable[str]) -> dict[str, Words]:
-    """The current words by language, or the default ones where a new release took a placeholder away: an email must always
-    leave.
+    """The current words by language, or the default ones where a new release took a placeholder away: an email must
+    always leave.
     """
     wordings = Wording.objects.filter(template=kind.template, language__in=languages)
     edited = {wording.language: Words(wording.subject, wording.text) for wording in wordings}
@@ -119,8 +122,8 @@ def faults(kind: EmailKind, subject: str, text: str) -> list[str]:
 
 
 def is_carried_off(name: str, text: str) -> bool:
-    """Whether the placeholder is part of a web address: a click would send the code or link to that host. Another placeholder
-    beside it may become such an address.
+    """Whether the placeholder is part of a web address: a click would send the code or link to that host. Another
+    placeholder beside it may become such an address.
     """
     words = [word for word in re.split(r"\s|\]\(", text) if f"{{{name}}}" in word]
     return any(ADDRESS.search(PLACEHOLDER.sub("x.x", word.replace(f"{{{name}}}", "x", 1))) for word in words)
@@ -200,7 +203,9 @@ def paragraphs(text: str, values: dict[str, str]) -> list[Paragraph]:
 
 
 def sentences(paragraph: str, values: dict[str, str]) -> Paragraph:
-    """Plain text or a list. Addresses come first, so that they can be pressed, and all else last, so that it is never markup."""
+    """Plain text or a list. Addresses come first, so that they can be pressed, and all else last, so that it is never
+    markup.
+    """
     addresses = {name: value if isinstance(value, Address) else f"{{{name}}}" for name, value in values.items()}
     paragraph = LINK.sub(lambda link: link[0] if link[2] else link[1], filled(paragraph, addresses))
     shown = {name: linebreaksbr(value, autoescape=True) for name, value in values.items()}
@@ -209,7 +214,9 @@ def sentences(paragraph: str, values: dict[str, str]) -> Paragraph:
 
 
 def filled(words: str, values: Mapping[str, str]) -> str:
-    """The words with the values in their places. A full stop that follows one („gruodžio 9 d.“, “Alfa Inc.”) is not doubled."""
+    """The words with the values in their places. A full stop that follows one („gruodžio 9 d.“, “Alfa Inc.”) is not
+    doubled.
+    """
 
     def value(match: re.Match[str]) -> str:
         found, stop = values[match[1]], match[2]

@@ -1,4 +1,6 @@
-"""The backups at the desk: the coordinator sees that there are some, and whether they would outlive the server's disk."""
+"""The backups at the desk: the coordinator sees that there are some, and whether they would outlive the
+server's disk.
+"""
 
 from typing import Any
 

@@ -1,5 +1,5 @@
-"""What whoever watches the portal asks: whether it works, for load balancers in a word and for whoever runs it in full, and
-`metrics.py`.
+"""What whoever watches the portal asks: whether it works, for load balancers in a word and for whoever runs it in full,
+and `metrics.py`.
 """
 
 import logging
@@ -80,8 +80,8 @@ VIEWS = {f"/{address.pattern}": address.callback for address in urlpatterns}
 
 
 def monitoring(get_response: Callable[[HttpRequest], HttpResponseBase]) -> Callable[[HttpRequest], HttpResponseBase]:
-    """The first middleware answers whoever watches, and measures all other answers. Load balancers and Prometheus name any host and
-    know no https: no other one may refuse or redirect them.
+    """The first middleware answers whoever watches, and measures all other answers. Load balancers and Prometheus name
+    any host and know no https: no other one may refuse or redirect them.
     """
 
     def answer(request: HttpRequest) -> HttpResponseBase:

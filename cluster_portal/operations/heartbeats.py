@@ -18,7 +18,9 @@ _next: dict[str, float] = {}
 
 
 def beat(process: str) -> None:
-    """This process is at work; called as often as one likes, it is told every half minute. The time is the database's."""
+    """This process is at work; called as often as one likes, it is told every half minute. The time is the
+    database's.
+    """
     if monotonic() < _next.get(process, 0):
         return
     _next[process] = monotonic() + EVERY

@@ -1,6 +1,7 @@
 """What Prometheus reads: requests, counted by each process of the web server, and figures of the moment.
 
-The names of the first are those of django-prometheus, so that its dashboards fit; its middlewares take ten times as long.
+The names of the first are those of django-prometheus, so that its dashboards fit; its middlewares take ten times as
+long.
 """
 
 import os
@@ -37,7 +38,9 @@ PUBLIC_PAGES = Counter(
 
 
 def count(request: HttpRequest, response: HttpResponseBase, seconds: float) -> None:
-    """Count an answer. Files and addresses that lead nowhere have no view; what clients call a method is not repeated."""
+    """Count an answer. Files and addresses that lead nowhere have no view; what clients call a method is
+    not repeated.
+    """
     view = request.resolver_match.view_name if request.resolver_match else "none"
     method = request.method if request.method in METHODS else "other"
     LATENCY.labels(view, method).observe(seconds)

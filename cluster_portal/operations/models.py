@@ -11,7 +11,8 @@ from django.utils.translation import gettext_lazy as _
 
 
 class Seal(models.Model):
-    """One link of the chain: a hash over the link before and all rows of histories, minutes and rules that have come since.
+    """One link of the chain: a hash over the link before and all rows of histories, minutes and rules that have come
+    since.
 
     Made by the database alone (`sql/seals.sql`); `seals.py` makes and checks them.
     """

@@ -1,5 +1,5 @@
-"""What happens in the portal, counted: for the month's email to the coordinator's staff, which holds the last seal as well, and
-for the report on the year.
+"""What happens in the portal, counted: for the month's email to the coordinator's staff, which holds the last seal as
+well, and for the report on the year.
 """
 
 from collections.abc import Callable

@@ -1,5 +1,5 @@
-"""How long personal data are kept: `contents.py` lists what is erased after how long, the coordinator sets the time within
-bounds, and each night what is older is erased. What was done stays on record, without the person.
+"""How long personal data are kept: `contents.py` lists what is erased after how long, the coordinator sets the time
+within bounds, and each night what is older is erased. What was done stays on record, without the person.
 """
 
 import logging
@@ -63,7 +63,9 @@ def periods() -> dict[str, int]:
 
 
 def carry_out_when_due() -> None:
-    """Erase what is too old, once a night. A rule that fails holds up no other; it is tried again each hour, and `doctor` tells."""
+    """Erase what is too old, once a night. A rule that fails holds up no other; it is tried again each hour, and
+    `doctor` tells.
+    """
     now = timezone.localtime()
     kept = periods()
     for name, rule in RULES.items() if now.hour >= HOUR else ():

@@ -15,7 +15,9 @@ LOCK_NOT_AVAILABLE = "55P03"
 
 
 def seal_when_due() -> bool:
-    """Make today's seal where there is none yet; False where there is, or where somebody is writing at this very moment."""
+    """Make today's seal where there is none yet; False where there is, or where somebody is writing at this very
+    moment.
+    """
     last = Seal.objects.last()
     if last and timezone.localdate(last.sealed_at) == timezone.localdate():
         return False
@@ -38,7 +40,7 @@ def broken() -> list[datetime]:
     """When those seals were made whose rows are no longer what they were; empty when nothing was changed."""
     with connection.cursor() as cursor:
         cursor.execute(
-            "SELECT sealed_at FROM (SELECT *, lag(value, 1, '') OVER (ORDER BY id) AS previous FROM operations_seal) seal"
-            " WHERE value <> seal_value(previous, sealed_at, covers) ORDER BY id"
+            "SELECT sealed_at FROM (SELECT *, lag(value, 1, '') OVER (ORDER BY id) AS previous FROM operations_seal)"
+            " seal WHERE value <> seal_value(previous, sealed_at, covers) ORDER BY id"
         )
         return [sealed_at for (sealed_at,) in cursor.fetchall()]

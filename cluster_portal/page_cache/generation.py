@@ -1,9 +1,9 @@
 """The generation of the public content: it is another one after every change that the public pages show.
 
 The database makes it. A trigger on every table that a public page reads (`migrations/0001`) puts a random mark into
-`public_mark` in the transaction of the change, and takes the older marks out, so that the set of marks that a reader sees
-is another one as soon as the change is seen, whoever made it: a form, an import's COPY, a worker, psql. Time changes
-pages too, when a planned post comes due.
+`public_mark` in the transaction of the change, and takes the older marks out, so that the set of marks that a reader
+sees is another one as soon as the change is seen, whoever made it: a form, an import's COPY, a worker, psql. Time
+changes pages too, when a planned post comes due.
 
 What is made after the generation was read shows at least the state that the generation stands for. So whatever is
 kept is kept under the generation that was read before it was made, and can never be older than it says.
@@ -21,7 +21,8 @@ from django.utils import timezone
 TRUSTED = 0.5  # seconds for which a process believes what it has read: a change is visible that much later at most
 BYTES_MAX = 32 * 1024 * 1024  # of what one process keeps
 ALL_MARKS = "string_agg(mark::text, ' ' ORDER BY mark)"
-# For what the clock changes by itself: each gives the newest moment up to %s, the present one, at which it did (see `contents.py`).
+# For what the clock changes by itself: each gives the newest moment up to %s, the present one, at which it did (see
+# `contents.py`).
 SCHEDULED_CHANGES: list[str] = []
 Value = tuple[Any, ...] | None
 logger = logging.getLogger(__name__)
@@ -72,7 +73,9 @@ class Generation:
         self.made: dict[tuple, Any] = {}  # each key begins with the generation
 
     def keep(self, key: tuple, made: Any, size: int) -> None:
-        """Remember what was made, for as long as its generation is the present one; without room for it all others go."""
+        """Remember what was made, for as long as its generation is the present one; without room for it all
+        others go.
+        """
         with self.lock:
             if self.value is None or key[0] != self.value:
                 return

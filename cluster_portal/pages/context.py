@@ -17,8 +17,8 @@ from news.models import Post
 
 
 def portal(request: HttpRequest) -> dict:
-    """`cluster`, `demo`, `mail_leaves`, `site_url`, `canonical_url`, `roles`, `has_events`, `language_links` as (code, name, path,
-    is_current), and `shared_picture` as (path, width, height), which a page may have of its own.
+    """`cluster`, `demo`, `mail_leaves`, `site_url`, `canonical_url`, `roles`, `has_events`, `language_links` as (code,
+    name, path, is_current), and `shared_picture` as (path, width, height), which a page may have of its own.
     """
     current, path = translation.get_language(), request.get_full_path()
     links = [

@@ -20,11 +20,14 @@ SAME = '"1"'  # the one version of a picture
 @login_not_required
 @require_safe
 def media(request: HttpRequest, name: str) -> HttpResponseBase:
-    """The picture `name`, streamed; 404 for what is outside these two folders, no picture, or in no post that the visitor sees."""
+    """The picture `name`, streamed; 404 for what is outside these two folders, no picture, or in no post that the
+    visitor sees.
+    """
     match, is_logo = PUBLIC_NAME.fullmatch(name), name.startswith("logos/")
     if not match or not (is_logo or is_shown(name, Post.objects.with_files_for(request.user))):
         raise Http404
-    # A stored name is never used twice, so a logo may be kept for long. A post may be closed at any time: browsers ask again.
+    # A stored name is never used twice, so a logo may be kept for long. A post may be closed at any time: browsers ask
+    # again.
     headers = (
         {"Cache-Control": "public, max-age=31536000"}
         if is_logo

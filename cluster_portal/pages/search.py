@@ -17,7 +17,9 @@ FOUND_SHOWN = 9
 @login_not_required
 @require_safe
 def search(request: HttpRequest) -> HttpResponse:
-    """The members and the news that the words find, the best first; the directory has all the members, pages all the news."""
+    """The members and the news that the words find, the best first; the directory has all the members, pages all the
+    news.
+    """
     q, too_long = searched(request.GET.get("q", ""))
     typed = query_words(q)
     members, posts = Member.objects.public(), Post.objects.visible_to(request.user)

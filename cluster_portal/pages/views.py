@@ -30,7 +30,9 @@ POSTS_SHOWN = 3
 @login_not_required
 @public_page()
 def home(request: HttpRequest) -> HttpResponse:
-    """Who we are, what members offer, who they are (the newest where they are many), what is on, the news and the way to join."""
+    """Who we are, what members offer, who they are (the newest where they are many), what is on, the news and the way
+    to join.
+    """
     public, posts = Member.objects.public(), Post.objects.visible_to(request.user)
     members = list(public[: MEMBERS_SHOWN + 1])
     has_more = len(members) > MEMBERS_SHOWN

@@ -1,5 +1,5 @@
-"""What people take along: a report as PDF and as a workbook, and what is on record as PDF. Typst sets them after the layouts in
-`templates/reports/`.
+"""What people take along: a report as PDF and as a workbook, and what is on record as PDF. Typst sets them after the
+layouts in `templates/reports/`.
 """
 
 import json
@@ -49,8 +49,8 @@ def pdf(title: str, tables: list[Filled]) -> bytes:
 
 
 def record(title: str, about: str, hint: str, sections: list[dict[str, Any]]) -> bytes:
-    """What is on record, as PDF: `sections` are `{"title", "parts": [{"title", "rows": [[value]], "left"}]}`, a value is
-    `{"label", "text", "long"}`. `left` says what is left out.
+    """What is on record, as PDF: `sections` are `{"title", "parts": [{"title", "rows": [[value]], "left"}]}`, a value
+    is `{"label", "text", "long"}`. `left` says what is left out.
     """
     return of_cluster("record.typ", {"title": title, "about": about, "hint": hint, "sections": sections})
 
@@ -62,8 +62,8 @@ def of_cluster(layout: str, words: dict[str, Any], **others: Any) -> bytes:
 
 
 def typeset(layout: Path, words: dict[str, Any], moment: datetime, **others: Any) -> bytes:
-    """A PDF for archives (PDF/A-2a) and for screen readers (PDF/UA-1), with the cluster's look. The same data and moment give
-    the same bytes.
+    """A PDF for archives (PDF/A-2a) and for screen readers (PDF/UA-1), with the cluster's look. The same data and
+    moment give the same bytes.
 
     Every word goes as data, so that nothing is read as markup; `others` is what is no text, as pictures and addresses.
     """
@@ -121,7 +121,9 @@ def workbook(tables: list[Filled]) -> bytes:
 
 
 def text_cells(sheet: Any, values: list[Any]) -> list[Any]:
-    """The values as cells of a workbook's sheet, in which a text is never a formula, not even once somebody has edited it."""
+    """The values as cells of a workbook's sheet, in which a text is never a formula, not even once somebody has edited
+    it.
+    """
     from openpyxl.cell import WriteOnlyCell
 
     cells = [WriteOnlyCell(sheet, value) for value in values]

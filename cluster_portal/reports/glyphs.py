@@ -9,8 +9,8 @@ from typing import Any
 from PIL import ImageFont
 
 FONTS = Path(__file__).with_name("fonts")
-# What Libertinus Serif, the layouts' font for words, has in each of the styles that they use. typst refuses a PDF/A with a character
-# that no font has, and a name must never stop a decision.
+# What Libertinus Serif, the layouts' font for words, has in each of the styles that they use. typst refuses a PDF/A
+# with a character that no font has, and a name must never stop a decision.
 HAS_GLYPHS = [
     (0x20, 0x7E),
     (0xA0, 0x23F),
@@ -28,8 +28,8 @@ LONGEST_WORD = 30  # a longer run of characters without a blank may be broken an
 def printable(value: Any) -> Any:
     """The words with every text made fit to be set.
 
-    What nobody sees (control and format characters, marks of direction included) is left out, what the fonts lack becomes
-    MARK, and a long run without blanks gets places to break.
+    What nobody sees (control and format characters, marks of direction included) is left out, what the fonts lack
+    becomes MARK, and a long run without blanks gets places to break.
     """
     if isinstance(value, dict):
         return {key: printable(inner) for key, inner in value.items()}

@@ -42,7 +42,9 @@ def urls(site: Any) -> list[URLPattern]:
 
 
 def report(request: HttpRequest, name: str, year: str) -> tuple[int, str, list[Any]]:
-    """The year, this one where none is named, the title and the tables. Raises Http404 for a year that cannot be chosen."""
+    """The year, this one where none is named, the title and the tables. Raises Http404 for a year that cannot be
+    chosen.
+    """
     if not may_see(request):
         raise PermissionDenied
     this = timezone.localdate().year

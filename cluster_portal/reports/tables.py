@@ -18,7 +18,9 @@ Value = int | str | None
 
 @dataclass(frozen=True)
 class ReportRow:
-    """A line of a table; None: nothing is on record, which is not the same as none. `address`: where its records are."""
+    """A line of a table; None: nothing is on record, which is not the same as none. `address`: where its
+    records are.
+    """
 
     label: str
     values: Sequence[Value]
@@ -63,8 +65,8 @@ READINESS: list[ReportTable] = []
 
 
 def listed(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, str]:
-    """How many of the records these lookups find, and the address of the desk's list that shows them. `filters` is what tells that
-    list which records are meant, where they are not all.
+    """How many of the records these lookups find, and the address of the desk's list that shows them. `filters` is what
+    tells that list which records are meant, where they are not all.
     """
     address = reverse(f"admin:{records.model._meta.label_lower.replace('.', '_')}_changelist")
     query = {name: ",".join(map(str, value)) if isinstance(value, list) else value for name, value in lookups.items()}

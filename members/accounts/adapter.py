@@ -1,4 +1,6 @@
-"""How allauth behaves here: its emails go through the outbox, its addresses are lower-case, and a log-in leads to one's work."""
+"""How allauth behaves here: its emails go through the outbox, its addresses are lower-case, and a log-in leads to one's
+work.
+"""
 
 import time
 from typing import Any
@@ -34,7 +36,8 @@ from members.permissions import Roles
 
 # The page of whoever has a role, of several the first (see `contents.py`)
 PAGE_AFTER_LOG_IN: dict[str, str] = {}
-# What anybody can have us write to anybody, by entering the address: in the form of a sign-up, of a log-in, of one's own account
+# What anybody can have us write to anybody, by entering the address: in the form of a sign-up, of a log-in, of one's
+# own account
 TO_STRANGERS = {f"account/email/{name}" for name in ("email_confirmation", "unknown_account")}
 # What the owner of an account asks for; but the address of an account may be a stranger's until it is confirmed.
 TO_OWNERS = {f"account/email/{name}" for name in ("login_code", "password_reset_key")}
@@ -68,9 +71,9 @@ class AccountAdapter(DefaultAccountAdapter):
     def send_notification_mail(
         self, template_prefix: str, user: User, context: dict[str, Any] | None = None, email: str | None = None
     ) -> None:
-        """Record a change to how a person logs in, end the other sessions, and tell the address that the account had until
-        then, in the person's language, with a link that stops the change. Whoever takes an account takes several steps: the
-        address from before them is told of each.
+        """Record a change to how a person logs in, end the other sessions, and tell the address that the account had
+        until then, in the person's language, with a link that stops the change. Whoever takes an account takes several
+        steps: the address from before them is told of each.
         """
         if email and (context or {}).get("to_email") == email:
             return  # the primary address was made the primary one once more: nothing has changed
@@ -85,7 +88,9 @@ class AccountAdapter(DefaultAccountAdapter):
                 super().send_notification_mail(template_prefix, user, about, stopped.old_address)
 
     def get_reauthentication_methods(self, user: User | AnonymousUser) -> list[dict]:
-        """By the second factor where there is one, a passkey first; else by the password; else by a new log-in with a code."""
+        """By the second factor where there is one, a passkey first; else by the password; else by a new log-in with a
+        code.
+        """
         methods = super().get_reauthentication_methods(user)
         by_factor = [method for method in methods if method["id"] != "reauthenticate"]
         by_factor.sort(key=lambda method: "webauthn" not in method["id"])
@@ -93,8 +98,8 @@ class AccountAdapter(DefaultAccountAdapter):
         return by_factor or methods or ([again] if user.is_authenticated else [])
 
     def is_reauthentication_required(self, *, app: str, **kwargs: Any) -> bool:
-        """allauth never asks who has neither a password nor a second factor: they log in by a code again. Whoever came by a
-        link from the server may get no email.
+        """allauth never asks who has neither a password nor a second factor: they log in by a code again. Whoever came
+        by a link from the server may get no email.
         """
         user = self.request.user
         records = get_authentication_records(self.request, user)

@@ -1,8 +1,9 @@
 """How often one may try to get into an account.
 
-A client has so many tries at an account. Where all of them together have had too many, each has one: strangers are slowed
-down, and whoever knows the password gets in from anywhere. A device that was in before counts for itself. Its cookie names each
-account by a seal that only the portal can make, of the account's present password: a new one breaks it.
+A client has so many tries at an account. Where all of them together have had too many, each has one: strangers are
+slowed down, and whoever knows the password gets in from anywhere. A device that was in before counts for itself. Its
+cookie names each account by a seal that only the portal can make, of the account's present password: a new one breaks
+it.
 """
 
 from collections.abc import Sequence
@@ -41,8 +42,8 @@ def owner(address: str) -> User | None:
 
 
 def count_try(request: HttpRequest, means: str, address: str) -> None:
-    """Count a try to get into the address's account, by its password or by an email. Raises ValidationError where it is one too
-    many.
+    """Count a try to get into the address's account, by its password or by an email. Raises ValidationError where it is
+    one too many.
     """
     user = owner(address)
     if may_try(request, means, str(user.pk) if user else address.lower(), known_device(request, user)):
@@ -51,8 +52,8 @@ def count_try(request: HttpRequest, means: str, address: str) -> None:
         record(request, user, means, LogIn.Refusal.TOO_MANY)
     raise ValidationError(
         _(
-            "Too many attempts. Wait a quarter of an hour, log in another way, or use a device on which you have logged in "
-            "before."
+            "Too many attempts. Wait a quarter of an hour, log in another way, or use a device on which you have logged"
+            " in before."
         ),
         "too_many_login_attempts",
     )

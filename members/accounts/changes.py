@@ -1,5 +1,5 @@
-"""Changes to how a person logs in. Each ends the other sessions, and the address from before is sent a link that stops it
-(`AccountAdapter.send_notification_mail`).
+"""Changes to how a person logs in. Each ends the other sessions, and the address from before is sent a link that stops
+it (`AccountAdapter.send_notification_mail`).
 """
 
 from datetime import timedelta
@@ -41,8 +41,8 @@ def tell_of_another_address(request: HttpRequest, user: User, email_address: Ema
 
 
 def address_changes_before(change: AccountChange) -> QuerySet[AccountChange]:
-    """The changes that took the account from other addresses and can still be stopped, the first of each: those are told of
-    what follows as well.
+    """The changes that took the account from other addresses and can still be stopped, the first of each: those are
+    told of what follows as well.
     """
     return (
         change.user.account_changes.filter(
@@ -61,8 +61,8 @@ class AddressTaken(Exception):
 
 
 def stop(change: AccountChange) -> None:
-    """Give the account back to the address that it had before, without a password, and undo what was changed since; what was
-    removed does not come back. Raises AddressTaken.
+    """Give the account back to the address that it had before, without a password, and undo what was changed since;
+    what was removed does not come back. Raises AddressTaken.
     """
     with transaction.atomic():
         user = User.objects.select_for_update().get(pk=change.user_id)
@@ -83,8 +83,8 @@ def stop(change: AccountChange) -> None:
 
 
 def give_back(user: User, change: AccountChange) -> None:
-    """Make the old address the account's only one, and let no password open it: whoever changed the account may have added
-    another long before.
+    """Make the old address the account's only one, and let no password open it: whoever changed the account may have
+    added another long before.
     """
     address = change.old_address
     # Somebody has signed up with it since. Its owner may even have confirmed that account, by logging in as ever.
@@ -108,7 +108,9 @@ def give_back(user: User, change: AccountChange) -> None:
 
 @by_emailed_link
 def stop_change(request: HttpRequest, token: str) -> HttpResponse:
-    """The link in the email leads here; only the button stops the change, for mail programs look at links by themselves."""
+    """The link in the email leads here; only the button stops the change, for mail programs look at links by
+    themselves.
+    """
     try:
         change = AccountChange.objects.get(pk=signer.unsign_object(token))
     except (signing.BadSignature, AccountChange.DoesNotExist):

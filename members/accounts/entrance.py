@@ -1,5 +1,6 @@
-"""The way in by a code from an email, for who has an account and who has none yet. The page, the email and the time that they
-take are the same for both, so that nobody learns who has one; the account is made once the code has come back.
+"""The way in by a code from an email, for who has an account and who has none yet. The page, the email and the time
+that they take are the same for both, so that nobody learns who has one; the account is made once the code has come
+back.
 """
 
 import time

@@ -1,5 +1,5 @@
-"""Resetting a second factor that somebody has lost takes two: a superuser asks for it at the desk, and the person confirms it
-from their mailbox.
+"""Resetting a second factor that somebody has lost takes two: a superuser asks for it at the desk, and the person
+confirms it from their mailbox.
 """
 
 from allauth.account.adapter import get_adapter
@@ -57,7 +57,9 @@ def read(token: str, users: QuerySet[User]) -> tuple[User, User] | None:
 @by_emailed_link
 @transaction.atomic
 def reset_second_factor(request: HttpRequest, token: str) -> HttpResponse:
-    """The link in the email leads here; only the button resets anything, for mail programs look at links by themselves."""
+    """The link in the email leads here; only the button resets anything, for mail programs look at links by
+    themselves.
+    """
     does_it = request.method == "POST"
     people = read(token, User.objects.select_for_update() if does_it else User.objects.all())
     if people:

@@ -1,6 +1,7 @@
 """The link by which somebody enters to whom no email comes: `manage.py create_coordinator` prints it on the server.
 
-It lets in once, within a day, and stands for the first step of a log-in: whoever has a second factor is asked for it as ever.
+It lets in once, within a day, and stands for the first step of a log-in: whoever has a second factor is asked for it as
+ever.
 """
 
 import time
@@ -29,7 +30,9 @@ LATEST = "one-time-link-%d"  # where the cache, which is in PostgreSQL, has the 
 
 
 class OneTimeToken(PasswordResetTokenGenerator):
-    """Django's, which ends with the next log-in and with a new address or password; and here with a newer link and with the day."""
+    """Django's, which ends with the next log-in and with a new address or password; and here with a newer link and with
+    the day.
+    """
 
     key_salt = "members.people.one_time_link"
 

@@ -17,8 +17,8 @@ LETTERS_OF_ITS_OWN = 4  # beside the cluster's words
 
 
 class GuessableValidator(CommonPasswordValidator):
-    """Refuses Django's common passwords, and names that stand on every page here; digits around them, capitals or diacritics
-    make no difference.
+    """Refuses Django's common passwords, and names that stand on every page here; digits around them, capitals or
+    diacritics make no difference.
     """
 
     def validate(self, password: str, user: Any = None) -> None:
@@ -26,8 +26,8 @@ class GuessableValidator(CommonPasswordValidator):
         if not self.passwords.isdisjoint({typed, re.sub(r"^[\W\d_]+|[\W\d_]+$", "", typed)}):
             raise ValidationError(
                 _(
-                    "This is one of the most common passwords, or one with digits or signs added. Choose several words that "
-                    "have nothing to do with each other."
+                    "This is one of the most common passwords, or one with digits or signs added. Choose several words"
+                    " that have nothing to do with each other."
                 ),
                 "password_too_common",
             )

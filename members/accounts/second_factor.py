@@ -70,7 +70,9 @@ def has_second_factor(user: User) -> bool:
 
 
 def before_the_desk(request: HttpRequest) -> HttpResponse | None:
-    """In place of the desk's pages: the page that sets a second factor up, or a new log-in for a session that came without it."""
+    """In place of the desk's pages: the page that sets a second factor up, or a new log-in for a session that came
+    without it.
+    """
     user = signed_in(request)
     if not has_second_factor(user):
         return redirect("mfa_index") if identity().asks_second_factor else None

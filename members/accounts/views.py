@@ -54,7 +54,9 @@ def my_details(request: HttpRequest) -> HttpResponse:
 
 
 def sessions_of(user: User) -> list[UserSession]:
-    """Where the person is logged in now, the newest first. allauth's `purge_and_list` would end those of a former SECRET_KEY."""
+    """Where the person is logged in now, the newest first. allauth's `purge_and_list` would end those of a former
+    SECRET_KEY.
+    """
     alive = Session.objects.filter(expire_date__gt=timezone.now()).values("session_key")
     return list(UserSession.objects.filter(user=user, session_key__in=alive).order_by("-created_at"))
 
@@ -62,8 +64,8 @@ def sessions_of(user: User) -> list[UserSession]:
 class ConfirmAddressView(ConfirmEmailView):
     """allauth's page, but that it logs nobody out.
 
-    A further address of an account is confirmed by whoever is logged in to it: a stranger may have added that of the reader,
-    who would get into the stranger's account with it from then on.
+    A further address of an account is confirmed by whoever is logged in to it: a stranger may have added that of the
+    reader, who would get into the stranger's account with it from then on.
     """
 
     def get_object(self, queryset: Any = None) -> Any:

@@ -137,8 +137,8 @@ class MemberAdmin(CertificateSteps):
         return redirect("admin:members_mailing_change", new_mailing(members, signed_in(request)).pk)
 
     def lock(self, object_id: str | None) -> None:
-        """The whole table, in which a company code, an address and the coordinator are there once; then that of roles. Nobody
-        withdraws meanwhile what is being answered.
+        """The whole table, in which a company code, an address and the coordinator are there once; then that of roles.
+        Nobody withdraws meanwhile what is being answered.
         """
         lock_table(Member)
         lock_table(Representative)
@@ -188,7 +188,9 @@ class MemberAdmin(CertificateSteps):
         return found or Member.with_mistakes.filter(pk=key_of(Member, object_id)).first()
 
     def get_search_results(self, request: HttpRequest, queryset: Any, search_term: str) -> tuple[Any, bool]:
-        """As the directory searches, former members too; and by any part of a name, or of the contact person's name or email."""
+        """As the directory searches, former members too; and by any part of a name, or of the contact person's name or
+        email.
+        """
         if request.GET.get("status__exact") != Member.Status.MERGED:
             queryset = queryset.unmerged()
         text, _too_long = searched(search_term)
@@ -229,8 +231,8 @@ class MemberAdmin(CertificateSteps):
         return super().changelist_view(request, {**to_invite(), **(extra_context or {})})
 
     def invite_view(self, request: HttpRequest) -> HttpResponse:
-        """POST invites the contact person of one member, or of those that have no main representative; a GET (after a log-in)
-        does nothing.
+        """POST invites the contact person of one member, or of those that have no main representative; a GET (after a
+        log-in) does nothing.
         """
         key = key_of(Member, request.POST.get("member", ""))
         if request.method == "POST":
@@ -248,7 +250,9 @@ class MemberAdmin(CertificateSteps):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """The record with its legal next steps. Who was changing what has been merged meanwhile is sent to the one that stays."""
+        """The record with its legal next steps. Who was changing what has been merged meanwhile is sent to the one that
+        stays.
+        """
         member = self.get_object(request, unquote(object_id))
         if request.method == "POST" and member and member.merged_into and super().has_change_permission(request):
             words = gettext(
@@ -326,8 +330,8 @@ class MemberAdmin(CertificateSteps):
 
     @method_decorator(refused_while_busy)
     def export(self, request: HttpRequest) -> HttpResponseBase:
-        """Exactly the list that the coordinator sees (same search and filters) as a file, or its people. It is recorded who
-        took what.
+        """Exactly the list that the coordinator sees (same search and filters) as a file, or its people. It is recorded
+        who took what.
         """
         if not self.has_view_permission(request):
             raise PermissionDenied

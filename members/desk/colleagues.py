@@ -38,7 +38,8 @@ class DeskColleagueForm(Prompts, forms.Form):
         required=False,
         widget=forms.DateInput(attrs={"type": "date"}),
         help_text=gettext_lazy(
-            "After it the right ends by itself. Without one it stays, and who works on everything can invite colleagues too."
+            "After it the right ends by itself. Without one it stays, and who works on everything can invite colleagues"
+            " too."
         ),
     )
     areas = forms.MultipleChoiceField(
@@ -69,8 +70,8 @@ class DeskColleagueForm(Prompts, forms.Form):
         if day and self.person and self.person.is_staff and self.person.desk_until is None:
             raise ValidationError(
                 _(
-                    "This person already works at the desk without a last day. Leave it empty; later, enter the same address again "
-                    "and choose only their usual work."
+                    "This person already works at the desk without a last day. Leave it empty; later, enter the same"
+                    " address again and choose only their usual work."
                 )
             )
         return day

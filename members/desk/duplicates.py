@@ -54,8 +54,8 @@ OF_MANY = frozenset(
 def resembling(
     records: QuerySet[Record], organisation: Organisation, besides: Q | None = None
 ) -> list[tuple[Record, list[str]]]:
-    """Those of the `records` (members or applications) that may be of the same organisation, each with what they have in common
-    or what differs, in words; the most alike first. `besides` finds others, which may have nothing in common.
+    """Those of the `records` (members or applications) that may be of the same organisation, each with what they have
+    in common or what differs, in words; the most alike first. `besides` finds others, which may have nothing in common.
     """
     others = set(records.filter(besides).values_list("pk", flat=True)) if besides else set()
     likeness: Any = TrigramSimilarity("key_name", organisation.key_name)

@@ -17,7 +17,9 @@ from members.people.contact_persons import invite_contacts
 
 
 class EntryForm(Prompts, forms.ModelForm):
-    """The least that a member's record needs, and the decision that admitted it. The caller locks the table of members."""
+    """The least that a member's record needs, and the decision that admitted it. The caller locks the table
+    of members.
+    """
 
     class Meta:
         model = Member
@@ -47,7 +49,9 @@ class EntryForm(Prompts, forms.ModelForm):
     field_order = ("name", "kind", "company_code", "municipality", "decision", "decided_on", "joined_on")
 
     def is_another(self) -> bool:
-        """Whether the organisation of a valid form is none that is there already. Asks once, and believes the answer."""
+        """Whether the organisation of a valid form is none that is there already. Asks once, and believes
+        the answer.
+        """
         organisation: Member = self.instance
         organisation.key_name = " ".join(key_words([organisation.name])[organisation.name])
         alike, sent = resembling(Member.objects.unmerged(), organisation), cast(Any, self.data)

@@ -73,7 +73,9 @@ def listed(mark: str, *details: Callable[[Any], Any]) -> Callable[[Any, Any], Wo
 
 
 def trails_of(invitations: type[Invitation], requests: type[AccessRequest], organisation: type[Any]) -> list[Trail]:
-    """What is done with invitations and requests for access to a kind of organisation; the roles that they give have other trails."""
+    """What is done with invitations and requests for access to a kind of organisation; the roles that they give have
+    other trails.
+    """
     about, role = {organisation: "organisation"}, methodcaller("get_role_display")
 
     def invited(verb: str, sentence: Any) -> Trail:

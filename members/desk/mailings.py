@@ -56,7 +56,8 @@ class MailingForm(EditForm):
         help_texts: ClassVar = {
             "text_lt": _("An empty line begins a new paragraph. A link is written as [words](https://…)."),
             "duty": _(
-                "Only for notices that members must receive, for example, “required by the statutes”. It also goes to people who have turned off the coordinator’s emails, and says why."
+                "Only for notices that members must receive, for example, “required by the statutes”. It also goes to"
+                " people who have turned off the coordinator’s emails, and says why."
             ),
         }
 
@@ -126,8 +127,8 @@ class MailingAdmin(DeskAdmin):
         obj.members.set(self.listed(request))
 
     def listed(self, request: HttpRequest) -> models.QuerySet[Member]:
-        """The members for whom a new email is begun: those of the list whose search and filters the address has, former ones
-        only where it asks for them; without any all members, and nobody where the list does not know them.
+        """The members for whom a new email is begun: those of the list whose search and filters the address has, former
+        ones only where it asks for them; without any all members, and nobody where the list does not know them.
         """
         asked = filter_of(request.GET)
         if not asked:
@@ -160,7 +161,9 @@ class MailingAdmin(DeskAdmin):
         return super().change_view(request, object_id, form_url, {**chosen, **(extra_context or {})})
 
     def kept_apart(self, request: HttpRequest, sent: Mailing) -> Mailing:
-        """What somebody wrote while another sent the email, as a draft of its own; the sent one where there is nothing to keep."""
+        """What somebody wrote while another sent the email, as a draft of its own; the sent one where there is nothing
+        to keep.
+        """
         form = MailingForm(request.POST or None, instance=Mailing(author=signed_in(request)))
         if not form.is_valid():
             return sent
@@ -170,7 +173,9 @@ class MailingAdmin(DeskAdmin):
         return draft
 
     def send_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Who gets it and who does not, how it looks; its buttons send a test, or the email. Afterwards what became of each."""
+        """Who gets it and who does not, how it looks; its buttons send a test, or the email. Afterwards what became of
+        each.
+        """
         if request.method == "POST":
             self.lock(str(pk))  # somebody may be removing the draft
         mailing = self.get_object(request, str(pk))

@@ -63,8 +63,8 @@ FIELDS = (
     "logo",
 )
 LISTS = ("areas", "offers", "seeks")
-# What the apps above ask before a merge (see `contents.py`): given the member that stays and the one that goes, why they cannot be
-# merged now, or an empty string.
+# What the apps above ask before a merge (see `contents.py`): given the member that stays and the one that goes, why
+# they cannot be merged now, or an empty string.
 OBSTACLES: list[Callable[[Member, Member], str]] = []
 # What they do first, given the same two, where a member has only one of something
 PREPARATIONS: list[Callable[[Member, Member], None]] = []
@@ -83,7 +83,8 @@ def obstacles(kept: Member, other: Member) -> list[str]:
     leaving = Departure.waiting_of(other)
     if leaving and leaving.confirmed_day:
         words = _(
-            "“%(name)s” leaves the cluster from %(day)s: let it be the one that stays, or merge the two after it has left."
+            "“%(name)s” leaves the cluster from %(day)s: let it be the one that stays, or merge the two after it has"
+            " left."
         )
         found.append(words % {**names, "day": short_date(leaving.confirmed_day)})
     elif leaving or RecordChange.waiting_of(other):
@@ -124,7 +125,9 @@ def revoked(kept: Member, other: Member) -> models.QuerySet[Certificate]:
 
 
 class Merge(Step):
-    """Of each field in which the two differ: whose value stays; of lists also both together. The address names the `other`."""
+    """Of each field in which the two differ: whose value stays; of lists also both together. The address names the
+    `other`.
+    """
 
     title, button = gettext_lazy("Merge two records"), gettext_lazy("Merge the two records")
     done = gettext_lazy("The records have been merged.")
@@ -194,7 +197,8 @@ class Merge(Step):
         if "contact_email" in self.fields:
             sentences.append(
                 _(
-                    "A contact person whose address does not stay loses access, and places at events that admit no guests."
+                    "A contact person whose address does not stay loses access, and places at events that admit no"
+                    " guests."
                 )
             )
         if counts := moved(other):

@@ -59,8 +59,8 @@ class ErasureForm(SeenForm):
 class UserAdmin(DeskAdmin):
     """People sign up themselves or are added here; here they get roles, and an account is closed.
 
-    Who works at this desk `colleagues` say; only a superuser closes the account of one who does. Nobody here sets another's
-    password, nor changes the address by which a person has logged in.
+    Who works at this desk `colleagues` say; only a superuser closes the account of one who does. Nobody here sets
+    another's password, nor changes the address by which a person has logged in.
     """
 
     section = "members"
@@ -79,7 +79,9 @@ class UserAdmin(DeskAdmin):
         return super().lookups(request) | {"language__exact"}
 
     def lock(self, object_id: str | None) -> None:
-        """The tables first: who is changing a role may be waiting for this account, to see that it still has its rights."""
+        """The tables first: who is changing a role may be waiting for this account, to see that it still has its
+        rights.
+        """
         lock_table(Member)  # a removal may clear a contact entry, and members are always locked before roles
         lock_table(Representative)
         super().lock(object_id)
@@ -138,8 +140,8 @@ class UserAdmin(DeskAdmin):
         return ["date_joined", "last_login", "desk_work", *fixed]
 
     def save_model(self, request: HttpRequest, obj: User, form: forms.ModelForm, change: bool) -> None:
-        """Who is new, or has a corrected address, gets an email that says how to log in; there is no password until they choose
-        one.
+        """Who is new, or has a corrected address, gets an email that says how to log in; there is no password until
+        they choose one.
         """
         if not change:
             obj.set_unusable_password()
@@ -150,8 +152,8 @@ class UserAdmin(DeskAdmin):
             emails.account_made(obj)
 
     def save_related(self, request: HttpRequest, form: Any, formsets: Any, change: bool) -> None:
-        """Who closes a founder's voter's account takes its vote away: as of every such change the founders are told, and the vote
-        does not come back unnoticed.
+        """Who closes a founder's voter's account takes its vote away: as of every such change the founders are told,
+        and the vote does not come back unnoticed.
         """
         super().save_related(request, form, formsets, change)
         for formset in formsets:
@@ -184,13 +186,15 @@ class UserAdmin(DeskAdmin):
         ]
 
     def address_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """To where an address that takes no email is changed: the page of its person, or of the member whose contact it is."""
+        """To where an address that takes no email is changed: the page of its person, or of the member whose contact it
+        is.
+        """
         address = get_object_or_404(BadAddress, pk=pk).address
         if person := User.objects.filter(email__iexact=address).first():
             if not may_be_corrected(person):
                 words = gettext(
-                    "Only the person changes the address, in their own account. If they can no longer log in, add a person with the "
-                    "new address and give them the roles."
+                    "Only the person changes the address, in their own account. If they can no longer log in, add a"
+                    " person with the new address and give them the roles."
                 )
                 messages.info(request, words)
             return redirect("admin:members_user_change", person.pk)
@@ -200,7 +204,9 @@ class UserAdmin(DeskAdmin):
         return redirect(f"{reverse('admin:search')}?{urlencode({'q': address})}")
 
     def data_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """The person's own download, for who asks the coordinator for it; who took it is on record. It has something of every area."""
+        """The person's own download, for who asks the coordinator for it; who took it is on record. It has something of
+        every area.
+        """
         if not works_on(request.user, *DeskArea.values):
             raise PermissionDenied
         person = self.found(request, pk)
@@ -234,7 +240,9 @@ class UserAdmin(DeskAdmin):
         )
 
     def reset_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Where a superuser asks to reset a lost second factor. GET says what happens, POST emails the person, who confirms it."""
+        """Where a superuser asks to reset a lost second factor. GET says what happens, POST emails the person, who
+        confirms it.
+        """
         if not request.user.is_superuser:
             raise PermissionDenied
         person, asked_by = self.found(request, pk), signed_in(request)
@@ -249,7 +257,8 @@ class UserAdmin(DeskAdmin):
             "First make sure, by phone or in person, that it is really this person who has lost the device."
         )
         emailed = gettext(
-            "%(address)s gets an email with a link that is valid for 72 hours. Nothing changes until the person confirms."
+            "%(address)s gets an email with a link that is valid for 72 hours. Nothing changes until the person"
+            " confirms."
         )
         removed = gettext(
             "Then the passkeys, the authenticator app and the recovery codes are removed, and all sessions end."

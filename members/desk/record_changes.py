@@ -84,7 +84,9 @@ class ChangeAnswer(Step):
 
 
 def with_change(change: RecordChange) -> Member:
-    """The member with the new values, not saved. Raises ValidationError, in words, for what cannot be the member's now."""
+    """The member with the new values, not saved. Raises ValidationError, in words, for what cannot be the
+    member's now.
+    """
     member = Member.objects.get(pk=change.member_id)
     for name, value in change.after.items():
         setattr(member, own_field(member, name).attname, value)

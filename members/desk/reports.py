@@ -49,7 +49,9 @@ def named(members: Iterable[tuple[Member, date]]) -> list[ReportRow]:
 
 
 def figures(year: int) -> list[ReportRow]:
-    """How many members there are at the end of the year, as far as it has come, and how many messages they got in it."""
+    """How many members there are at the end of the year, as far as it has come, and how many messages they
+    got in it.
+    """
     day = min(date(year, 12, 31), timezone.localdate())
     messages = ReceivedMessage.objects.filter(day__year=year, member__in=Member.objects.all())
     return [

@@ -72,7 +72,8 @@ class MemberStep(Step):
     def why_stale(self) -> str:
         if not self.announced:
             return _(
-                "While this page was open, the member’s representatives withdrew their notice: the member stays. Its membership has not been ended."
+                "While this page was open, the member’s representatives withdrew their notice: the member stays. Its"
+                " membership has not been ended."
             )
         if not self.announced.confirmed_at:
             return _("The member’s representatives have meanwhile changed what they ask for. Look at it again.")
@@ -100,7 +101,8 @@ class MemberStep(Step):
                 "reason": self.announced.reason,
             }
             ahead = _(
-                "If the date is in the future, all of this happens on that day. Until then the member’s representatives can withdraw it, and you can confirm another day."
+                "If the date is in the future, all of this happens on that day. Until then the member’s representatives"
+                " can withdraw it, and you can confirm another day."
             )
             said = _("%(person)s has announced that the member leaves from %(day)s: %(reason)s")
             sentences = [said % about, *sentences, ahead]
@@ -140,10 +142,12 @@ class Founding(MemberStep):
     def effects(cls, member: Member) -> list[str]:
         return [
             _(
-                "The member has one vote on every application that is put to the vote from now on, and counts for the quorum of each."
+                "The member has one vote on every application that is put to the vote from now on, and counts for the"
+                " quorum of each."
             ),
             _(
-                "Where a vote is under way nothing changes: who is entitled and how many must vote was fixed when it opened."
+                "Where a vote is under way nothing changes: who is entitled and how many must vote was fixed when it"
+                " opened."
             ),
             _("The pages, the directory and the open data name it as a founder."),
             _("A person may vote for it 24 hours after you have given them the role of voter."),
@@ -184,7 +188,8 @@ class EndOfFounding(MemberStep):
             *(sentence for person in removed for sentence in shutting_out.preview_of_removal(member, person)),
             _("The pages, the directory and the open data no longer name it as a founder."),
             _(
-                "The change is kept in the member’s history with your name; to undo it, make it a founder and choose voters again."
+                "The change is kept in the member’s history with your name; to undo it, make it a founder and choose"
+                " voters again."
             ),
         ]
 
@@ -216,7 +221,8 @@ class Appointment(MemberStep):
                 for one in present
             ),
             _(
-                "No vote changes, neither those under way nor later ones: the coordinator has one vote, as every founder has."
+                "No vote changes, neither those under way nor later ones: the coordinator has one vote, as every"
+                " founder has."
             ),
             _("Who may work at this desk stays as it is: that right is each person’s own."),
             _("The change is kept in the histories of both with your name, and can be undone."),
@@ -261,8 +267,8 @@ class StatusStep(MemberStep):
             ended = member.steps.filter(kind=Kind.END).first() if member.status == Status.FORMER else None
             if ended:
                 again = _(
-                    "It joins again on the day that you give. If its membership was ended by mistake, give the day of that, "
-                    "%(day)s: then its day of joining stays as it was."
+                    "It joins again on the day that you give. If its membership was ended by mistake, give the day of"
+                    " that, %(day)s: then its day of joining stays as it was."
                 )
                 found.append(again % {"day": short_date(ended.day)})
             vote = _("As a founder it votes on every application that is put to the vote from now on.")
@@ -327,8 +333,9 @@ def legal_steps(member: Member) -> list[tuple[str, type[MemberStep]]]:
 def take_step(
     member: Member, kind: str, by: User | None = None, day: date | None = None, reason: str = "", tells: bool = False
 ) -> None:
-    """Take the step as of `day` (today, unless given), all or nothing; `tells` its representatives by email. Where a member has
-    announced that it leaves, the day may lie ahead: then it is confirmed, and `end_confirmed` takes the step.
+    """Take the step as of `day` (today, unless given), all or nothing; `tells` its representatives by email. Where a
+    member has announced that it leaves, the day may lie ahead: then it is confirmed, and `end_confirmed` takes the
+    step.
 
     Raises StepRefused where the member's record, or the day, does not allow it.
     """
@@ -360,7 +367,9 @@ def take_step(
 
 
 def end_confirmed() -> int:
-    """End the memberships whose confirmed day has come; returns how many. Their people were told when it was confirmed."""
+    """End the memberships whose confirmed day has come; returns how many. Their people were told when it
+    was confirmed.
+    """
     due = Departure.objects.waiting().filter(confirmed_day__lte=timezone.localdate())
     if not due.exists():
         return 0
@@ -383,7 +392,8 @@ def wrong_day(member: Member, kind: str, day: date) -> str:
             return _("Choose a day no later than a year from now.")
     elif kind == Kind.END and day > today:
         return _(
-            "The date is in the future: a membership can be ended in advance only if the member has announced that it is leaving."
+            "The date is in the future: a membership can be ended in advance only if the member has announced that it"
+            " is leaving."
         )
     elif day > today:
         return _("The date cannot be in the future.")

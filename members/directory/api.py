@@ -99,7 +99,9 @@ def answer_language(request: HttpRequest, response: HttpResponse, lang: str | No
 
 
 def page_of(request: HttpRequest, rows: QuerySet, size: int, number: int, params: QueryDict) -> dict[str, Any]:
-    """`size` of the rows, and the addresses of the pages before and after, with `params`; a page past the end is empty."""
+    """`size` of the rows, and the addresses of the pages before and after, with `params`; a page past the
+    end is empty.
+    """
     paginator, params = Paginator(rows, size), params.copy()
     last = paginator.num_pages
 

@@ -27,7 +27,9 @@ class Card(NamedTuple):
 
 
 def cards(members: Iterable[Member], words: list[str]) -> list[Card]:
-    """The cards of `members`, which `words` have found. What these match comes first of the offers, and alone of the needs."""
+    """The cards of `members`, which `words` have found. What these match comes first of the offers, and alone of the
+    needs.
+    """
     members, example = list(members), gettext("example")
     tags = {tag for member in members for tag in (*member.offers, *member.seeks)}
     known = Tag.meant_by(tags) if words or get_language() != settings.LANGUAGE_CODE else {}  # for their English names

@@ -36,7 +36,8 @@ class Match(NamedTuple):
 def matches(wanted: DirectoryQuery) -> list[Match]:
     """The table, with the most possible supplies first.
 
-    The tags that are filtered by choose the rows, the other filters the members: who looks for a thing stands beside who offers it.
+    The tags that are filtered by choose the rows, the other filters the members: who looks for a thing stands beside
+    who offers it.
     """
     others = [met for facet, met in wanted.conditions.items() if facet not in SIDES]
     having: dict[str, dict[str, list[Member]]] = {side: defaultdict(list) for side in SIDES}

@@ -37,8 +37,8 @@ CSV_COLUMNS = (
 # What a file may bring as well, and only the desk hands out: the contact person, whom no public page shows.
 PRIVATE_COLUMNS = ("contact_name", "contact_email", "contact_phone")
 
-# What a spreadsheet takes for a formula, in figures of any width, and what looks like such a text made harmless already; but for a
-# phone number, which computes nothing.
+# What a spreadsheet takes for a formula, in figures of any width, and what looks like such a text made harmless
+# already; but for a phone number, which computes nothing.
 PHONE = r"\+[0-9]{5,15}( ?[A-Za-z.#]+ ?[0-9]+)?\Z"
 FORMULA = re.compile(rf"(?!{PHONE})'*[=+\-@＝＋－＠\t\r]")
 BETWEEN_DIGITS = re.compile(r"(?<=[0-9])[ .-]+(?=[0-9])")
@@ -76,7 +76,9 @@ def dialled(phone: Any) -> str:
 
 
 def guarded(value: Any) -> Any:
-    """A cell of a CSV file: what a spreadsheet would take for a formula gets an apostrophe (`unguarded` takes it off again)."""
+    """A cell of a CSV file: what a spreadsheet would take for a formula gets an apostrophe (`unguarded` takes it off
+    again).
+    """
     return f"'{value}" if isinstance(value, str) and FORMULA.match(value) else value
 
 

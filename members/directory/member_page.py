@@ -43,7 +43,9 @@ FACTS: dict[str, Callable[[Member], Any]] = {}
 @require_safe
 @public_page()
 def detail(request: HttpRequest, slug: str) -> HttpResponse:
-    """One member's page; who left or is suspended has a short note in its place, an old address leads to the new one."""
+    """One member's page; who left or is suspended has a short note in its place, an old address leads to
+    the new one.
+    """
     if found := Member.objects.public().select_related("municipality").filter(slug=slug).order_by():
         return page(request, found[0])
     member = Member.objects.filter(addresses=slug).first()  # who has or had an address is found by it for ever
@@ -78,7 +80,9 @@ def page(request: HttpRequest, member: Member, template: str = "members/detail.h
 
 
 def sides(member: Member) -> list[ExchangeSection]:
-    """What the member offers and what it seeks, each with others that seek it or offer it: those with the most of both first."""
+    """What the member offers and what it seeks, each with others that seek it or offer it: those with the most of both
+    first.
+    """
     matching = Member.objects.public().filter(Q(seeks__overlap=member.offers) | Q(offers__overlap=member.seeks))
     others = list(matching.exclude(pk=member.pk).only("name", "slug", "takes_messages", "offers", "seeks"))
     for other in others:  # only what is shared, which a message to them is about
@@ -88,7 +92,9 @@ def sides(member: Member) -> list[ExchangeSection]:
     tags = {tag.value: tag for tag in shown_tags([*member.offers, *member.seeks])}
 
     def partners(side: str) -> list[tuple[Member, SafeString, str]]:
-        """Those of the others whose `side` has something shared, each with that, as HTML, and where to write to it about that."""
+        """Those of the others whose `side` has something shared, each with that, as HTML, and where to write to it
+        about that.
+        """
         return [
             (
                 other,

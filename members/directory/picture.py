@@ -1,4 +1,6 @@
-"""The picture that stands for a page where somebody shares it: a member's name, or the cluster's words, on the cluster's lines."""
+"""The picture that stands for a page where somebody shares it: a member's name, or the cluster's words, on the
+cluster's lines.
+"""
 
 import io
 from math import sqrt
@@ -31,7 +33,9 @@ PICTURES = ConcurrencyLimit(at_once=1, waiting=1)
 @refused_while_busy
 @cache_control(public=True, max_age=86400)
 def picture(request: HttpRequest, slug: str = "") -> HttpResponse:
-    """The picture for those who share a member's page, or another one: drawn once for each state of member and cluster."""
+    """The picture for those who share a member's page, or another one: drawn once for each state of member
+    and cluster.
+    """
     members = Member.objects.public().select_related("municipality")
     member = get_object_or_404(members, slug=slug) if slug else None
     state = f"{member.pk}:{member.updated_at.timestamp()}" if member else ""
@@ -49,8 +53,8 @@ def font(weight: str, size: int) -> ImageFont.FreeTypeFont:
 
 
 def share_picture(member: Member | None) -> bytes:
-    """A PNG of SIZE in the current language: a member's name, summary and place, or the cluster's own words; and the cluster's
-    name.
+    """A PNG of SIZE in the current language: a member's name, summary and place, or the cluster's own words; and the
+    cluster's name.
     """
     cluster = identity()
     title, text, place = cluster.headline or cluster.name, cluster.description or cluster.introduction, ""

@@ -51,7 +51,9 @@ IN_DATABASE: dict[str, tuple[Any, str]] = {
 
 @dataclass
 class DirectoryQuery:
-    """A state of the directory, and its `members`. Values that the directory does not know are left out and told in `errors`."""
+    """A state of the directory, and its `members`. Values that the directory does not know are left out and told in
+    `errors`.
+    """
 
     q: str = ""
     area: list[str] = field(default_factory=list)
@@ -138,7 +140,9 @@ class DirectoryQuery:
         return {facet: condition for facet, condition in conditions.items() if condition is not None}
 
     def nearest(self) -> tuple[list[str], MemberQuerySet]:
-        """Where nobody has all the words: their roots, and the public members that have some of these, the most of them first."""
+        """Where nobody has all the words: their roots, and the public members that have some of these, the most of them
+        first.
+        """
         roots = [root(word) for word in self.typed_words]
         return roots, Member.objects.public().nearest(roots).filter(*self.conditions.values())
 

@@ -41,8 +41,8 @@ MATCHES_NEEDED = 3  # things that somebody offers and somebody looks for, from w
 NOT_ON_CARDS = ("search_vector", "description_lt", "description_en", "phone", "contact_phone")  # and slow to read
 CHOICES_OPEN = 8  # the others are folded away
 BOX = (
-    '<div class="form-check"><input class="form-check-input" type="checkbox" name="{name}" id="{id}" value="{value}"{checked}>'
-    '<label class="form-check-label" for="{id}"{lang}>{label}</label></div>\n'
+    '<div class="form-check"><input class="form-check-input" type="checkbox" name="{name}" id="{id}"'
+    ' value="{value}"{checked}><label class="form-check-label" for="{id}"{lang}>{label}</label></div>\n'
 )
 
 
@@ -50,7 +50,9 @@ BOX = (
 @require_safe
 @public_page("q", "sort", "view", "page", *DirectoryQuery.LISTS)
 def directory(request: HttpRequest) -> HttpResponse:
-    """The members as a list, a map or a table of offers and needs: search, filters and pages, all of it in the address."""
+    """The members as a list, a map or a table of offers and needs: search, filters and pages, all of it in
+    the address.
+    """
     public = Member.objects.public()
     tags = list(public.order_by().values_list("offers", "seeks"))
     offered, sought = ([member[side] for member in tags] for side in (0, 1))
@@ -118,7 +120,9 @@ class Filter(NamedTuple):
         return any(choice.value in self.chosen for choice in self.choices[CHOICES_OPEN:])
 
     def boxes(self, choices: list[ShownTag]) -> SafeString:
-        """Written here: for a hundred of them a template takes a quarter of the page's time, and so does `format_html`."""
+        """Written here: for a hundred of them a template takes a quarter of the page's time, and so does
+        `format_html`.
+        """
         boxes = (
             BOX.format(
                 name=self.name,

@@ -1,4 +1,6 @@
-"""Writing to a member through the portal: its people get an email, its author a copy, and the portal keeps that there was one."""
+"""Writing to a member through the portal: its people get an email, its author a copy, and the portal keeps that there
+was one.
+"""
 
 from collections.abc import Sequence
 from datetime import timedelta
@@ -45,8 +47,8 @@ TRIES = 5
 
 
 class MessageForm(Prompts, forms.Form):
-    """What is written, and for which organisation where the person acts for several. Who is not logged in says who writes, and
-    then enters the code that has come to the address: what was typed stays in the form until then.
+    """What is written, and for which organisation where the person acts for several. Who is not logged in says who
+    writes, and then enters the code that has come to the address: what was typed stays in the form until then.
     """
 
     prompts = {
@@ -151,7 +153,9 @@ def write(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 def is_confirmed(request: HttpRequest, form: MessageForm) -> bool:
-    """Whether the address of the valid form is its author's: known by the log-in, else by the code that is sent to it first."""
+    """Whether the address of the valid form is its author's: known by the log-in, else by the code that is sent to it
+    first.
+    """
     if form.person:
         return True
     address, key = form.author.email, code_key(form)
@@ -186,7 +190,9 @@ def code_key(form: MessageForm) -> str:
 
 
 def subject_about(member: Member, asked: QueryDict) -> str:
-    """What the link to this page is about: a search that found nobody, or a match, by the member's tags `offers` or `seeks`."""
+    """What the link to this page is about: a search that found nobody, or a match, by the member's tags `offers` or
+    `seeks`.
+    """
     if words := searched(asked.get("q", ""))[0]:
         return _("We are looking for: %(words)s") % {"words": words}
     for side, words in (
@@ -200,8 +206,8 @@ def subject_about(member: Member, asked: QueryDict) -> str:
 
 
 def recipients(member: Member) -> list[Recipient]:
-    """The member's main representatives and editors; where it has none, its contact address, and then whoever acts for it. Nobody:
-    the coordinator passes the message on. Addresses that take no email are left out.
+    """The member's main representatives and editors; where it has none, its contact address, and then whoever acts for
+    it. Nobody: the coordinator passes the message on. Addresses that take no email are left out.
     """
     bad = BadAddress.objects.values("address")
     reachable = User.objects.filter(is_active=True).exclude(email__in=bad).order_by("email")
@@ -231,7 +237,9 @@ TOO_MANY = gettext_lazy(
 
 
 def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
-    """Send the valid form once, however often it comes; false where there are too many messages, which the form says."""
+    """Send the valid form once, however often it comes; false where there are too many messages, which the
+    form says.
+    """
     author, typed, acts = form.author, form.cleaned_data, bool(form.writers)
     key = uuid5(typed["occasion"] or uuid4(), f"{author.email}\n{typed['subject']}\n{typed['text']}")
     if ReceivedMessage.objects.filter(pk=key).exists():
@@ -244,7 +252,8 @@ def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
         form.add_error(None, TOO_MANY)
     elif not within("messages to a member", f"{member.pk} {acts}", TO_MEMBER, DAY):
         words = _(
-            "This organisation has received many messages today. Your text is kept here: copy it and try again tomorrow."
+            "This organisation has received many messages today. Your text is kept here: copy it and try again"
+            " tomorrow."
         )
         form.add_error(None, words)
     else:

@@ -41,8 +41,8 @@ class UploadForm(Prompts, forms.Form):
     file = forms.FileField(
         label=_("File with members"),
         help_text=_(
-            "A workbook (Excel or LibreOffice) or a CSV file, up to 10 MB and 3,000 rows. Only the name of the organisation must be "
-            "there. A member is known by its company code, or else by its name."
+            "A workbook (Excel or LibreOffice) or a CSV file, up to 10 MB and 3,000 rows. Only the name of the"
+            " organisation must be there. A member is known by its company code, or else by its name."
         ),
         widget=forms.FileInput(attrs={"accept": ".xlsx,.xls,.ods,.csv,.txt"}),
     )
@@ -114,7 +114,9 @@ class TransferAdmin(StaffReads):
         return [path("import/", view, name="members_transfer_import"), *super().get_urls()]
 
     def import_view(self, request: HttpRequest) -> HttpResponse:
-        """The person's own file, at whatever step it is: choosing it, what its columns are, what it changes, what it has changed."""
+        """The person's own file, at whatever step it is: choosing it, what its columns are, what it changes, what it
+        has changed.
+        """
         of_person = Upload.objects.filter(person=signed_in(request))
         if request.method == "POST":
             return self.step(request, of_person.select_for_update().first())
@@ -193,8 +195,8 @@ def can_import(upload: Upload) -> bool:
 
 
 def check(upload: Upload) -> Importer:
-    """Find out what the file changes, and keep it for the person's page, in the language of the moment: the new members that may be
-    there already first, then the changes of members, then the other new ones.
+    """Find out what the file changes, and keep it for the person's page, in the language of the moment: the new members
+    that may be there already first, then the changes of members, then the other new ones.
     """
     failed_cells = upload.outcome.get("failed_cells", [])
     importer = Importer(upload.titles, upload.columns, upload.rows, failed_cells)
@@ -248,7 +250,9 @@ def write(upload: Upload) -> bool:
 
 
 def differences(effect: RowEffect, alike: str) -> list[list[str]]:
-    """What changes: the field, its old value, the new one; first the name of a member that this new one may be, if any is `alike`."""
+    """What changes: the field, its old value, the new one; first the name of a member that this new one may be, if any
+    is `alike`.
+    """
     found = [[gettext("Another member has a similar name"), "", alike]] if alike else []
     for column, (old, new) in effect.changes.items():
         if column != "name" or not effect.is_new:

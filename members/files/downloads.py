@@ -86,7 +86,9 @@ def member_rows_in_words(members: QuerySet[Member]) -> Iterator[list[Any]]:
 
 
 def people_rows(members: QuerySet[Member], is_plain: bool) -> Iterator[list[Any]]:
-    """The titles, then a row for each person of a member with all their roles there; not those whose account is closed."""
+    """The titles, then a row for each person of a member with all their roles there; not those whose
+    account is closed.
+    """
     fields = [
         Representative._meta.get_field("member"),
         Member._meta.get_field("company_code"),

@@ -34,8 +34,8 @@ class RowEffect:
 
 
 class Importer:
-    """What the rows of a file change, and all that is wrong with them: `errors` are (line, column, reason, name) of those that
-    stay out.
+    """What the rows of a file change, and all that is wrong with them: `errors` are (line, column, reason, name) of
+    those that stay out.
 
     Whoever goes on to write it has locked the table first: it is worked out from all members.
     """
@@ -90,7 +90,9 @@ class Importer:
         return cells["name"].casefold() in self.by_name or clean_code(cells.get("company_code", "")) in self.by_code
 
     def take(self, line: Line, cells: dict[str, str], skipped: Collection[str]) -> dict[str, str]:
-        """Add or update the member of one row, apart from the `skipped` columns. Returns why it is refused, by column."""
+        """Add or update the member of one row, apart from the `skipped` columns. Returns why it is refused,
+        by column.
+        """
         values: dict[str, Any] = {}
         unread: dict[str, str] = {}
         for column, cell in cells.items():
@@ -153,7 +155,9 @@ class Importer:
         return list({id(member): member for member in named if not (code and member.company_code)}.values())
 
     def refuse_taken_names(self) -> None:
-        """After the last row: a member gets no name that another one has then, as at the desk; two may change theirs over."""
+        """After the last row: a member gets no name that another one has then, as at the desk; two may change theirs
+        over.
+        """
         names: dict[str, list[Member]] = defaultdict(list)
         for member in (*self.members, *self.added):
             names[member.name.casefold()].append(member)
@@ -172,8 +176,8 @@ class Importer:
             self.refuse_taken_names()  # one of these names may have been promised to another member
 
     def alike(self) -> dict[Line, str]:
-        """By the line of a new member one that it may be: called so too, or once, but for legal form, quotation marks and
-        diacritics.
+        """By the line of a new member one that it may be: called so too, or once, but for legal form, quotation marks
+        and diacritics.
         """
         new = [(effect.line, effect.member) for effect in self.effects if effect.is_new]
         names = [
@@ -226,7 +230,9 @@ def refused_day(member: Member, before: dict[str, Any]) -> dict[str, str]:
 
 
 def faults(member: Member, columns: Collection[str]) -> dict[str, str]:
-    """Why the model refuses the member's values in these columns, by column; a municipality is one of those that there are."""
+    """Why the model refuses the member's values in these columns, by column; a municipality is one of those that there
+    are.
+    """
     try:
         member.clean_fields(
             exclude={field.name for field in member._meta.fields}.difference(columns) | {"municipality"}

@@ -32,7 +32,9 @@ WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")  # XLSX, XLSB a
 SEPARATOR_LINE = re.compile(r"sep=(.)\r?(?:\n|\Z)", re.IGNORECASE)
 # What people write where there is nothing: "-", "nėra", "n/a".
 NOTHING = re.compile(
-    r"[-–—?]+|nėra( duomenų| pvm mokėtoj\w+)?|netur(i|ime)|nežinom[aio]s?|netaikoma|nenurody(ta|tas)|nieko|neieško(me)?|ne pvm mokėtoj\w+|n\. ?d\.?|n/[ad]|nan|null|none"
+    r"[-–—?]+|nėra( duomenų| pvm"
+    r" mokėtoj\w+)?|netur(i|ime)|nežinom[aio]s?|netaikoma|nenurody(ta|tas)|nieko|neieško(me)?|ne pvm mokėtoj\w+|n\."
+    r" ?d\.?|n/[ad]|nan|null|none"
     r"|unknown|not (applicable|available|known)",
     re.IGNORECASE,
 )
@@ -73,7 +75,9 @@ class _FailedCell(str):
 
 @dataclass(frozen=True)
 class MemberTable:
-    """What a file has: the titles of its columns, and its rows with their numbers there (and their sheet, where there are several)."""
+    """What a file has: the titles of its columns, and its rows with their numbers there (and their sheet, where there
+    are several).
+    """
 
     titles: list[str]
     rows: list[Row]
@@ -92,8 +96,8 @@ class MemberTable:
 
 
 def read_table(content: bytes, by_line: bool = False) -> MemberTable:
-    """The table of members in a workbook or a CSV file, whose rows are numbered `by_line` of the text where an editor has to find
-    them. Raises ValidationError, in words for the person.
+    """The table of members in a workbook or a CSV file, whose rows are numbered `by_line` of the text where an editor
+    has to find them. Raises ValidationError, in words for the person.
     """
     encoding = ""
     sheets: dict[str, list[Row] | None]
@@ -140,7 +144,9 @@ class SheetTable:
         return {cells[place].casefold() for _number, cells in self.rows if len(cells) > place}
 
     def continues(self, best: "SheetTable") -> bool:
-        """Whether it may go on with the best one's list: of the columns that the portal knows one of the two may have more."""
+        """Whether it may go on with the best one's list: of the columns that the portal knows one of the two may have
+        more.
+        """
         known, others = ({key for key in one.keys if key[0] in COLUMNS} for one in (self, best))
         return set(self.keys) == set(best.keys) or (
             ("name", 0) in known & others and (known <= others or known >= others) and "" not in self.titles
@@ -153,7 +159,9 @@ class SheetTable:
 
 
 def together(tables: list[SheetTable], has_sheets: bool) -> tuple[list[str], list[Row]]:
-    """The titles and the rows of the tables as one, without empty columns. Raises ValidationError for no rows, or too many."""
+    """The titles and the rows of the tables as one, without empty columns. Raises ValidationError for no rows, or too
+    many.
+    """
     titles = {key: title for table in reversed(tables) for key, title in zip(table.keys, table.titles, strict=True)}
     rows = []
     for table in tables:
@@ -173,8 +181,8 @@ def together(tables: list[SheetTable], has_sheets: bool) -> tuple[list[str], lis
 
 
 def tables_in(sheet: str, rows: list[Row]) -> Iterator[SheetTable]:
-    """The tables of a sheet: where other titles come, another one begins. Printed lists repeat theirs on each page, or in another
-    language; some number the columns.
+    """The tables of a sheet: where other titles come, another one begins. Printed lists repeat theirs on each page, or
+    in another language; some number the columns.
     """
     while rows:
         titles, last, rows = titles_and_rows(rows)
@@ -279,7 +287,8 @@ def decoded(content: bytes) -> tuple[str, str]:
     if text is None and b"\0" not in content:
         raise ValidationError(
             _(
-                "The letters of the file cannot be read. In Excel, save it as XLSX or as “CSV UTF-8”, and choose it again."
+                "The letters of the file cannot be read. In Excel, save it as XLSX or as “CSV UTF-8”, and choose it"
+                " again."
             )
         )
     # Some programs call a page of the web XLS; of letters that nobody sees a text may have a few.
@@ -291,8 +300,8 @@ def decoded(content: bytes) -> tuple[str, str]:
 
 
 def csv_rows(text: str, by_line: bool) -> list[Row]:
-    """The rows with something in them, numbered as a spreadsheet numbers them, where a cell of several lines is in one row, or by
-    the line on which they begin. The sign between the cells is seen in the line with the titles.
+    """The rows with something in them, numbered as a spreadsheet numbers them, where a cell of several lines is in one
+    row, or by the line on which they begin. The sign between the cells is seen in the line with the titles.
 
     Spreadsheets may leave a million empty rows and columns behind: they take neither memory nor time.
     """

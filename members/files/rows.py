@@ -43,7 +43,8 @@ COUNT = re.compile(r"[0-9][0-9 .,%+]*(E\+[0-9]+)?( ?[^\W\d]+\.?)?")  # "1 250", 
 MEMBERS = re.compile(r"[0-9]+ (nar|member|įmon)\w+")  # so many in a part of the list
 # Who answers for the list, and when; no name of an organisation begins so.
 NOTE = re.compile(
-    r"(sąraš(as|ą)|parengė|sudarė|tvirtinu|(pa)?tvirtinta|suderinta|pritarta|parašas|atnaujinta|pastab(a|os)|prepared by)\b|\*|a\. ?v\.?$",
+    r"(sąraš(as|ą)|parengė|sudarė|tvirtinu|(pa)?tvirtinta|suderinta|pritarta|parašas|atnaujinta|pastab(a|os)|prepared"
+    r" by)\b|\*|a\. ?v\.?$",
     re.IGNORECASE,
 )
 # The same where there is little beside it.
@@ -59,7 +60,8 @@ HEADING = re.compile(
 GONE = re.compile(r"(?<![^\W_])(išstoj|pasitrauk|pašalint)", re.IGNORECASE)
 # Of a heading, a sheet or a member's status: an import would make active members of them.
 OTHERS = re.compile(
-    rf"{GONE.pattern}|(?<![^\W_])(išstoję|buvę|buvus|archyv|kandidat|potencial|rėmėj|sen(as|i) (sąraš|nari)|former|archive|candidate)",
+    rf"{GONE.pattern}|(?<![^\W_])(išstoję|buvę|buvus|archyv|kandidat|potencial|rėmėj|sen(as|i)"
+    r" (sąraš|nari)|former|archive|candidate)",
     re.IGNORECASE,
 )
 # Columns that say whether somebody is a member still, or until when.
@@ -106,7 +108,9 @@ def members_among(
 
 
 def is_organisation(cells: Texts) -> bool:
-    """Whether the row has a company code, or a name that only an organisation has. The sum of the codes may look like one."""
+    """Whether the row has a company code, or a name that only an organisation has. The sum of the codes may look like
+    one.
+    """
     name, others = cells["name"][:LETTERS], [cell for column, cell in cells.items() if cell and column != "name"]
     if NOTE.match(name):
         return False
@@ -153,13 +157,16 @@ def usually_filled(rows: list[Texts], certain: list[bool]) -> int:
 # What offices write for them.
 KINDS = {
     Kind.COMPANY: "uab, ab, mb, iį, bendrovė, verslas, verslo įmonė, gamintojas, business",
-    Kind.INSTITUTION: "mokslo institucija, mokslo įstaiga, švietimo įstaiga, universitetas, kolegija, institutas, university",
+    Kind.INSTITUTION: (
+        "mokslo institucija, mokslo įstaiga, švietimo įstaiga, universitetas, kolegija, institutas, university"
+    ),
     Kind.OTHER: "asociacija, fondas, savivaldybė, viešoji įstaiga, vši, association",
 }
 
 
 def whole(cell: str) -> str:
-    """A whole number as spreadsheets write it ("1 250", "1999,0", "3.01844044E+08") by its digits alone; another text as it is.
+    """A whole number as spreadsheets write it ("1 250", "1999,0", "3.01844044E+08") by its digits alone; another text
+    as it is.
 
     "1,250" may be either number, and an exponent of fewer digits has lost some: they stay, and are refused.
     """
@@ -299,8 +306,8 @@ class Cells:
 
 
 def only_one(pattern: str, cell: str) -> str:
-    """What the cell has of the kind, whatever stands around it; the cell itself where there is none. Raises ValidationError for
-    more.
+    """What the cell has of the kind, whatever stands around it; the cell itself where there is none. Raises
+    ValidationError for more.
     """
     found = re.findall(pattern, cell)
     if len(found) > 1:

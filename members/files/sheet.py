@@ -49,7 +49,9 @@ Position = tuple[int, int]  # The row and the column of a cell, counted from 0.
 def read_book(
     content: bytes, rows_max: int, columns_max: int, letters_max: int
 ) -> dict[str, list[tuple[int, list[str]]] | None]:
-    """The sheets by name with their rows (None where hidden), one too many where a sheet is too long. Exits with TOO_MUCH text."""
+    """The sheets by name with their rows (None where hidden), one too many where a sheet is too long. Exits with
+    TOO_MUCH text.
+    """
     from python_calamine import SheetTypeEnum, SheetVisibleEnum, load_workbook  # only here: few need it
 
     refuse_merged_cells_of_open_document(content)
@@ -71,7 +73,9 @@ def read_book(
 
 
 def read_sheet(sheet: Any, errors: set[Position], rows_max: int, columns_max: int) -> dict[int, list[str]]:
-    """The rows with something in them, by number; a merged cell counts for all its rows, though only the first has its text."""
+    """The rows with something in them, by number; a merged cell counts for all its rows, though only the first has its
+    text.
+    """
     rows: dict[int, list[str]] = {}
     first_column = sheet.start[1] if sheet.start else 0
     for number, values in enumerate(sheet.iter_rows(), 1):
@@ -97,7 +101,9 @@ def read_sheet(sheet: Any, errors: set[Position], rows_max: int, columns_max: in
 
 
 def refuse_merged_cells_of_open_document(content: bytes) -> None:
-    """The library does not say which they are there, so that a value would be missing in the other rows. Raises ValueError."""
+    """The library does not say which they are there, so that a value would be missing in the other rows. Raises
+    ValueError.
+    """
     if content.startswith(b"PK"):
         with zipfile.ZipFile(io.BytesIO(content)) as book:
             if "content.xml" in book.namelist() and re.search(

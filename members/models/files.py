@@ -9,7 +9,9 @@ from cluster_portal.base.text.cleaning import LineField
 
 
 class Upload(models.Model):
-    """A file of members that somebody has given to the desk: it waits for that person alone, until it is imported or forgotten."""
+    """A file of members that somebody has given to the desk: it waits for that person alone, until it is imported or
+    forgotten.
+    """
 
     class State(models.TextChoices):
         MATCHING = "matching"  # the person says which column is which

@@ -21,7 +21,9 @@ from members.models.people import User
 
 
 class Access(models.Model):
-    """Somebody's way to act for an organisation, in a role. What differs between members and applications is in their mixins."""
+    """Somebody's way to act for an organisation, in a role. What differs between members and applications is in their
+    mixins.
+    """
 
     AREA: ClassVar[DeskArea]  # whose staff decide where none of the organisation's own people do
     organisation: Any
@@ -121,7 +123,9 @@ class Invitation(Access):
 
 
 class AccessRequest(Access):
-    """A person says that this is their organisation, and asks to act for it. Without a role in the end it was declined."""
+    """A person says that this is their organisation, and asks to act for it. Without a role in the end it
+    was declined.
+    """
 
     TIME_TO_ANSWER = timedelta(days=7)  # after which the coordinator answers
 
@@ -230,7 +234,8 @@ class ForMember(Access):
                 "You will keep the organisation’s page up to date and decide who else acts for it."
             ),
             MemberRole.SUCCESSOR.value: _(
-                "You will be the main representative instead of the person who invites you: you will keep the organisation’s page up to date and decide who else acts for it."
+                "You will be the main representative instead of the person who invites you: you will keep the"
+                " organisation’s page up to date and decide who else acts for it."
             ),
             MemberRole.VOTER.value: _(
                 "You will vote on the organisation’s behalf when the founders decide on new members."

@@ -54,14 +54,18 @@ class MemberQuerySet(SearchQuerySet):
         return self.unmerged().annotate(bare_name=bare("name")).filter(bare_name=bare(Value(name)))
 
     def named(self, text: str) -> Self:
-        """Those with the text in a name that they have or had, in any case and with or without diacritics, or as company code."""
+        """Those with the text in a name that they have or had, in any case and with or without diacritics, or as
+        company code.
+        """
         typed = bare(Value(text))
         return self.alias(former=bare("former_names")).filter(
             Q(search_name__contains=typed) | Q(former__contains=typed) | Q(company_code=text)
         )
 
     def sought(self, text: str) -> Self:
-        """At the desk: those `named` so, and those whose contact person has the text in the name or the email address."""
+        """At the desk: those `named` so, and those whose contact person has the text in the name or the
+        email address.
+        """
         person = Q(person__contains=bare(Value(text))) | Q(contact_email__icontains=text)
         return self.named(text) | self.alias(person=bare("contact_name")).filter(person)
 
@@ -69,8 +73,8 @@ class MemberQuerySet(SearchQuerySet):
         return self.public().filter(is_founder=True)
 
     def on(self, day: date | Combinable) -> Self:
-        """Those that were members on that day, suspended ones too; where the day of joining is not known, by when the member
-        was entered.
+        """Those that were members on that day, suspended ones too; where the day of joining is not known, by when the
+        member was entered.
         """
         entered = Q(created_at__date__lte=day)
         present = Q(joined_on__lte=day) | Q(joined_on=None) & entered
@@ -80,8 +84,8 @@ class MemberQuerySet(SearchQuerySet):
         ).distinct()
 
     def joined(self, first: date, last: date) -> Self:
-        """Those whose membership began in these days, also if it has ended since; of a record merged into the member only where
-        that was none by then.
+        """Those whose membership began in these days, also if it has ended since; of a record merged into the member
+        only where that was none by then.
         """
         day_before = OuterRef("steps__joined_on") - timedelta(days=1)
         ended = Q(steps__kind="end", steps__joined_on__range=(first, last))
@@ -89,7 +93,9 @@ class MemberQuerySet(SearchQuerySet):
         return self.unmerged().filter(Q(joined_on__range=(first, last)) | began).distinct()
 
     def left(self, first: date, last: date) -> Self:
-        """Those whose membership ended in these days, and who were no members on that day: an end may have been undone."""
+        """Those whose membership ended in these days, and who were no members on that day: an end may have
+        been undone.
+        """
         there = Member.objects.on(OuterRef("steps__day")).filter(pk=OuterRef("pk"))
         ended = Q(steps__kind="end", steps__day__range=(first, last))
         return self.unmerged().filter(ended, ~Exists(there)).distinct()
@@ -250,7 +256,7 @@ class Member(Organisation):
                     ) AS known;
                     NEW.search_vector := NEW.search_vector || setweight(words_of(NEW.former_names), 'A');
                     RETURN NEW;
-                """,
+                """,  # noqa: E501
             ),
             # The day of joining is another one: a correction, unless the member has come back.
             pgtrigger.Trigger(
@@ -278,7 +284,9 @@ class Member(Organisation):
 
     @property
     def initials(self) -> str:
-        """What stands in for a missing logo: the first letters of the name's first two words, without its legal form and „“."""
+        """What stands in for a missing logo: the first letters of the name's first two words, without its legal form
+        and „“.
+        """
         words = [word for word in ("".join(filter(str.isalnum, part)) for part in self.name.split()) if word]
         words = [word for word in words if word.lower() not in LEGAL_FORMS] or words
         return "".join(word[0] for word in words[:2]).upper()
@@ -371,7 +379,8 @@ class Representative(models.Model):
             CheckConstraint(condition=Q(role__in=["owner", "editor", "voter"]), name="representative_role_known"),
         ]
         triggers = [
-            # Whoever else is put into the row, or gets another founder's vote by it, waits again; nothing shortens a wait.
+            # Whoever else is put into the row, or gets another founder's vote by it, waits again; nothing shortens a
+            # wait.
             pgtrigger.Trigger(
                 name="voter_waits",
                 when=pgtrigger.Before,
@@ -387,7 +396,7 @@ class Representative(models.Model):
                         NEW.votes_from := GREATEST(OLD.votes_from, NEW.votes_from);
                     END IF;
                     RETURN NEW;
-                """,
+                """,  # noqa: E501
             )
         ]
 

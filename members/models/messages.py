@@ -9,8 +9,8 @@ from members.models.member import Member
 
 
 class ReceivedMessage(models.Model):
-    """That a member got a message: neither from whom nor what it said. The key is worked out of the form, so that a second
-    click sends nothing.
+    """That a member got a message: neither from whom nor what it said. The key is worked out of the form, so that a
+    second click sends nothing.
     """
 
     id = models.UUIDField(primary_key=True, editable=False)

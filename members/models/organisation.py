@@ -85,7 +85,9 @@ class Area(models.Model):
 
 
 class Organisation(models.Model):
-    """What is known of an organisation, applicant and member alike; `admit` copies these fields from one to the other."""
+    """What is known of an organisation, applicant and member alike; `admit` copies these fields from one to
+    the other.
+    """
 
     COPIED: tuple[str, ...] = (
         "name",

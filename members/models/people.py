@@ -121,7 +121,9 @@ class User(AbstractBaseUser, PermissionsMixin):
 
 
 class AccountChange(models.Model):
-    """A change to how a person logs in: the address that the account had until then may stop it (`accounts/changes.py`)."""
+    """A change to how a person logs in: the address that the account had until then may stop it
+    (`accounts/changes.py`).
+    """
 
     class What(models.TextChoices):
         """By the names of the emails that tell of them."""
@@ -165,7 +167,9 @@ class AccountChange(models.Model):
 
 
 class ErasureRequest(models.Model):
-    """That a person asks for their data to be erased, which the coordinator does within a month (`privacy/erasure.py`)."""
+    """That a person asks for their data to be erased, which the coordinator does within a month
+    (`privacy/erasure.py`).
+    """
 
     class Outcome(models.TextChoices):
         TAKEN_BACK = "taken_back", _("withdrawn")

@@ -43,8 +43,8 @@ class Municipality(Region):
 
 
 def municipality_named(text: str, places: Places[Municipality]) -> Municipality | None:
-    """The one that a list of members or a cluster's file means; None where the text is empty. Raises ValidationError where
-    there is none.
+    """The one that a list of members or a cluster's file means; None where the text is empty. Raises ValidationError
+    where there is none.
     """
     place = places.find(text) if text else None
     if text and place is None:

@@ -1,4 +1,6 @@
-"""What the register keeps of a member beside its record: the steps of its membership, and every address that it has had."""
+"""What the register keeps of a member beside its record: the steps of its membership, and every address that it has
+had.
+"""
 
 from django.conf import settings
 from django.db import models
@@ -15,8 +17,8 @@ from members.models.member import Member
 class MembershipStep(models.Model):
     """A step in a membership: from which day, why, and by whom; made by the steps in `members/desk/`.
 
-    `joined_on` is the day on which the membership began that the step was about: the member's own is another one once it has
-    left and come back. The trigger `joining_corrected` keeps it right.
+    `joined_on` is the day on which the membership began that the step was about: the member's own is another one once
+    it has left and come back. The trigger `joining_corrected` keeps it right.
     """
 
     class Kind(models.TextChoices):
@@ -76,8 +78,8 @@ class MembershipStep(models.Model):
 
 
 class MemberAddress(models.Model):
-    """An address in the directory that leads to this member for ever. Written by the trigger `address_kept`, which refuses one
-    that another member has had.
+    """An address in the directory that leads to this member for ever. Written by the trigger `address_kept`, which
+    refuses one that another member has had.
     """
 
     slug = models.SlugField(max_length=80, primary_key=True)

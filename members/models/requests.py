@@ -1,4 +1,6 @@
-"""What waits between a member's people and the coordinator: a change of its record, its leaving, the yearly confirmation."""
+"""What waits between a member's people and the coordinator: a change of its record, its leaving, the yearly
+confirmation.
+"""
 
 from datetime import timedelta
 from typing import Any, Self
@@ -71,8 +73,8 @@ class MemberRequest(models.Model):
 
 
 class RecordChange(MemberRequest):
-    """New values of the member's record, `before` and `after` by field as `base/forms/changes.values` gives them; a new logo's file
-    is here until it is the member's.
+    """New values of the member's record, `before` and `after` by field as `base/forms/changes.values` gives them; a new
+    logo's file is here until it is the member's.
     """
 
     FIELDS = ("name", "legal_name", "kind", "company_code", "vat_code", "municipality", "logo")
@@ -110,8 +112,8 @@ class RecordChange(MemberRequest):
 class Departure(MemberRequest):
     """A member's people say that it leaves the cluster: from which day, and why.
 
-    The coordinator may confirm it ahead, with what the register is to say. It waits until that day, on which the scheduled task
-    ends the membership, and may be withdrawn until then.
+    The coordinator may confirm it ahead, with what the register is to say. It waits until that day, on which the
+    scheduled task ends the membership, and may be withdrawn until then.
     """
 
     AHEAD = timedelta(days=366)  # what is announced for later is forgotten

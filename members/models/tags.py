@@ -23,7 +23,9 @@ NEEDS_QUOTES = re.compile(r'"|.*[,;\n|]')
 
 
 def split_tags(text: str) -> list[str]:
-    """The tags in a list with commas, semicolons, line breaks or bars between them; one that has such a mark is in "…"."""
+    """The tags in a list with commas, semicolons, line breaks or bars between them; one that has such a
+    mark is in "…".
+    """
     tags = (clean_line(quoted.replace('""', '"') or plain) for quoted, plain in LISTED.findall(text))
     return [tag for tag in tags if tag]
 

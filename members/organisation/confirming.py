@@ -22,7 +22,9 @@ AT_ONCE = 100  # members asked in one run of the scheduled task
 
 
 def ask_owners() -> int:
-    """Ask the owners of members whose confirmation is due, and again those who have not answered; returns of how many members."""
+    """Ask the owners of members whose confirmation is due, and again those who have not answered; returns of how many
+    members.
+    """
     owners = Representative.objects.filter(role=Representative.Role.OWNER, user__is_active=True)
     due = Member.objects.public().lacking("confirmation").filter(Exists(owners.filter(member=OuterRef("pk"))))
     new = due.exclude(Exists(YearlyConfirmation.objects.open().filter(member=OuterRef("pk"))))

@@ -26,8 +26,8 @@ TAGS_MAX = 12
 
 
 class TagsField(forms.Field):
-    """A list of short phrases, typed with commas or line breaks between them (see `split_tags`); cleans to a list of strings,
-    each once.
+    """A list of short phrases, typed with commas or line breaks between them (see `split_tags`); cleans to a list of
+    strings, each once.
     """
 
     default_error_messages = {
@@ -68,7 +68,9 @@ class TagsField(forms.Field):
 
 
 def refuse_joining_too_late(day: date | None, member: Member, before: date | None) -> None:
-    """Raises ValidationError where the member, which joined `before`, has taken a step of its membership earlier than the new day."""
+    """Raises ValidationError where the member, which joined `before`, has taken a step of its membership earlier than
+    the new day.
+    """
     later = [step for step in member.steps.all() if step.kind != MembershipStep.Kind.ADMIT]
     steps = [step for step in later if step.joined_on == before and day and step.day < day]
     if steps:
@@ -78,7 +80,9 @@ def refuse_joining_too_late(day: date | None, member: Member, before: date | Non
 
 
 class MemberForm(EditForm):
-    """A member's record. The caller locks the table of members: two who give the same code or address come one after the other."""
+    """A member's record. The caller locks the table of members: two who give the same code or address come one after
+    the other.
+    """
 
     prompts = {
         "name": _("Enter the name of the organisation."),
@@ -151,13 +155,16 @@ class ProfileForm(MemberForm):
             "summary_lt": _("One or two sentences for the directory, up to 200 characters."),
             "summary_en": _("One or two sentences for the directory, up to 200 characters."),
             "takes_messages": _(
-                "Your page then has a button for it. Messages come by email to your main representatives and editors; they see who writes."
+                "Your page then has a button for it. Messages come by email to your main representatives and editors;"
+                " they see who writes."
             ),
         }
 
 
 class RecordForm(MemberForm):
-    """What a member's people ask the coordinator to change; opened on the member as it would be with what waits already."""
+    """What a member's people ask the coordinator to change; opened on the member as it would be with what waits
+    already.
+    """
 
     offers: Any = None
     seeks: Any = None
@@ -186,8 +193,8 @@ class RecordForm(MemberForm):
         return self.waiting.asked_by if self.waiting else super().last_editor()
 
     def ask(self, by: User) -> RecordChange | None:
-        """Let what the valid form would change wait for the coordinator, in the place of what waited; None where it changes
-        nothing.
+        """Let what the valid form would change wait for the coordinator, in the place of what waited; None where it
+        changes nothing.
         """
         change = self.waiting or RecordChange(member_id=self.instance.pk)
         wished = values(self.instance, RecordChange.FIELDS)

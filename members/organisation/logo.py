@@ -47,7 +47,9 @@ class LogoField(forms.FileField):
 
 
 def scale_logo(request: HttpRequest) -> None:
-    """Have the chosen logo made small now, as it takes seconds: the form, which is checked under a lock, finds it done."""
+    """Have the chosen logo made small now, as it takes seconds: the form, which is checked under a lock,
+    finds it done.
+    """
     if upload := request.FILES.get("logo"):
         vars(upload)["outcome"] = outcome_of(upload)
 

@@ -7,8 +7,8 @@ from members.models import Member, RecordChange
 
 
 def parts(member: Member, waiting: RecordChange | None) -> list[tuple[bool, str, str]]:
-    """What a good page has, the most useful first: whether it is there, what to do where it is not, and the address of its field.
-    What waits for the coordinator counts as there.
+    """What a good page has, the most useful first: whether it is there, what to do where it is not, and the address of
+    its field. What waits for the coordinator counts as there.
     """
     asked = waiting.after if waiting else {}
     record = reverse("organisation-record", args=[member.slug])

@@ -49,7 +49,8 @@ class RolesForm(SeenForm):
         label=gettext_lazy("Votes for the founder"),
         required=False,
         help_text=gettext_lazy(
-            "A new voter may vote after 24 hours; the founder’s representatives and the other founders’ voters are told by email."
+            "A new voter may vote after 24 hours; the founder’s representatives and the other founders’ voters are told"
+            " by email."
         ),
     )
 
@@ -116,7 +117,9 @@ def people(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 def colleague(request: HttpRequest, slug: str, pk: int) -> tuple[Member, User, set[str]]:
-    """The member, one of its people and their roles, for a main representative or that person; 403 for everybody else."""
+    """The member, one of its people and their roles, for a main representative or that person; 403 for
+    everybody else.
+    """
     member, by = own_member(request, slug), signed_in(request)
     if by.pk != pk and not is_owner(by, member):
         raise PermissionDenied

@@ -57,9 +57,9 @@ TEXTS = (
 def for_its_people(view: View) -> Callable[..., HttpResponse]:
     """Give the view the member of its address, which the person may edit; 403 for everybody else.
 
-    What is sent is taken in one transaction, in which nobody else changes members: two who save at once come one after the
-    other. Not by the row: an import holds the table and comes to the row later. The right is looked at again then; who has
-    lost it meanwhile is shown what was typed.
+    What is sent is taken in one transaction, in which nobody else changes members: two who save at once come one after
+    the other. Not by the row: an import holds the table and comes to the row later. The right is looked at again then;
+    who has lost it meanwhile is shown what was typed.
     """
 
     @wraps(view)
@@ -79,7 +79,9 @@ def for_its_people(view: View) -> Callable[..., HttpResponse]:
 
 
 def refused(request: HttpRequest, slug: str) -> HttpResponse:
-    """Why the person may not edit the member of this address, and what was typed; PermissionDenied where there is nothing to tell."""
+    """Why the person may not edit the member of this address, and what was typed; PermissionDenied where there is
+    nothing to tell.
+    """
     theirs = Member.objects.filter(addresses=slug, representatives__user=signed_in(request))
     former = theirs.filter(status=Member.Status.FORMER).first()
     if request.method != "POST" and former is None:
@@ -91,8 +93,8 @@ def refused(request: HttpRequest, slug: str) -> HttpResponse:
 
 @require_safe
 def my_organisation(request: HttpRequest) -> HttpResponse:
-    """To the page of the first member that this person edits, where a list leads to the others; a voter to the founder's in the
-    directory.
+    """To the page of the first member that this person edits, where a list leads to the others; a voter to the
+    founder's in the directory.
     """
     if member := organisations_of(request.user).first():
         return redirect("edit-organisation", member.slug)
@@ -104,7 +106,9 @@ def my_organisation(request: HttpRequest) -> HttpResponse:
 @keeps_typed
 @for_its_people
 def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
-    """The texts and contacts of a member's page, saved at once or shown as they would stand; what else there is to do."""
+    """The texts and contacts of a member's page, saved at once or shown as they would stand; what else
+    there is to do.
+    """
     typed_before = unsent.typed(request)
     form = ProfileForm(typed_before or request.POST or None, instance=member)
     if request.method == "POST" and form.is_valid():
@@ -185,8 +189,8 @@ def withdraw_change(request: HttpRequest, member: Member) -> HttpResponse:
 
 @require_safe
 def suggest_tags(request: HttpRequest) -> JsonResponse:
-    """Names of tags in the page's language: with a word that begins with `q`, in whatever language that is; without `q` the
-    commonest that members offer, or seek.
+    """Names of tags in the page's language: with a word that begins with `q`, in whatever language that is; without `q`
+    the commonest that members offer, or seek.
     """
     typed = request.GET.get("q", "").strip()
     if typed:

@@ -30,7 +30,9 @@ def offer(form: forms.BaseForm, roles: Iterable[tuple[str, Any]]) -> None:
 
 
 class InvitationForm(Prompts, forms.ModelForm):
-    """Whom to invite, and to what. Its instance names the organisation, and the role that is chosen when the page opens."""
+    """Whom to invite, and to what. Its instance names the organisation, and the role that is chosen when the page
+    opens.
+    """
 
     prompts = {
         "email": gettext_lazy("Enter an email address, for example, vardas@example.org."),
@@ -43,7 +45,9 @@ class InvitationForm(Prompts, forms.ModelForm):
 
 
 def invite(request: HttpRequest, form: InvitationForm) -> bool:
-    """Send the invitation of a valid form, and tell the person; false where something is in the way, which the form says."""
+    """Send the invitation of a valid form, and tell the person; false where something is in the way, which the form
+    says.
+    """
     address = form.cleaned_data["email"]
     try:
         if not may_write_to(address, request):

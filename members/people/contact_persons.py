@@ -37,7 +37,9 @@ def outdated(former: dict[int, str]) -> list[MemberInvitation]:
 
 
 def unrepresented() -> QuerySet[Member]:
-    """Active members, no examples, without a main representative whose contact person has not been invited, or too long ago."""
+    """Active members, no examples, without a main representative whose contact person has not been invited, or too long
+    ago.
+    """
     invited = open_invitations().filter(organisation=OuterRef("pk"), email__iexact=OuterRef("contact_email"))
     return Member.objects.public().filter(is_example=False).lacking("owner").exclude(Exists(invited))
 
@@ -57,7 +59,9 @@ def to_invite() -> dict[str, QuerySet[Member]]:
 
 @transaction.atomic
 def invite_contacts(members: QuerySet[Member], by: User) -> int:
-    """Invite the contact persons of up to `AT_ONCE` members as their main representatives; returns how many. Raises PermissionDenied."""
+    """Invite the contact persons of up to `AT_ONCE` members as their main representatives; returns how many. Raises
+    PermissionDenied.
+    """
     lock_table(Representative)
     count = 0
     for member in with_contact(members)[:AT_ONCE]:

@@ -62,8 +62,8 @@ class NameForm(Prompts, forms.ModelForm):
 
 
 class RepresentativeForm(EditForm):
-    """A person's role in a member. The caller locks the table of roles: two who give the same person a vote come one after the
-    other.
+    """A person's role in a member. The caller locks the table of roles: two who give the same person a vote come one
+    after the other.
     """
 
     class Meta:
@@ -71,7 +71,8 @@ class RepresentativeForm(EditForm):
         fields = ("member", "user", "role")
         help_texts = {
             "role": _(
-                "A new voter may vote after 24 hours; the founder’s representatives and the other founders’ voters are told by email."
+                "A new voter may vote after 24 hours; the founder’s representatives and the other founders’ voters are"
+                " told by email."
             )
         }
 
@@ -103,7 +104,9 @@ class RepresentativeForm(EditForm):
 
 
 class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
-    """The roles on one page: no person votes twice. Those whom a change concerns get the email that members' own changes bring."""
+    """The roles on one page: no person votes twice. Those whom a change concerns get the email that members' own
+    changes bring.
+    """
 
     by: ClassVar[User]  # who saves the page
     consequences: list[str]  # what saving did to those who were removed
@@ -117,7 +120,9 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
                 box.chosen = getattr(form.instance, box.field.name)
 
     def clean(self) -> None:
-        """Asks once whether a founder may be left without a voter; who comes in place of another is on the same page."""
+        """Asks once whether a founder may be left without a voter; who comes in place of another is on the
+        same page.
+        """
         super().clean()
         voting = [
             form

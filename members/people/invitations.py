@@ -1,5 +1,5 @@
-"""How somebody comes to act for an organisation: its people invite others, or answer who asks for access, where they do not the
-coordinator.
+"""How somebody comes to act for an organisation: its people invite others, or answer who asks for access, where they do
+not the coordinator.
 """
 
 from datetime import timedelta
@@ -29,7 +29,9 @@ SALT = "members.people.invitations"
 
 
 def is_host(access: Access, person: User) -> bool:
-    """Whether the person says who acts for the organisation: one of its own people, or of the staff where it has none who does."""
+    """Whether the person says who acts for the organisation: one of its own people, or of the staff where it has none
+    who does.
+    """
     hosts = access.hosts()
     return hosts.filter(pk=person.pk).exists() or (works_on(person, access.AREA) and not hosts.exists())
 
@@ -55,8 +57,8 @@ def invite(invitation: Invitation, by: User) -> Invitation:
         until = date_format(timezone.localtime(waiting.expires_at), "DATETIME_FORMAT")
         raise ValidationError(
             _(
-                "This address has been invited already, and the invitation is valid until %(moment)s. If the email has not "
-                "arrived, send it again."
+                "This address has been invited already, and the invitation is valid until %(moment)s. If the email has"
+                " not arrived, send it again."
             )
             % {"moment": until}
         )
@@ -76,8 +78,8 @@ def invite(invitation: Invitation, by: User) -> Invitation:
 
 @transaction.atomic
 def revoke(invitation: Invitation, by: User) -> bool:
-    """Let the invitation open nothing any more; false where it was accepted and gave a role, which is taken away elsewhere.
-    Whoever accepted one may give it back.
+    """Let the invitation open nothing any more; false where it was accepted and gave a role, which is taken away
+    elsewhere. Whoever accepted one may give it back.
     """
     invitation = invitation.locked()
     person = invitation.accepted_by
@@ -96,7 +98,9 @@ def revoke(invitation: Invitation, by: User) -> bool:
 
 @transaction.atomic
 def send_again(invitation: Invitation, by: User) -> bool:
-    """Email the link once more, valid as long as a new one; false where nobody could accept it. Raises PermissionDenied."""
+    """Email the link once more, valid as long as a new one; false where nobody could accept it. Raises
+    PermissionDenied.
+    """
     invitation = invitation.locked()
     if not (may_answer(invitation, by) and keeps_rights(by)):
         raise PermissionDenied
@@ -123,7 +127,8 @@ def refusal(invitation: Invitation) -> str:
     if not is_host(invitation, invitation.invited_by):
         return (
             _(
-                "%(person)s, who invited you, no longer decides who acts for the organisation. Ask its representatives or the cluster’s coordinator for a new invitation."
+                "%(person)s, who invited you, no longer decides who acts for the organisation. Ask its representatives"
+                " or the cluster’s coordinator for a new invitation."
             )
             % inviter
         )
@@ -131,8 +136,8 @@ def refusal(invitation: Invitation) -> str:
 
 
 def is_for(invitation: Invitation, person: User) -> bool:
-    """Whether a confirmed address of the account is invited. Not by `mailbox`: with another provider a dot makes it somebody
-    else's.
+    """Whether a confirmed address of the account is invited. Not by `mailbox`: with another provider a dot makes it
+    somebody else's.
     """
     addresses = EmailAddress.objects.filter(user=person, verified=True).values_list("email", flat=True)
     return ascii_address(invitation.email).lower() in {ascii_address(address).lower() for address in addresses}
@@ -171,8 +176,8 @@ def invitation_of(token: str) -> Invitation | None:
 
 
 def ask_for_access(person: User, member: Member, asked_for: str, message: str = "") -> AccessRequest:
-    """The person's request to act for the member, new or still waiting; `asked_for` is what the person called it. Raises
-    ValidationError in words for the person.
+    """The person's request to act for the member, new or still waiting; `asked_for` is what the person called it.
+    Raises ValidationError in words for the person.
     """
     return ask(MemberAccessRequest(person=person, organisation=member, asked_for=asked_for, message=message))
 
@@ -203,8 +208,8 @@ def ask(request: AccessRequest) -> AccessRequest:
 
 @transaction.atomic
 def answer(request: AccessRequest, by: User, role: str) -> bool:
-    """Give the person the role, or with an empty one decline; false where somebody else has answered. Raises PermissionDenied
-    or ValidationError.
+    """Give the person the role, or with an empty one decline; false where somebody else has answered. Raises
+    PermissionDenied or ValidationError.
     """
     request = request.locked()
     if not (may_answer(request, by) and keeps_rights(by)):

@@ -48,7 +48,8 @@ def listed_address(member: Member) -> str:
 
 
 def is_out(address: str, member: str = "pk") -> Q:
-    """The condition that an address belongs to somebody who is out of a member. Both arguments name fields of the query.
+    """The condition that an address belongs to somebody who is out of a member. Both arguments name fields of the
+    query.
 
     The history of roles says who was removed. Their other and earlier addresses count too, so moving the account to
     another address does not let the old one back in.

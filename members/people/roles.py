@@ -1,5 +1,5 @@
-"""The roles of a member's people, as its own main representatives change them; the coordinator's way is at the desk. Whoever
-changes them, those whom it concerns get an email (`announcing`).
+"""The roles of a member's people, as its own main representatives change them; the coordinator's way is at the desk.
+Whoever changes them, those whom it concerns get an email (`announcing`).
 
 Nobody becomes a main representative by somebody else's decision alone: that takes an invitation, which both confirm.
 """
@@ -27,7 +27,9 @@ Role = Representative.Role
 
 
 def people_of(member: Member) -> list[dict[str, Any]]:
-    """Everybody who acts for the member: the `person`, their `roles`, and whether emails to them come back (`bounces`)."""
+    """Everybody who acts for the member: the `person`, their `roles`, and whether emails to them come back
+    (`bounces`).
+    """
     order = Role.values
     rows = member.representatives.select_related("user").order_by("user__last_name", "user__first_name", "user__email")
     found: dict[User, list[Representative]] = {}
@@ -44,7 +46,9 @@ def is_last_owner(member: Member, person: User) -> bool:
 
 @contextmanager
 def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[None]:
-    """Email what the block changes in these roles to those whom it concerns; of voters others are told (`people/voters.py`)."""
+    """Email what the block changes in these roles to those whom it concerns; of voters others are told
+    (`people/voters.py`).
+    """
 
     def current() -> set[tuple[Member, User, str]]:
         return {(row.member, row.user, row.role) for row in roles.select_related("member", "user")}
@@ -61,8 +65,8 @@ def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[Non
 
 
 def end_roles(person: User, by: User | None) -> None:
-    """Let the person act for nobody any more, and tell those who decide there, and the founders of a voter. The caller has
-    locked the table of roles.
+    """Let the person act for nobody any more, and tell those who decide there, and the founders of a voter. The caller
+    has locked the table of roles.
     """
     with announcing(person.representations.exclude(member__status=Member.Status.FORMER), by):
         person.representations.all().delete()
@@ -71,8 +75,8 @@ def end_roles(person: User, by: User | None) -> None:
 
 @transaction.atomic
 def set_roles(member: Member, person: User, roles: Collection[str], by: User, sent: Any = None) -> None:
-    """Let the person have these roles and no others. `sent` is the page's form, in which somebody may agree to leave a founder
-    without a voter. Raises PermissionDenied or ValidationError.
+    """Let the person have these roles and no others. `sent` is the page's form, in which somebody may agree to leave a
+    founder without a voter. Raises PermissionDenied or ValidationError.
     """
     lock_table(Member)  # a removal may clear the contact entry, and members are always locked before roles
     lock_table(Representative)
@@ -87,8 +91,8 @@ def set_roles(member: Member, person: User, roles: Collection[str], by: User, se
     if Role.OWNER in has and Role.OWNER not in roles and is_last_owner(member, person):
         raise ValidationError(
             _(
-                "The organisation needs a main representative. Hand it over first: invite somebody as the main representative in "
-                "your place. If there is nobody, write to the coordinator."
+                "The organisation needs a main representative. Hand it over first: invite somebody as the main"
+                " representative in your place. If there is nobody, write to the coordinator."
             )
         )
     if sent is not None:

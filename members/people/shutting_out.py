@@ -77,7 +77,9 @@ def shut_out(loss: Loss) -> None:
 
 
 def _person_removed(member: Member, person: User) -> list[str]:
-    """Clear the contact entry of a person who no longer acts for the member, and shut them out. Returns what was done."""
+    """Clear the contact entry of a person who no longer acts for the member, and shut them out. Returns
+    what was done.
+    """
     sentences = preview_of_removal(member, person)
     clear_contact(with_contact_person(person).filter(pk=member.pk))
     loss = loss_of_person(member, person)

@@ -1,4 +1,6 @@
-"""A founder's voters: whoever appoints or removes one, those who could object hear of it before a new voter may vote."""
+"""A founder's voters: whoever appoints or removes one, those who could object hear of it before a new voter
+may vote.
+"""
 
 from collections.abc import Iterable
 from datetime import UTC, datetime
@@ -19,7 +21,9 @@ AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
 
 @transaction.atomic
 def tell_of_changes() -> int:
-    """Email about what nobody was told of yet: the history has it, however it was done. Returns of how many founders' changes."""
+    """Email about what nobody was told of yet: the history has it, however it was done. Returns of how many founders'
+    changes.
+    """
     lock_table(VoterNotice)  # two workers at once tell it once
     events = VoterEvent.objects.filter(notice=None).select_related("member", "user", "pgh_context").order_by("pgh_id")
     occasions: dict[tuple[Member, datetime], list] = {}  # what was done to a founder's voters in one transaction
@@ -32,15 +36,17 @@ def tell_of_changes() -> int:
 
 
 def left_without_voter(gone: Iterable[int]) -> QuerySet[Member]:
-    """The founders for which nobody could vote any more if the roles with these keys were gone, and somebody can now."""
+    """The founders for which nobody could vote any more if the roles with these keys were gone, and
+    somebody can now.
+    """
     voters = Representative.objects.filter(role=Representative.Role.VOTER, user__is_active=True)
     others = voters.exclude(pk__in=gone).filter(member=OuterRef("pk"))
     return Member.objects.founders().filter(pk__in=voters.filter(pk__in=gone).values("member")).exclude(Exists(others))
 
 
 def ask_about_voters(sent: Any, founders: Iterable[Member]) -> None:
-    """Refuse once to leave founders without a voter: the ValidationError carries what `sent` brings back when the page is saved
-    again.
+    """Refuse once to leave founders without a voter: the ValidationError carries what `sent` brings back when the page
+    is saved again.
     """
     agreed = sent.getlist("without_voter") if sent else []
     lacking = [founder for founder in founders if str(founder.pk) not in agreed]

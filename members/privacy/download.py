@@ -1,4 +1,6 @@
-"""The download of all that the portal keeps of a person, and for owners of their members: for machines and for people."""
+"""The download of all that the portal keeps of a person, and for owners of their members: for machines and
+for people.
+"""
 
 import json
 import re
@@ -124,7 +126,9 @@ def read(parts: Sequence[Excerpt], whose: User | Member) -> Rows:
 
 
 def as_json(found: list[tuple[str, Rows]]) -> str:
-    """`{"version", "made_at", "person": {key: [row]}, "organisations": [{key: [row]}]}`; a part without rows is an empty list."""
+    """`{"version", "made_at", "person": {key: [row]}, "organisations": [{key: [row]}]}`; a part without rows is an
+    empty list.
+    """
     person, *organisations = [
         {part.key: [dict(zip(names(part), row, strict=True)) for row in rows] for part, rows in of_one}
         for _name, of_one in found

@@ -1,5 +1,5 @@
-"""Erasing a person and keeping the record: the account's names and addresses go, what it did stays. People ask for it, and the
-coordinator does it.
+"""Erasing a person and keeping the record: the account's names and addresses go, what it did stays. People ask for it,
+and the coordinator does it.
 """
 
 from calendar import monthrange
@@ -30,8 +30,8 @@ from members.privacy.tables import TABLES
 
 @dataclass(frozen=True)
 class ErasureHook:
-    """What another app keeps of people: how it is locked, why it is still needed (or an empty string), what goes and stays in
-    words.
+    """What another app keeps of people: how it is locked, why it is still needed (or an empty string), what goes and
+    stays in words.
     """
 
     lock: Callable[[User], None]
@@ -80,8 +80,8 @@ def effects(user: User) -> list[str]:
 
 
 def anonymise(user: User, by: User | None = None) -> User:
-    """Wipe who the person was, for good; what was done stays and names an unknown person. Who asked for it is told. Raises
-    StillNeeded.
+    """Wipe who the person was, for good; what was done stays and names an unknown person. Who asked for it is told.
+    Raises StillNeeded.
     """
     with transaction.atomic():
         for hook in HOOKS:

@@ -1,5 +1,5 @@
-"""What each table keeps of a person, said once for the download of one's data and for erasing the person: `contents.py` adds the
-tables of the apps above. `tests/members/test_my_data.py` walks all models and tells which are missing.
+"""What each table keeps of a person, said once for the download of one's data and for erasing the person: `contents.py`
+adds the tables of the apps above. `tests/members/test_my_data.py` walks all models and tells which are missing.
 """
 
 import json
@@ -31,9 +31,9 @@ from members.people import shutting_out
 class Excerpt:
     """Rows of one table in the download, of a person or of a member.
 
-    `key` names them in the JSON file and never changes. `fields` are the names of fields, of related tables' too, and of what
-    `worked_out` makes. `of` says which rows are somebody's: the names of the fields that hold the person (the member), or a
-    condition.
+    `key` names them in the JSON file and never changes. `fields` are the names of fields, of related tables' too, and
+    of what `worked_out` makes. `of` says which rows are somebody's: the names of the fields that hold the person (the
+    member), or a condition.
     """
 
     key: str
@@ -53,8 +53,8 @@ class Excerpt:
 
 @dataclass(frozen=True)
 class Kept(Excerpt):
-    """What one table says of a person. Erasing the person deletes these rows, unless `erase` does something else, or `stays`
-    says why they are left. `effects` gives sentences for the preview of erasing.
+    """What one table says of a person. Erasing the person deletes these rows, unless `erase` does something else, or
+    `stays` says why they are left. `effects` gives sentences for the preview of erasing.
     """
 
     erase: Callable[[User], Any] | None = None
@@ -69,7 +69,9 @@ class Kept(Excerpt):
 
 
 def addresses(user: User) -> set[str]:
-    """The person's own: one that was added and never confirmed may be a stranger's, whose emails are neither shown nor erased."""
+    """The person's own: one that was added and never confirmed may be a stranger's, whose emails are neither shown nor
+    erased.
+    """
     confirmed = EmailAddress.objects.filter(user=user, verified=True).values_list("email", flat=True)
     return {address.lower() for address in (user.email, *confirmed)}
 
@@ -140,8 +142,8 @@ def invited(user: User) -> Q:
 BY_NUMBER = "It names the account by its number, which says nothing of the person once the account is erased."
 RECORD = "The cluster must be able to show who decided; the name is gone with the account."
 
-# In the order of the download. They are erased from the last to the first, so that the account and its addresses are there
-# until the end.
+# In the order of the download. They are erased from the last to the first, so that the account and its addresses are
+# there until the end.
 TABLES = [
     Kept(
         "account",
@@ -384,7 +386,9 @@ TABLES = [
 WITHOUT_PERSONAL_DATA = {
     "members.User_groups": "The portal gives no rights by groups.",
     "members.User_user_permissions": "The portal gives no such rights.",
-    "members.MemberEvent": "It has the organisation’s public contacts only; the contact person is left out of the history.",
+    "members.MemberEvent": (
+        "It has the organisation’s public contacts only; the contact person is left out of the history."
+    ),
     "identity.Identity": "The cluster’s public contact, which the coordinator puts on every page and takes off there.",
     "identity.IdentityEvent": "The history of the same.",
     "mail.WordingEvent": "Who changed a text is in what the person saved in the portal.",
@@ -402,9 +406,9 @@ OF_MEMBER = [
         "record",
         "members.Member",
         _("Organisation"),
-        "number name legal_name kind company_code vat_code status is_founder joined_on municipality__name_lt address website email phone "
-        "summary_lt summary_en description_lt description_en offers seeks founded employees logo contact_name contact_email "
-        "contact_phone created_at confirmed_on",
+        "number name legal_name kind company_code vat_code status is_founder joined_on municipality__name_lt address"
+        " website email phone summary_lt summary_en description_lt description_en offers seeks founded employees logo"
+        " contact_name contact_email contact_phone created_at confirmed_on",
         "pk",
     ),
     Excerpt("areas", "members.Member_areas", _("Areas of activity"), "area__name_lt area__name_en", "member"),
@@ -428,8 +432,8 @@ OF_MEMBER = [
         "history",
         "members.MemberEvent",
         _("History of the organisation’s page"),
-        "pgh_created_at name legal_name status address website email phone summary_lt summary_en description_lt description_en "
-        "offers seeks",
+        "pgh_created_at name legal_name status address website email phone summary_lt summary_en description_lt"
+        " description_en offers seeks",
         "pgh_obj",
     ),
 ]

@@ -31,8 +31,8 @@ class CallAnswerForm(SeenForm):
     """Of one member. Nobody writes over a colleague's answer, or shares their own, without having seen that they do."""
 
     stale = _(
-        "Nothing was saved: your organisation’s answer, or who sees it, has changed since you opened this page. Check it and "
-        "send it again."
+        "Nothing was saved: your organisation’s answer, or who sees it, has changed since you opened this page. Check"
+        " it and send it again."
     )
 
     text = forms.CharField(
@@ -57,8 +57,8 @@ class CallAnswerForm(SeenForm):
 
 
 def panel(post: Post, user: Any, person: Respondent | None, sent: CallAnswerForm | None = None) -> dict[str, Any]:
-    """What `news/calls/panel.html` shows: a form for each member that the person acts for, and what members may read. A link can
-    be forwarded, so the others' answers take a log-in.
+    """What `news/calls/panel.html` shows: a form for each member that the person acts for, and what members may read. A
+    link can be forwarded, so the others' answers take a log-in.
     """
     members = list(represented_by(person.email)) if person and post.pk else []
     is_inside = post.pk and user.is_authenticated and (is_coordinator(user) or represented_by(user.email))
@@ -86,7 +86,9 @@ def from_page(request: HttpRequest, slug: str) -> HttpResponseBase:
 def answer(
     request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase, waiting: Any = None
 ) -> HttpResponseBase:
-    """GET shows the person's form, with what was `waiting` for their log-in; POST gives the answer, changes or withdraws it."""
+    """GET shows the person's form, with what was `waiting` for their log-in; POST gives the answer, changes or
+    withdraws it.
+    """
     is_sent = request.method == "POST"
     data = request.POST if is_sent else waiting or {}
     theirs = represented_by(person.email)
@@ -111,7 +113,9 @@ def answer(
 
 
 def give(post: Post, member: Member, text: str, person: Respondent | None = None) -> None:
-    """Without a person the coordinator writes it down, and the member was told of no other readers. The caller holds the post."""
+    """Without a person the coordinator writes it down, and the member was told of no other readers. The caller holds
+    the post.
+    """
     said = {
         "text": text,
         "name": person.known_name() if person else "",

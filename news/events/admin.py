@@ -1,4 +1,6 @@
-"""Registrations over all events: the list that the report and the search lead to, and the page on which one is corrected."""
+"""Registrations over all events: the list that the report and the search lead to, and the page on which one is
+corrected.
+"""
 
 from typing import Any
 

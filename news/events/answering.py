@@ -82,7 +82,9 @@ class RegistrationForm(Prompts, forms.Form):
 
 
 def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, Any]:
-    """What `news/events/panel.html` shows this person, or a stranger: their registrations, and the form or why there is none."""
+    """What `news/events/panel.html` shows this person, or a stranger: their registrations, and the form or why there is
+    none.
+    """
     free = post.free_places() if post.is_ahead else None
     if person is None:
         return {"free": free, "obstacle": registering.why_closed(post), "form": AskForLinkForm(data)}

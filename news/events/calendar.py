@@ -1,4 +1,6 @@
-"""Events, and the last days of calls, as entries for calendars (RFC 5545): one that is emailed, and all to subscribe to."""
+"""Events, and the last days of calls, as entries for calendars (RFC 5545): one that is emailed, and all to subscribe
+to.
+"""
 
 from collections.abc import Sequence
 from datetime import UTC, timedelta

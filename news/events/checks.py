@@ -86,7 +86,9 @@ def warnings_after_change(post: Post, before: Post) -> list[str]:
 
 
 def is_on_record(stored: Post) -> bool:
-    """Whether it has begun and cannot be postponed any more: somebody was there, or its people would be led to a draft."""
+    """Whether it has begun and cannot be postponed any more: somebody was there, or its people would be led
+    to a draft.
+    """
     if not (stored.pk and stored.is_event and stored.has_begun):
         return False
     rows = stored.registrations.listed()

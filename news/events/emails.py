@@ -1,4 +1,5 @@
-"""What is said to those who have registered: one email to an address, however many people it has named. The caller holds the post.
+"""What is said to those who have registered: one email to an address, however many people it has named. The caller
+holds the post.
 
 The outbox keeps a person's emails in their order. Where a new email says all that still matters of an earlier one, the
 earlier one is recalled here; otherwise both are sent.
@@ -36,7 +37,9 @@ def mails_to_registered(post: Post) -> OutgoingMailQuerySet:
 
 
 def ask_to_confirm(post: Post, person: Respondent, language: str) -> None:
-    """To whoever owns the address. The name that was typed is in the link alone: strangers put no words into our emails."""
+    """To whoever owns the address. The name that was typed is in the link alone: strangers put no words into our
+    emails.
+    """
     queue_mails(
         key=f"{UNCONFIRMED_REGISTRATION}:{uuid4()}",
         recipients=[Recipient(person.email, language)],
@@ -57,7 +60,9 @@ def by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
 
 
 def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key: str = "", **context: Any) -> None:
-    """Each gets their own link, and the people whom they have named. `entry`: the status of the calendar's entry that is attached."""
+    """Each gets their own link, and the people whom they have named. `entry`: the status of the calendar's entry that
+    is attached.
+    """
     people = by_address(post.registrations.filter(email__in={*addresses} - addresses_of_outsiders(post)))
     if not people:
         return

@@ -96,7 +96,9 @@ def _at_coming_events() -> QuerySet[Registration]:
 
 
 def _concerned(loss: Loss) -> QuerySet[Registration]:
-    """A whole membership takes everybody along, also those whom the coordinator added by hand. Guests have no member."""
+    """A whole membership takes everybody along, also those whom the coordinator added by hand. Guests have
+    no member.
+    """
     rows = _at_coming_events().filter(member=loss.member)
     if loss.is_whole_membership:
         return rows

@@ -1,5 +1,5 @@
-"""Taking, waiting for and giving up places. Each verb locks the post, reads it again, and queues its emails in one transaction:
-so no place is given twice, and nobody waits while one is free.
+"""Taking, waiting for and giving up places. Each verb locks the post, reads it again, and queues its emails in one
+transaction: so no place is given twice, and nobody waits while one is free.
 """
 
 from collections.abc import Sequence
@@ -180,8 +180,8 @@ def cancel(post: Post, key: int) -> None:
 
 
 def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registration]]:
-    """After the coordinator has saved the event, which was as `before`. Returns whom another time or venue concerns, and who
-    has got a place; they are emailed. The caller holds the post.
+    """After the coordinator has saved the event, which was as `before`. Returns whom another time or venue concerns,
+    and who has got a place; they are emailed. The caller holds the post.
     """
     post.raise_sequence()
     concerned = []
@@ -206,7 +206,9 @@ def call_off(post: Post, reason: str) -> None:
 
 
 def remind() -> None:
-    """Remind those who have a place, from the morning of the day before; not those who were given it since that day began."""
+    """Remind those who have a place, from the morning of the day before; not those who were given it since that day
+    began.
+    """
     now = timezone.now()
     for event in Post.objects.live().upcoming().filter(starts_at__range=(now, now + timedelta(days=2))):
         with transaction.atomic():
@@ -226,7 +228,9 @@ def locked_for(rows: QuerySet[Registration]) -> list[Post]:
 
 @transaction.atomic
 def erase(rows: QuerySet[Registration]) -> int:
-    """Forget who these were; returns how many. Places at events that lie ahead go to the next; the report's figures stay."""
+    """Forget who these were; returns how many. Places at events that lie ahead go to the next; the report's figures
+    stay.
+    """
     count = 0
     for post in locked_for(rows):
         if post.is_ahead:

@@ -155,8 +155,8 @@ class Post(EventDetails, CallDetails):
     class Status(models.TextChoices):
         DRAFT = "draft", _("draft")
         PUBLISHED = "published", _("published")
-        # `save` makes it of PUBLISHED and `members_only`. So nothing that asks for published posts is given these: no query
-        # that was forgotten, nor version 1.0.0 after a rollback.
+        # `save` makes it of PUBLISHED and `members_only`. So nothing that asks for published posts is given these: no
+        # query that was forgotten, nor version 1.0.0 after a rollback.
         FOR_MEMBERS = "members", _("published for members")
 
     slug = PageSlugField(_("address"), max_length=120, unique=True)
@@ -245,7 +245,9 @@ class Post(EventDetails, CallDetails):
 
     @property
     def url_for_readers(self) -> str:
-        """To a stranger the page of a post for members is not there at all, so links from outside lead to the log-in."""
+        """To a stranger the page of a post for members is not there at all, so links from outside lead to
+        the log-in.
+        """
         return self.url_by_log_in if self.members_only else self.get_absolute_url()
 
     def emailed_link(self) -> str:

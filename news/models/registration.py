@@ -35,8 +35,8 @@ class RegistrationQuerySet(models.QuerySet["Registration"]):
 
 
 class Registration(models.Model):
-    """One person at one event; colleagues share the address of whoever named them. `events/registering.py` alone changes the
-    status. The waiting list is in the order of the keys, so whoever cancels and comes back gets a new row.
+    """One person at one event; colleagues share the address of whoever named them. `events/registering.py` alone
+    changes the status. The waiting list is in the order of the keys, so whoever cancels and comes back gets a new row.
     """
 
     class State(models.TextChoices):
@@ -88,7 +88,7 @@ class Registration(models.Model):
                         RAISE check_violation USING MESSAGE = 'the event is full', CONSTRAINT = 'no_place_twice';
                     END IF;
                     RETURN NULL;
-                """,
+                """,  # noqa: E501
             )
         ]
 

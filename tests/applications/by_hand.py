@@ -1,4 +1,5 @@
-"""The founders' ballot counted by hand: the design's rule in its own words, and every way to go on, one founder at a time.
+"""The founders' ballot counted by hand: the design's rule in its own words, and every way to go on, one founder at a
+time.
 
 Slow and simple on purpose; `applications/counting.py` is held against it.
 """
@@ -8,7 +9,8 @@ from fractions import Fraction
 from functools import cache
 from itertools import product
 
-# The positions that one founder may be in. A recorded vote is the coordinator's word for the founder, who may still speak for itself.
+# The positions that one founder may be in. A recorded vote is the coordinator's word for the founder, who may still
+# speak for itself.
 CAST = ("for", "against", "abstain")
 RECORDED = {f"recorded {choice}": choice for choice in (*CAST, "recused")}
 OPEN_POSITIONS = ("missing", *RECORDED)
@@ -17,7 +19,9 @@ WAYS_ON = (*CAST, "recused", "missing")  # to object to a recorded vote is to be
 
 
 def verdict(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> str:
-    """What a ballot closed with so many founders in each position decides. A fraction as threshold is a share of all entitled."""
+    """What a ballot closed with so many founders in each position decides. A fraction as threshold is a share of all
+    entitled.
+    """
     positions = Counter(positions)
     for_, against, abstain = (positions[choice] + positions[f"recorded {choice}"] for choice in CAST)
     voted, entitled = for_ + against + abstain, positions.total() - positions["recused"] - positions["recorded recused"]
@@ -62,7 +66,9 @@ def outcome_to_come(
 
 
 def turned(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> bool:
-    """Whether one founder that has voted or recused itself could turn a decided ballot, or open it, by saying something else."""
+    """Whether one founder that has voted or recused itself could turn a decided ballot, or open it, by saying something
+    else.
+    """
     decided = outcome(positions, quorum, threshold)
     return decided != "open" and any(
         outcome(Counter(positions) - Counter([said]) + Counter([other]), quorum, threshold) != decided

@@ -15,28 +15,36 @@ REFUSED_FOR_GOOD = "Cannot update or delete rows from"
 # One row of each guarded table comes from `create_records`. {ballot}, {founder}, {person} are numbers of its rows.
 CHANGES = {
     "applications_vote": [
-        "INSERT INTO applications_vote (ballot_id, founder_id, voter_id, choice, comment, manner, reference, objection, cast_at)"
-        " VALUES ({ballot}, {founder}, {person}, 'for', '', 'page', '', '', now())",
+        (
+            "INSERT INTO applications_vote (ballot_id, founder_id, voter_id, choice, comment, manner, reference,"
+            " objection, cast_at) VALUES ({ballot}, {founder}, {person}, 'for', '', 'page', '', '', now())"
+        ),
         "UPDATE applications_vote SET choice = 'for'",
         "UPDATE applications_vote SET founder_id = {founder}",
         "DELETE FROM applications_vote",
     ],
     "applications_recusal": [
-        "INSERT INTO applications_recusal (ballot_id, founder_id, declared_by_id, interest, word, manner, declared_at)"
-        " VALUES ({ballot}, {founder}, {person}, 'competitor', '', 'page', now())",
+        (
+            "INSERT INTO applications_recusal (ballot_id, founder_id, declared_by_id, interest, word, manner,"
+            " declared_at) VALUES ({ballot}, {founder}, {person}, 'competitor', '', 'page', now())"
+        ),
         "UPDATE applications_recusal SET founder_id = {founder}",
         "DELETE FROM applications_recusal",
     ],
     "applications_ballot": [
-        "INSERT INTO applications_ballot (application_id, rule_id, opened_at, closes_at, outcome, round, reason)"
-        " SELECT application_id, rule_id, opened_at, closes_at, '', 1, '' FROM applications_ballot",
+        (
+            "INSERT INTO applications_ballot (application_id, rule_id, opened_at, closes_at, outcome, round, reason)"
+            " SELECT application_id, rule_id, opened_at, closes_at, '', 1, '' FROM applications_ballot"
+        ),
         "UPDATE applications_ballot SET closes_at = closes_at + interval '1 day'",
         "UPDATE applications_ballot SET closed_at = now(), outcome = 'approved'",
         "DELETE FROM applications_ballot",
     ],
     "applications_scan": [
-        "INSERT INTO applications_scan (ballot_id, file, name, content_type, size, uploaded_at)"
-        " VALUES ({ballot}, 'a.pdf', 'a.pdf', 'application/pdf', 4, now())",
+        (
+            "INSERT INTO applications_scan (ballot_id, file, name, content_type, size, uploaded_at)"
+            " VALUES ({ballot}, 'a.pdf', 'a.pdf', 'application/pdf', 4, now())"
+        ),
         "UPDATE applications_scan SET file = 'b.pdf'",
         "DELETE FROM applications_scan",
     ],

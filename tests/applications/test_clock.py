@@ -219,7 +219,8 @@ def test_those_are_reminded_who_have_not_voted_seven_days_and_one_day_before(clo
 @pytest.mark.parametrize(
     ("opening", "morning_in_utc"),
     [
-        # Seven days before 31 March is the 24th, still winter time; the deadline's own distance to UTC would be an hour off.
+        # Seven days before 31 March is the 24th, still winter time; the deadline's own distance to UTC would be an hour
+        # off.
         ((2027, 3, 17, 12, 0), datetime(2027, 3, 24, 7, 0, tzinfo=UTC)),
         ((2027, 3, 21, 12, 0), datetime(2027, 3, 28, 6, 0, tzinfo=UTC)),  # the morning after the change
         ((2027, 10, 22, 12, 0), datetime(2027, 10, 29, 6, 0, tzinfo=UTC)),

@@ -1,4 +1,6 @@
-"""An application that several people fill in: who may do what, who changed what, and what the admission makes of them."""
+"""An application that several people fill in: who may do what, who changed what, and what the admission
+makes of them.
+"""
 
 import re
 from typing import Any

@@ -1,4 +1,6 @@
-"""The early end: once no missing vote can change the outcome, founders have time to object to what was done in their name."""
+"""The early end: once no missing vote can change the outcome, founders have time to object to what was done in their
+name.
+"""
 
 from collections import Counter
 from copy import deepcopy

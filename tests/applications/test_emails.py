@@ -19,7 +19,9 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
 @pytest.fixture
 def mails():
-    """Asks for the emails queued since the last asking, as sorted (recipient, subject). Receipts have tests of their own."""
+    """Asks for the emails queued since the last asking, as sorted (recipient, subject). Receipts have tests of their
+    own.
+    """
     seen: set[Any] = set()
 
     def new():

@@ -365,7 +365,9 @@ class TestAKnownCode:
     def test_of_anothers_application_is_taken_all_the_same(
         self, signed_in, applicant, coordinator, founders, draft, field, value
     ):
-        """By the company code one may ask to join in; who begins another application confirms it, and the coordinator sees both."""
+        """By the company code one may ask to join in; who begins another application confirms it, and the coordinator
+        sees both.
+        """
         first = factories.rejected(factories.person(), coordinator, founders, **{field: value})
         if field == "company_code":
             response = self.enter(signed_in, draft, field, value)

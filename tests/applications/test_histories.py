@@ -171,8 +171,8 @@ class History:
             self.faults.append(fault)
 
     def end(self) -> None:
-        """The deadline passes for good, and the scheduled task closes what is still open; the decisions of one half of the
-        histories are reopened before that, for the races seldom leave the coordinator the time.
+        """The deadline passes for good, and the scheduled task closes what is still open; the decisions of one half of
+        the histories are reopened before that, for the races seldom leave the coordinator the time.
         """
         application = Application.objects.get(pk=self.application.pk)
         if application.status in (Status.APPROVED, Status.REJECTED) and self.seed >= HISTORIES // 2:
@@ -184,7 +184,9 @@ class History:
 
 
 class BeforeTheVote(History):
-    """An application on which two coordinators and the applicant act at once: questions, answers, closing and reopening."""
+    """An application on which two coordinators and the applicant act at once: questions, answers, closing and
+    reopening.
+    """
 
     def __init__(self, seed: int, applicant, coordinators) -> None:
         self.seed, self.random = seed, Random(seed)
@@ -231,8 +233,8 @@ def play_at_once(histories: Sequence[History]) -> None:
 def steps_of(ballot: Ballot) -> list[list]:
     """The history rows of a ballot, step by step, each step's votes and recusals before the ballot's own row.
 
-    The rows of one step share pghistory's context. Every step notes its moment while it holds the application's lock, so
-    the moments are in the order in which the steps came (the rows' own `pgh_created_at` is when the waiting began).
+    The rows of one step share pghistory's context. Every step notes its moment while it holds the application's lock,
+    so the moments are in the order in which the steps came (the rows' own `pgh_created_at` is when the waiting began).
     """
     steps = defaultdict(list)
     for model, mine in [
@@ -327,7 +329,9 @@ VOTE_FIELDS = [field.attname for field in Vote._meta.concrete_fields]
 
 
 def follow_the_table(application: Application) -> list[str]:
-    """The verbs that moved the application, each from one of its sources to one of its targets, whoever came between."""
+    """The verbs that moved the application, each from one of its sources to one of its targets, whoever
+    came between.
+    """
     rows = application.history.select_related("pgh_context").order_by("pgh_id")
     verbs = []
     for before, row in pairwise(rows):

@@ -1,4 +1,6 @@
-"""How long data are kept: erased when their time is over, once a night, within the coordinator's bounds, after a warning."""
+"""How long data are kept: erased when their time is over, once a night, within the coordinator's bounds, after a
+warning.
+"""
 
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace

@@ -17,8 +17,8 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
 @pytest.fixture
 def pair(clock, coordinator, founders):
-    """Two applications alike, of two people, submitted at the same moment: founders decide on one, the other they rejected
-    two days later.
+    """Two applications alike, of two people, submitted at the same moment: founders decide on one, the other they
+    rejected two days later.
     """
     people = [factories.person(f"applicant-{letter}@example.org") for letter in "ab"]
     same = {"name": "Vieni ir tie patys", "legal_name": "UAB „Vieni ir tie patys“"}
@@ -45,7 +45,8 @@ def page(client, application, name: str, **posted: str) -> tuple[int, str, list[
     )
     text = text.replace(f"?from={application.pk}", "?from=KEY").replace(f'value="{application.applicant_id}"', "PERSON")
     text = re.sub(r'(csrfmiddlewaretoken" value|nonce)="[^"]*"', "TOKEN", text)
-    # The beginning is by the database's own clock; in the one transaction of a test it can bear the time of the step before.
+    # The beginning is by the database's own clock; in the one transaction of a test it can bear the time of the step
+    # before.
     begun = application.history.earliest("pgh_id").pgh_created_at
     for moment in (begun, application.submitted_at, *application.revisions.values_list("submitted_at", flat=True)):
         for shown in ("c", "Y-m-d H:i"):

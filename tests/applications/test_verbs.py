@@ -26,7 +26,9 @@ def test_the_documents_show_the_table_of_the_verbs():
 
 
 def test_the_coordinator_can_bring_every_application_to_an_end_whatever_the_founders_decide():
-    """Over the table alone, and without the applicant: no status is left in which a silent or mistaken one would stay for ever."""
+    """Over the table alone, and without the applicant: no status is left in which a silent or mistaken one would stay
+    for ever.
+    """
     ended = {Status.ADMITTED, Status.REJECTED, Status.WITHDRAWN, Status.CLOSED}
     steps = [declared for name, declared in VERBS.items() if name in STEPS and name != "withdraw_for_applicant"]
     for _status in Status:

@@ -118,7 +118,9 @@ def test_a_forwarded_link_votes_for_nobody_elses_founder(application, link, foun
 
 
 def test_a_link_does_nothing_for_somebody_else_who_is_logged_in(client, application, applicant, link, founders):
-    """Whoever that is; once logged out, the page opens the ballot and votes as the person to whom the link was emailed."""
+    """Whoever that is; once logged out, the page opens the ballot and votes as the person to whom the link
+    was emailed.
+    """
     colleague = second_voter(founders[0])
     for person in (founders[1].voter, colleague, applicant):
         client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")

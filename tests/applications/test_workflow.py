@@ -281,7 +281,9 @@ def test_the_ballot_closes_early_when_nothing_can_change_it(standing, founders):
 def test_an_organisation_does_not_apply_again_while_the_decision_against_it_may_be_reopened(
     standing, applicant, coordinator, founders
 ):
-    """Its second application would stand in the way of the first one's reopening, and tell the applicant the decision."""
+    """Its second application would stand in the way of the first one's reopening, and tell the applicant
+    the decision.
+    """
     decided = standing["rejected"]
     second = factories.application(applicant, company_code=decided.company_code)
     with pytest.raises(AlreadyKnown):

@@ -1,4 +1,6 @@
-"""`make bench`, or `python -m tests.benchmarks [--quick] [suite …]`: measures, prints the figures, writes bench.json."""
+"""`make bench`, or `python -m tests.benchmarks [--quick] [suite …]`: measures, prints the figures, writes
+bench.json.
+"""
 
 import argparse
 import signal

@@ -1,4 +1,6 @@
-"""What a suite stands on: PostgreSQL and Valkey of our own, databases of several sizes, web servers as in production."""
+"""What a suite stands on: PostgreSQL and Valkey of our own, databases of several sizes, web servers as in
+production.
+"""
 
 import os
 import secrets
@@ -26,7 +28,9 @@ PAGE_SIZE = 24  # the directory's, and so the reference's
 
 @dataclass(frozen=True)
 class Effort:
-    """How much is measured: sizes of the directory in members; rounds, and the bounds of one round of requests; emails."""
+    """How much is measured: sizes of the directory in members; rounds, and the bounds of one round of
+    requests; emails.
+    """
 
     founded: int = 6  # as seed_cluster leaves it
     small: int = 30
@@ -176,8 +180,8 @@ class Bench:
         threads: int = 1,
         **more: str,
     ) -> Server:
-        """Start gunicorn, with sync workers unless told otherwise, and the Procfile's other options; it is stopped after the
-        suite.
+        """Start gunicorn, with sync workers unless told otherwise, and the Procfile's other options; it is stopped
+        after the suite.
         """
         port = free_port()
         environment = self.environment(database, keeping=keeping, SITE_URL=f"http://127.0.0.1:{port}", **more)

@@ -13,7 +13,9 @@ RECORDS = ("a member", "an application")  # pages that show one record, not a li
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """Each page's queries, as many at any size; and the milliseconds of the server's work, for lists and the start page bounded."""
+    """Each page's queries, as many at any size; and the milliseconds of the server's work, for lists and the start page
+    bounded.
+    """
     effort = bench.effort
     sizes = [f"{effort.founded}:{FEW_BALLOTS}", f"{effort.usual}:{effort.ballots}"]
     printed = bench.run("tests.benchmarks.desk_visits", str(effort.rounds), *sizes)

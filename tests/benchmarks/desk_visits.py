@@ -1,4 +1,5 @@
-"""Times the desk's pages: `python -m tests.benchmarks.desk_visits ROUNDS MEMBERS:BALLOTS…`, each size on a copy of its database.
+"""Times the desk's pages: `python -m tests.benchmarks.desk_visits ROUNDS MEMBERS:BALLOTS…`, each size on a copy of its
+database.
 
 Prints JSON: for every page and size the number of queries, and the median milliseconds of the server's work.
 """
@@ -20,7 +21,9 @@ SETTING_UP = 1  # visit that fills what the process itself keeps
 
 
 def main(rounds: int, sizes: list[str]) -> None:
-    """Visit every page of the navigation, the start page, the search and one page each of a member and an application."""
+    """Visit every page of the navigation, the start page, the search and one page each of a member and an
+    application.
+    """
     django.setup()
     settings.PAGE_CACHE = False
     seen = []

@@ -1,4 +1,6 @@
-"""The directory, a member's page and the search against minimal Django views, a WSGI hello-world, and smaller directories."""
+"""The directory, a member's page and the search against minimal Django views, a WSGI hello-world, and smaller
+directories.
+"""
 
 import json
 from collections.abc import Iterator

@@ -44,7 +44,9 @@ def measure(bench: Bench) -> Iterator[Figure]:
 
 
 def download_for(port: int, number: int, seconds: float) -> int:
-    """Download one file after the other for so long, the first in any case; how many came whole. Told to wait, it does."""
+    """Download one file after the other for so long, the first in any case; how many came whole. Told to
+    wait, it does.
+    """
     until, finished = monotonic() + seconds, 0
     while True:
         with closing(HTTPConnection("127.0.0.1", port, timeout=60)) as connection:

@@ -1,7 +1,7 @@
 """Lays out the databases: `python -m tests.benchmarks.prepare SIZE…`, in the environment of the empty one.
 
-The database itself ends as `seed_cluster` leaves it, in nobody's way, to be copied; `members_<SIZE>` is one with so many
-public members, vacuumed and analysed, so that the server has nothing left to do while it is measured.
+The database itself ends as `seed_cluster` leaves it, in nobody's way, to be copied; `members_<SIZE>` is one with so
+many public members, vacuumed and analysed, so that the server has nothing left to do while it is measured.
 """
 
 import sys

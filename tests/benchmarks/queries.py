@@ -1,6 +1,7 @@
 """Counts a page's queries: `python -m tests.benchmarks.queries PATHS DATABASES`, both separated by spaces.
 
-Prints JSON: for every path and database the number of queries of a second visit, the statements that write, and the cookies.
+Prints JSON: for every path and database the number of queries of a second visit, the statements that write, and the
+cookies.
 """
 
 import json

@@ -19,25 +19,25 @@ BASE = """<!DOCTYPE html>
 PAGES = """<p>Puslapis {{ page_obj.number }} iš {{ page_obj.paginator.num_pages }}, narių: {{ page_obj.paginator.count }}
 {% if page_obj.has_previous %}<a href="?page={{ page_obj.previous_page_number }}">Ankstesnis</a>{% endif %}
 {% if page_obj.has_next %}<a href="?page={{ page_obj.next_page_number }}">Kitas</a>{% endif %}</p>
-"""
+"""  # noqa: E501
 LIST = """{% extends "base.html" %}{% block title %}Nariai{% endblock %}
 {% block content %}<h1>Nariai</h1>
 <ul>{% for member in page_obj %}<li><h2><a href="{% url "detail" member.slug %}">{{ member.name }}</a></h2><p>{{ member.summary_lt }}</p></li>{% endfor %}</ul>
 {% include "pages.html" %}{% endblock %}
-"""
+"""  # noqa: E501
 FACTS = """{% extends "base.html" %}{% block title %}Nariai{% endblock %}
 {% block content %}<h1>Nariai</h1>
 <ul>{% for member in page_obj %}<li><h2><a href="{% url "detail" member.slug %}">{{ member.name }}</a></h2><p>{{ member.summary_lt }}</p>
 <p>{{ member.kind }} · {{ member.municipality.name_lt }}</p>
 <ul>{% for area in member.areas.all %}<li>{{ area.name_lt }}</li>{% endfor %}</ul></li>{% endfor %}</ul>
 {% include "pages.html" %}{% endblock %}
-"""
+"""  # noqa: E501
 DETAIL = """{% extends "base.html" %}{% block title %}{{ member.name }}{% endblock %}
 {% block content %}<h1>{{ member.name }}</h1><p>{{ member.summary_lt }}</p>{{ member.description_lt|linebreaks }}
 <dl><dt>Pavadinimas</dt><dd>{{ member.legal_name }}</dd><dt>Kodas</dt><dd>{{ member.company_code }}</dd>
 <dt>Adresas</dt><dd>{{ member.address }}</dd><dt>Svetainė</dt><dd><a href="{{ member.website }}">{{ member.website }}</a></dd>
 <dt>El. paštas</dt><dd>{{ member.email }}</dd></dl>{% endblock %}
-"""
+"""  # noqa: E501
 TEMPLATES = {"base.html": BASE, "pages.html": PAGES, "list.html": LIST, "facts.html": FACTS, "detail.html": DETAIL}
 
 database = environ.Env().db_url_config(os.environ["DATABASE_URL"])

@@ -1,7 +1,7 @@
 """A usual day, only busier: mixed visits at a steady rate to the portal as it runs on a server (`make soak`).
 
-The visits begin by the clock, whatever the answers take: a portal that falls behind is not asked less. Run as a program, this
-lays out the database and prints what is visited.
+The visits begin by the clock, whatever the answers take: a portal that falls behind is not asked less. Run as a
+program, this lays out the database and prints what is visited.
 """
 
 import json
@@ -124,7 +124,9 @@ class Portal:
         self.times[kind].append(time.perf_counter() - due)
 
     def fill_in(self, session: str, path: str, number: int, client: str) -> int:
-        """Open the page of a form and send it with something new; the status of the answer, 422 where it was not taken."""
+        """Open the page of a form and send it with something new; the status of the answer, 422 where it
+        was not taken.
+        """
         browser = StatefulBrowser()
         browser.session.headers["X-Forwarded-For"] = client
         if session:

@@ -1,4 +1,6 @@
-"""The benchmark measures what it says: it runs, compares, and writes what contract.md promises. How fast is not asked here."""
+"""The benchmark measures what it says: it runs, compares, and writes what contract.md promises. How fast is not asked
+here.
+"""
 
 import json
 import os

@@ -166,7 +166,9 @@ class Browser:
 
 
 class NamedFiles(HTMLParser):
-    """Gathers what a browser loads with a page: style sheets, scripts, icons, pictures (those that load late as well)."""
+    """Gathers what a browser loads with a page: style sheets, scripts, icons, pictures (those that load
+    late as well).
+    """
 
     def __init__(self) -> None:
         super().__init__()

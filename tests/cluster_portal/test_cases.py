@@ -1,7 +1,9 @@
-"""The inputs of tests/cases by every way in: forms, the desk, the API's and the directory's parameters, accounts, emails.
+"""The inputs of tests/cases by every way in: forms, the desk, the API's and the directory's parameters, accounts,
+emails.
 
-Cells of CSV files are in tests/members/test_import.py, names of uploaded files in tests/applications/test_form_attachments.py,
-pictures in test_pictures.py; here is the same text wherever else people may put it.
+Cells of CSV files are in tests/members/test_import.py, names of uploaded files in
+tests/applications/test_form_attachments.py, pictures in test_pictures.py; here is the same text wherever else people
+may put it.
 """
 
 import csv

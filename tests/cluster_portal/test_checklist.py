@@ -1,4 +1,6 @@
-"""What the desk asks of a new portal: each thing until the data say that it is done, and not while the list is put off."""
+"""What the desk asks of a new portal: each thing until the data say that it is done, and not while the list
+is put off.
+"""
 
 from datetime import timedelta
 

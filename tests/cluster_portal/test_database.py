@@ -13,8 +13,8 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @pytest.fixture
 def pooled():
-    """As behind PgBouncer, which cannot be had on every machine: what is in no transaction meets a session that knows nothing of
-    what was before.
+    """As behind PgBouncer, which cannot be had on every machine: what is in no transaction meets a session that knows
+    nothing of what was before.
     """
 
     def in_a_session_of_its_own(execute, sql, params, many, context):

@@ -31,7 +31,8 @@ DAYS_OF_STEPS = {
 }
 
 
-# An answer is expected, registration closes and a member leaves on a day to come, and the forms check it; what is due the portal works out.
+# An answer is expected, registration closes and a member leaves on a day to come, and the forms check it; what is due
+# the portal works out.
 PAST = [
     name
     for name in (*DAYS, *DAYS_OF_STEPS)

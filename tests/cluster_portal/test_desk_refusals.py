@@ -25,7 +25,9 @@ STAGES = {"admin:applications_application_change": 8}  # each has steps of its o
 
 @pytest.fixture
 def refused(monkeypatch) -> list[str]:
-    """Has every form that is sent refuse each of its fields and itself, and each list of forms itself; what they say."""
+    """Has every form that is sent refuse each of its fields and itself, and each list of forms itself; what
+    they say.
+    """
     words: list[str] = []
 
     def refuse(form: Any, clean: Any = BaseForm.full_clean) -> None:

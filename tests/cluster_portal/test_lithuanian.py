@@ -1,5 +1,5 @@
-"""Every page and every form in Lithuanian: no text is shown that our own catalogue has no Lithuanian for, and no field cuts
-what is pasted into it.
+"""Every page and every form in Lithuanian: no text is shown that our own catalogue has no Lithuanian for, and no field
+cuts what is pasted into it.
 
 Django's and allauth's catalogues have gaps, and mistakes where they have none: what is shown of theirs is translated
 in ours (`tests/messages.py` keeps it there).
@@ -54,7 +54,9 @@ def our_ids() -> set[str]:
 
 
 class Visitor:
-    """A person's browser that writes down which texts it was shown from other catalogues than ours, and cutting fields."""
+    """A person's browser that writes down which texts it was shown from other catalogues than ours, and
+    cutting fields.
+    """
 
     def __init__(self, client: Any, asked: set[str], filled: set[Any]) -> None:
         self.client, self.asked, self.filled = client, asked, filled
@@ -86,8 +88,8 @@ class Visitor:
         return response
 
     def fill_in(self, path: str) -> bool:
-        """Open the page and send its forms back, empty and with each of the bad values in every field; the same forms only where
-        they are met first. Every page finds the records as they were. Gives whether there are forms.
+        """Open the page and send its forms back, empty and with each of the bad values in every field; the same forms
+        only where they are met first. Every page finds the records as they were. Gives whether there are forms.
         """
         response = self.get(path)
         if not (found := list(forms_of(response))):
@@ -227,8 +229,8 @@ def desk_pages() -> Iterator[list[str]]:
 
 
 def go_through_the_lists(desk: Visitor) -> None:
-    """Every list, and every action on it; that of the members also empty, filtered, wrongly asked and as a window to choose from,
-    for all say it in the same words.
+    """Every list, and every action on it; that of the members also empty, filtered, wrongly asked and as a window to
+    choose from, for all say it in the same words.
     """
     for model, model_admin in admin.site._registry.items():
         path = reverse(f"admin:{model._meta.app_label}_{model._meta.model_name}_changelist")

@@ -34,7 +34,8 @@ def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, super
     asked = {f"{path}{how}" for path in paths(model) for how in ("", "__exact", "__startswith", "__regex", "__gt")}
     assert len(asked) >= 20
     allowed = {lookup for lookup in asked if desk_list.lookup_allowed(lookup, "a", request)}
-    # The desk's own links: to emails, to tags without an English name, to members that left in a year, to what is in English; and people's language in saved filters
+    # The desk's own links: to emails, to tags without an English name, to members that left in a year, to what is in
+    # English; and people's language in saved filters
     assert allowed - offered <= {
         "topic",
         "language__exact",

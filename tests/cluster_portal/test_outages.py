@@ -1,4 +1,6 @@
-"""What the portal needs is away, full or silent: people get a page or a sentence, and all goes on by itself afterwards."""
+"""What the portal needs is away, full or silent: people get a page or a sentence, and all goes on by itself
+afterwards.
+"""
 
 from concurrent.futures import ThreadPoolExecutor
 
@@ -44,7 +46,8 @@ def test_a_silent_or_overfull_database_is_told_at_once_and_kept_pages_are_shown(
             cursor.execute(f'ALTER DATABASE "{connection.settings_dict["NAME"]}" CONNECTION LIMIT 0')
             try:
                 cursor.execute(
-                    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = %s",
+                    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND"
+                    " usename = %s",
                     [RUNTIME_ROLE],
                 )
                 status, page = visit(MADE)

@@ -103,8 +103,8 @@ def test_a_developer_names_the_services_or_runs_them(monkeypatch: pytest.MonkeyP
 
 
 def test_production_begins_without_a_warning_and_without_the_local_services() -> None:
-    """In one process, as each takes seconds: what the settings bring along, Django's check of a deployment, and who gives slow
-    statements up: the web server alone, after the time that is set.
+    """In one process, as each takes seconds: what the settings bring along, Django's check of a deployment, and who
+    gives slow statements up: the web server alone, after the time that is set.
     """
     code = """
 import sys, django

@@ -68,6 +68,7 @@ def test_numbers_go_on_from_the_highest_under_a_lock(django_assert_num_queries):
     assert next_number(Minutes, "sequence", year=2026) == 1
     with connection.cursor() as cursor:
         cursor.execute(
-            "SELECT relation::regclass::text FROM pg_locks WHERE mode = 'ShareRowExclusiveLock' AND pid = pg_backend_pid()"
+            "SELECT relation::regclass::text FROM pg_locks WHERE mode = 'ShareRowExclusiveLock' AND pid ="
+            " pg_backend_pid()"
         )
         assert {name for (name,) in cursor} == {"members_member", "applications_minutes"}

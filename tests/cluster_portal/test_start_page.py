@@ -1,4 +1,6 @@
-"""The desk's first page: what waits, with its age, until it is done, seen or snoozed; finding anything; the navigation."""
+"""The desk's first page: what waits, with its age, until it is done, seen or snoozed; finding anything; the
+navigation.
+"""
 
 from datetime import timedelta
 from typing import Any

@@ -122,8 +122,8 @@ def test_a_picture_in_a_bucket_that_is_away_is_told_by_a_page(client, settings, 
 
 
 def another_makers_bucket(**statuses: int) -> tuple[Bucket, list]:
-    """A bucket whose server answers each method with a status, and what it is asked. No such server comes from PyPI, and moto
-    takes what others refuse.
+    """A bucket whose server answers each method with a status, and what it is asked. No such server comes from PyPI,
+    and moto takes what others refuse.
     """
     bucket, asked = Bucket(bucket_name="b", endpoint_url="http://127.0.0.1:1", access_key="k", secret_key="s"), []
 

@@ -12,16 +12,17 @@ WRAPPED = (
     "daug."
 )
 WORD = (
-    "Kvietimas į parodą\nLaukiame ir Jūsų.\xa0\nTrys klausimai:\n•\tpirkimas;\n·       paroda.\n1.       Vienas\n2.\tDu\n"
-    "Iki pasimatymo!\nKlasteris\nVilnius"
+    "Kvietimas į parodą\nLaukiame ir Jūsų.\xa0\nTrys klausimai:\n•\tpirkimas;\n·       paroda.\n1.      "
+    " Vienas\n2.\tDu\nIki pasimatymo!\nKlasteris\nVilnius"
 )
 
 
 @pytest.mark.parametrize("made", [as_html, message, text.as_html])
 def test_what_word_copies_has_its_paragraphs_and_lists(made):
-    assert made(WORD).replace("\n", "") == (
-        "<p>Kvietimas į parodą<br>Laukiame ir Jūsų.</p><p>Trys klausimai:</p><ul><li>pirkimas;</li><li>paroda.</li></ul>"
-        "<ol><li>Vienas</li><li>Du</li></ol><p>Iki pasimatymo!</p><p>Klasteris<br>Vilnius</p>"
+    assert (
+        made(WORD).replace("\n", "") == "<p>Kvietimas į parodą<br>Laukiame ir Jūsų.</p><p>Trys"
+        " klausimai:</p><ul><li>pirkimas;</li><li>paroda.</li></ul><ol><li>Vienas</li><li>Du</li></ol><p>Iki"
+        " pasimatymo!</p><p>Klasteris<br>Vilnius</p>"
     )
 
 

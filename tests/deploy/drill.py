@@ -1,4 +1,6 @@
-"""`make drill`: real servers are installed, upgraded from version 1.0.0 and rolled back under load, paused and restored."""
+"""`make drill`: real servers are installed, upgraded from version 1.0.0 and rolled back under load, paused and
+restored.
+"""
 
 import json
 import os
@@ -17,8 +19,8 @@ from tests.deploy.machine import Machine, lacking, machine
 ROOT = Path(__file__).resolve().parents[2]
 HOST = "klasteris.example.org"
 RELEASED = "6d153ee"  # version 1.0.0
-# In place of deploy/environment, which asks PyPI for a minute: the packages that the tests run with. async_timeout is what redis
-# wants beside them on the Python of Debian 12.
+# In place of deploy/environment, which asks PyPI for a minute: the packages that the tests run with. async_timeout is
+# what redis wants beside them on the Python of Debian 12.
 ENVIRONMENT = """#!/bin/sh
 set -e
 python3 -m venv --without-pip "$1"
@@ -38,7 +40,8 @@ class Migration(migrations.Migration):
     dependencies = [("news", "{before}")]
     operations = [migrations.RunSQL("ALTER TABLE news_post {change}")]
 """
-# Python on the server reads this at its start: `portal` is killed where the release before is current, but does not serve yet.
+# Python on the server reads this at its start: `portal` is killed where the release before is current, but does not
+# serve yet.
 KILLER = """
 import os, signal, sys
 
@@ -49,7 +52,8 @@ def kill(event, details):
 if "KILLED" in os.environ:
     sys.addaudithook(kill)
 """
-COPY = 'git ls-files -coz --exclude-standard | tar -c --null --ignore-failed-read -T- | tar -x -C "$0"'  # changes not committed too
+# changes not committed too
+COPY = 'git ls-files -coz --exclude-standard | tar -c --null --ignore-failed-read -T- | tar -x -C "$0"'
 # Whoever has broken in to the web server lays it out: Python would run it for the owner of the tables.
 TRAP = """cd /var/lib/cluster-portal
 folder=$(HOME=$PWD python3 -m site --user-site)
@@ -58,7 +62,10 @@ echo 'import os; os.system("touch /var/backups/cluster-portal/trapped")' > "$fol
 """
 SMTP = "HOST=127.0.0.1\nPORT=2525\nFROM=Klasteris <portal@example.org>\n"
 VISITOR = "python3", "/opt/versions/tests/deploy/visitor.py"
-MAIL = "export PYTHONPATH=$(echo /opt/tests/lib/python3*/site-packages); exec python3 -m aiosmtpd -n -l 127.0.0.1:2525 -c aiosmtpd.handlers.Sink"
+MAIL = (
+    "export PYTHONPATH=$(echo /opt/tests/lib/python3*/site-packages); exec python3 -m aiosmtpd -n -l 127.0.0.1:2525 -c"
+    " aiosmtpd.handlers.Sink"
+)
 
 
 def git(folder: Path, *words: str) -> str:
@@ -70,8 +77,9 @@ def git(folder: Path, *words: str) -> str:
 
 @pytest.fixture(scope="module")
 def versions(tmp_path_factory) -> Path:
-    """A repository with version 1.0.0 as `released`; this code as `main`, with one migration more and another style sheet, as
-    releases bring them; and `broken`, which starts no web server, and whose migration takes away what the others need.
+    """A repository with version 1.0.0 as `released`; this code as `main`, with one migration more and another style
+    sheet, as releases bring them; and `broken`, which starts no web server, and whose migration takes away what the
+    others need.
     """
     if reason := lacking():
         pytest.skip(reason)

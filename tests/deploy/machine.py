@@ -1,6 +1,8 @@
-"""A server of our own to install the portal on: systemd in a container, on this machine's files with all changes in memory.
+"""A server of our own to install the portal on: systemd in a container, on this machine's files with all changes in
+memory.
 
-Its network is its own as well, so that PostgreSQL, Redis and nginx find their ports free, and nothing reaches the outside.
+Its network is its own as well, so that PostgreSQL, Redis and nginx find their ports free, and nothing reaches the
+outside.
 """
 
 import os

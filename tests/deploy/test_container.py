@@ -1,4 +1,6 @@
-"""The portal in containers. No container engine runs here: what an image and its settings come down to is tried without one."""
+"""The portal in containers. No container engine runs here: what an image and its settings come down to is tried without
+one.
+"""
 
 import os
 import re

@@ -33,8 +33,8 @@ http {{
 CONNECTIONS = 200  # of nginx, to clients and to the portal together
 # The first bytes of a form: whoever has to check its token reads on.
 BEGUN = (
-    b"POST /paskyra/login/ HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 1000\r\nContent-Type: application/x-www-form-urlencoded\r\n"
-    b"Cookie: csrftoken=" + b"a" * 32 + b"\r\n\r\nlogin="
+    b"POST /paskyra/login/ HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 1000\r\nContent-Type:"
+    b" application/x-www-form-urlencoded\r\nCookie: csrftoken=" + b"a" * 32 + b"\r\n\r\nlogin="
 )
 SLOW = 30  # clients, many more than the portal has threads
 
@@ -173,7 +173,10 @@ def answered(connections: list[socket.socket], count: int) -> list[socket.socket
 
 def test_the_portal_is_told_who_asks_whatever_they_say_themselves(clients):
     clients.portal.may_answer.set()
-    forged = "GET /metrics HTTP/1.1\r\nX-Forwarded-For: 127.0.0.1\r\nX-Forwarded-Proto: http\r\nX-Request-ID: of-somebody-else"
+    forged = (
+        "GET /metrics HTTP/1.1\r\nX-Forwarded-For: 127.0.0.1\r\nX-Forwarded-Proto: http\r\nX-Request-ID:"
+        " of-somebody-else"
+    )
     assert status(clients.ask(f"{forged}\r\nConnection: X-Forwarded-For, X-Forwarded-Proto")) == 204
     [asked] = clients.portal.asked
     assert (asked["x-forwarded-for"], asked["x-forwarded-proto"], asked["host"]) == ("203.0.113.1", "http", "k.example")
@@ -186,7 +189,8 @@ def test_no_token_is_logged_while_nginx_has_no_connection_left(clients, tmp_path
         clients.ask(f"GET /balsavimai/nuoroda/SECRET{n}/ HTTP/1.1", f"203.0.113.{n}", end="")
         for n in range(CONNECTIONS * 3 // 4)
     ]
-    # Only where it holds them all is none left for the portal: taken one by one, each would get both of its connections.
+    # Only where it holds them all is none left for the portal: taken one by one, each would get both of its
+    # connections.
     master = (tmp_path / "pid").read_text().strip()
     worker = Path(f"/proc/{master}/task/{master}/children").read_text().split()[0]
     eventually(lambda: len(list(Path(f"/proc/{worker}/fd").iterdir())) > len(asked))

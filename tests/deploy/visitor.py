@@ -1,5 +1,5 @@
-"""Visits the portal from its own server, with Debian's Python alone: `enter LINK`, `show PATH`, or `ask PATH…` until the input
-ends.
+"""Visits the portal from its own server, with Debian's Python alone: `enter LINK`, `show PATH`, or `ask PATH…` until
+the input ends.
 """
 
 import json

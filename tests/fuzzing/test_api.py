@@ -45,8 +45,8 @@ def test_every_answer_is_as_described(live_server, settings):
             @given(case=operation.ok().as_strategy(generation_mode=mode), headers=headers)
             @tries(12)
             def keeps_its_word(case, headers):
-                # A place or area is known to the directory, not to the description: it may refuse what is well formed. And
-                # names of parameters that it does not know it passes over, as the pages do.
+                # A place or area is known to the directory, not to the description: it may refuse what is well formed.
+                # And names of parameters that it does not know it passes over, as the pages do.
                 excluded = [positive_data_acceptance, negative_data_rejection]
                 case.call_and_validate(headers=headers, excluded_checks=excluded)
 

@@ -1,4 +1,6 @@
-"""The cluster's data at the desk: four pages that overwrite nobody, refuse what cannot be read, and show it before it is saved."""
+"""The cluster's data at the desk: four pages that overwrite nobody, refuse what cannot be read, and show it before it
+is saved.
+"""
 
 import re
 from base64 import b64encode
@@ -191,7 +193,8 @@ def png(width: int, height: int) -> bytes:
 
 SHADED = CIRCLE.replace(
     "<circle",
-    '<linearGradient id="a"><stop stop-color="#7a1f5c"/><stop offset="1" stop-color="#123"/></linearGradient><circle fill="url(#a)"',
+    '<linearGradient id="a"><stop stop-color="#7a1f5c"/><stop offset="1" stop-color="#123"/></linearGradient><circle'
+    ' fill="url(#a)"',
 )
 
 # As our own drawing around a picture, but for the empty space beside it

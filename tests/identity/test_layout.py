@@ -152,8 +152,8 @@ def test_a_fault_that_only_the_database_knows_takes_back_all_that_was_created(ba
     file = tmp_path / "twice.toml"
     code = 'company_code = "301844044"\n'
     file.write_text(
-        'key = "kitas"\ncoordinator = "alfa"\n[identity]\nname_lt = "Kitas"\nname_genitive_lt = "Kito"\nname_en = "Other"\n'
-        f'[founders.alfa]\nname = "Alfa"\n{code}[founders.beta]\nname = "Beta"\n{code}'
+        'key = "kitas"\ncoordinator = "alfa"\n[identity]\nname_lt = "Kitas"\nname_genitive_lt = "Kito"\nname_en ='
+        f' "Other"\n[founders.alfa]\nname = "Alfa"\n{code}[founders.beta]\nname = "Beta"\n{code}'
     )
     before = rows()
     assert set(refusal(file, capsys)) == {"founders.beta"}

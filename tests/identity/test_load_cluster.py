@@ -1,4 +1,6 @@
-"""Laying a cluster out from its file: once, whatever people do to it afterwards; and not at all where it has a fault."""
+"""Laying a cluster out from its file: once, whatever people do to it afterwards; and not at all where it
+has a fault.
+"""
 
 import re
 import subprocess
@@ -120,7 +122,10 @@ def test_what_only_the_database_refuses_is_said_in_words(tmp_path, capsys):
     file = tmp_path / "klasteris.toml"
     for more, coordinator, refusal in (
         (
-            '[members.a]\nname = "A"\ncompany_code = "301844044"\n[members.b]\nname = "B"\ncompany_code = "301844044"\n',
+            (
+                '[members.a]\nname = "A"\ncompany_code = "301844044"\n[members.b]\nname = "B"\ncompany_code ='
+                ' "301844044"\n'
+            ),
             "pazangios-inovacijos",
             "members.b: Another member has this company code.",
         ),

@@ -1,4 +1,6 @@
-"""A cluster's mark keeps its shapes and nothing else, whatever the file holds; what cannot be kept is refused in words."""
+"""A cluster's mark keeps its shapes and nothing else, whatever the file holds; what cannot be kept is
+refused in words.
+"""
 
 import re
 
@@ -115,7 +117,7 @@ def test_a_drawing_of_a_drawing_program_stays_what_it_looks_like():
     <path d="M 0,0 C 1,1 2,2 3,3 z" fill="currentcolor"/>
     <rect x="1" width="2" height="2" rx="0.5" opacity=".5"/>
   </g>
-</svg>"""
+</svg>"""  # noqa: E501
     assert clean_mark(text) == (
         '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 16" fill="currentColor">'
         '<g transform="translate(1, 2) scale(.5)" fill="#00FF00" stroke-width="2">'

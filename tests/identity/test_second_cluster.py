@@ -1,4 +1,6 @@
-"""Another cluster's portal: set up from its own file, played from application to announcement, and nothing of ours in it."""
+"""Another cluster's portal: set up from its own file, played from application to announcement, and nothing of ours in
+it.
+"""
 
 import io
 import re
@@ -26,8 +28,9 @@ pytestmark = pytest.mark.django_db
 ROOT = Path(__file__).resolve().parents[2]
 FILE = Path(__file__).with_name("baltijos-mediena.toml")
 FORBIDDEN = re.compile(
-    "Gamybos inovacij|Production Innovation|Pažangios inovacijos|Prezicika|BaltLed|Proftools|Aedilis|Inovatyvios gamybos"
-    "|Innovative Manufacturing|Marijampolės LEZ|slėni|[Vv]alley|2020-04-27|14532d|e6a117|10.5H7.6L16|klasteris@example",
+    "Gamybos inovacij|Production Innovation|Pažangios inovacijos|Prezicika|BaltLed|Proftools|Aedilis|Inovatyvios"
+    " gamybos|Innovative Manufacturing|Marijampolės"
+    " LEZ|slėni|[Vv]alley|2020-04-27|14532d|e6a117|10.5H7.6L16|klasteris@example",
     re.IGNORECASE,
 )
 

@@ -11,14 +11,15 @@ WCAG = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]  # 2.2, level AA
 LOOKS = ["color-contrast", "link-in-text-block", "target-size"]
 fine_looks: set[int] = set()
 
-# Elements that widen the page. What scrolls in a box of its own does not; but the rows of the matches have none on a phone.
+# Elements that widen the page. What scrolls in a box of its own does not; but the rows of the matches have none on a
+# phone.
 WIDE = """() => {
   const sticksOut = (one) => one.checkVisibility() && one.getBoundingClientRect().right > innerWidth + 1;
   const isBoxed = (one) => one !== document.body && (getComputedStyle(one).overflowX !== "visible" || isBoxed(one.parentElement));
   const isWide = document.documentElement.scrollWidth > innerWidth;
   const wide = [...document.querySelectorAll(isWide ? "body, body *" : innerWidth < 768 ? ".matches td a" : "none")].filter(sticksOut);
   return (isWide ? [document.body, ...wide.filter((one) => !isBoxed(one))] : wide).slice(-3).map((one) => one.outerHTML.slice(0, 120));
-}"""
+}"""  # noqa: E501
 ASK = """async ([standard, looks, fine]) => {
   // A look: the colours of a text and of all that lies under it, how heavy it is, and what is pressed there.
   const known = new Set(fine), fresh = { include: [], exclude: [] }, stops = [];
@@ -65,7 +66,7 @@ ASK = """async ([standard, looks, fine]) => {
   window.askLooks = async (rules) => fresh.include.length ? run(fresh, rules) : [];
   found.push(...await askLooks(looks));
   return [found, [...known].slice(fine.length)];
-}"""
+}"""  # noqa: E501
 
 
 def wide(page: Any) -> list[Fault]:
@@ -90,7 +91,9 @@ def faults(page: Any, name: str = "") -> list[Fault]:
 
 
 def note_complaints(page: Any) -> list[Fault]:
-    """What the browser will complain of on this page: what the strict policy stops, a script that fails, a file that is not there."""
+    """What the browser will complain of on this page: what the strict policy stops, a script that fails, a file that is
+    not there.
+    """
     found: list[Fault] = []
 
     def note(message: Any) -> None:

@@ -9,8 +9,8 @@ from playwright.sync_api import expect
 from tests.chromium import CHROMIUM, OPTIONS, WHOLE_CHROMIUM
 from tests.processes import Inbox, Worker, as_the_portal, smtp_server
 
-# A click returns when the answer's first bytes are there: what the new page says is asked with `expect`, which waits for
-# it, and on a busy machine for longer than its usual 5 s.
+# A click returns when the answer's first bytes are there: what the new page says is asked with `expect`, which waits
+# for it, and on a busy machine for longer than its usual 5 s.
 expect.set_options(timeout=30_000)
 
 
@@ -35,7 +35,9 @@ def browser_context_args(browser_context_args):
 
 @pytest.fixture(autouse=True)
 def committed(transactional_db):
-    """What a journey lays out is seen by the server, and gone after it. The server and the worker are the portal's own role."""
+    """What a journey lays out is seen by the server, and gone after it. The server and the worker are the portal's own
+    role.
+    """
     with as_the_portal():
         yield
 

@@ -1,4 +1,6 @@
-"""Somebody who presses what a page shows, while the presses are counted; what is typed or chosen from the disk is none."""
+"""Somebody who presses what a page shows, while the presses are counted; what is typed or chosen from the
+disk is none.
+"""
 
 from playwright.sync_api import Locator, Page, expect
 
@@ -15,7 +17,9 @@ class Hand:
         self.presses = 0
 
     def press(self, role, name: str, within: Locator | None = None) -> None:
-        """The first thing of this name; a page that it leads to is loaded, with its scripts, before anything is typed there."""
+        """The first thing of this name; a page that it leads to is loaded, with its scripts, before anything is typed
+        there.
+        """
         (within or self.page).get_by_role(role, name=name, exact=True).first.click()
         self.page.wait_for_load_state()
         self.presses += 1

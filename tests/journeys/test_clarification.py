@@ -1,4 +1,6 @@
-"""What those who decide see of an application's past: what a clarification changed, and why an earlier one was rejected."""
+"""What those who decide see of an application's past: what a clarification changed, and why an earlier one was
+rejected.
+"""
 
 import pytest
 from playwright.sync_api import expect

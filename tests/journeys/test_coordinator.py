@@ -1,4 +1,6 @@
-"""A coordinator who has never seen the portal does a month's work, in Lithuanian, from the start page alone: no address is typed."""
+"""A coordinator who has never seen the portal does a month's work, in Lithuanian, from the start page alone: no address
+is typed.
+"""
 
 import pytest
 from django.utils import timezone

@@ -1,4 +1,6 @@
-"""The face in a real browser: nothing jumps while a page loads, the head keeps to its room, and the keyboard opens it."""
+"""The face in a real browser: nothing jumps while a page loads, the head keeps to its room, and the
+keyboard opens it.
+"""
 
 import pytest
 from django.core.management import call_command
@@ -17,8 +19,8 @@ SHIFT = """() => new Promise((done) => {
   scrollTo(0, document.body.scrollHeight);
   setTimeout(() => done(sum), 400);
 })"""
-# Takes the parts of a page away from its end, and says what moves of those before them: in reverse, what a reader sees while the
-# page arrives.
+# Takes the parts of a page away from its end, and says what moves of those before them: in reverse, what a reader sees
+# while the page arrives.
 MOVED = """() => {
   const at = (element) => { const { x, y } = element.getBoundingClientRect(); return [x, y]; };
   const there = [...document.querySelectorAll("main :is(section, article, li)")].filter((element) => element.checkVisibility());
@@ -32,7 +34,7 @@ MOVED = """() => {
     });
   }
   return [...moved];
-}"""
+}"""  # noqa: E501
 WIDER = "document.documentElement.scrollWidth > innerWidth"
 
 

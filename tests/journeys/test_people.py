@@ -1,4 +1,6 @@
-"""Several people of one organisation: a draft filled in on two devices, an organisation handed over, one person for two members."""
+"""Several people of one organisation: a draft filled in on two devices, an organisation handed over, one person for two
+members.
+"""
 
 import re
 

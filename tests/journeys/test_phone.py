@@ -29,16 +29,20 @@ FAULTS = """() => [
     .map((form) => [...form.elements].find((element) => element.type === "submit"))
     .filter((button) => button.matches("[class*=btn-outline]"))
     .map((button) => `Enter presses ${button.outerHTML}`),
-].filter(Boolean)"""
+].filter(Boolean)"""  # noqa: E501
 # Buttons that do nothing without a script
-DEAD = "() => [...document.querySelectorAll('button[type=button]')].filter((one) => one.checkVisibility()).map((one) => one.outerHTML)"
+DEAD = (
+    "() => [...document.querySelectorAll('button[type=button]')].filter((one) => one.checkVisibility()).map((one) =>"
+    " one.outerHTML)"
+)
 # Goes past the head of a page that does not say where to begin.
 BEGIN = """(main) => {
   const begin = main.querySelector(".error-summary, [autofocus], :target");
   if (!begin) main.focus();
   return document.activeElement === (begin ?? main);
 }"""
-# How far it is from where the keyboard is to the wanted element, or to another of its radio buttons; there, whether that is seen.
+# How far it is from where the keyboard is to the wanted element, or to another of its radio buttons; there, whether
+# that is seen.
 WAY = """(wanted) => {
   const stop = document.activeElement, isOneOf = (one, other) => one.type === "radio" && one.name === other.name && one.form === other.form;
   if (stop !== wanted && !isOneOf(stop, wanted)) {
@@ -54,7 +58,7 @@ WAY = """(wanted) => {
     return outlineStyle !== "none" && parseFloat(outlineWidth) >= 2 && box.width > 1 && box.bottom > 0 && box.top < innerHeight;
   });
   return { presses: 0, isSeen: isSeen || !stop.matches(":focus") }; // a browser's own button within shows its own
-}"""
+}"""  # noqa: E501
 
 
 class Visitor:

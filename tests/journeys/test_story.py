@@ -1,4 +1,6 @@
-"""The seed's story in a real browser: an organisation applies, founders vote, the coordinator admits, everyone hears."""
+"""The seed's story in a real browser: an organisation applies, founders vote, the coordinator admits,
+everyone hears.
+"""
 
 import re
 from collections import Counter

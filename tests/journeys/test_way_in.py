@@ -1,4 +1,6 @@
-"""The way in, with its presses and fields counted: from the home page to the first question, and to a submitted application."""
+"""The way in, with its presses and fields counted: from the home page to the first question, and to a submitted
+application.
+"""
 
 import re
 
@@ -19,7 +21,9 @@ WORDS = """() => {
 
 
 class Counted:
-    """A page on which each press is counted, each field that is filled in, and the words to read where a button is pressed."""
+    """A page on which each press is counted, each field that is filled in, and the words to read where a button is
+    pressed.
+    """
 
     def __init__(self, page) -> None:
         self.page, self.presses, self.fields, self.words = page, 0, 0, 0

@@ -100,7 +100,9 @@ TROUBLES = (
 
 @dataclass
 class Break:
-    """A moment at which emails may have been in somebody's hands: their claims, each with the moment at which it was seen."""
+    """A moment at which emails may have been in somebody's hands: their claims, each with the moment at which it was
+    seen.
+    """
 
     at: float = field(default_factory=time.monotonic)
     claims: dict = field(default_factory=dict)

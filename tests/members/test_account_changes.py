@@ -1,4 +1,6 @@
-"""An account is not taken over by a session left open: every change asks who it is, and the address from before can stop it."""
+"""An account is not taken over by a session left open: every change asks who it is, and the address from before can
+stop it.
+"""
 
 import re
 from datetime import timedelta

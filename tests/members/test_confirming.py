@@ -1,4 +1,6 @@
-"""The yearly confirmation: asked for by email, given with one press, and shown to the coordinator where nobody answers."""
+"""The yearly confirmation: asked for by email, given with one press, and shown to the coordinator where
+nobody answers.
+"""
 
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta

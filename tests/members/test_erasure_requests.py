@@ -83,7 +83,10 @@ def test_an_editors_role_ends_with_the_erasure_and_the_main_representatives_hear
     editor = factories.person("petras@example.org", first_name="Petras", last_name="Petraitis")
     Representative.objects.create(member=alfa, user=owner, role="owner")
     Representative.objects.create(member=alfa, user=editor, role="editor")
-    ends = "Paskyros savininkas nebeatstovauja organizacijai „Alfa“: apie tai el. paštu pranešama jos pagrindiniams atstovams."
+    ends = (
+        "Paskyros savininkas nebeatstovauja organizacijai „Alfa“: apie tai el. paštu pranešama jos pagrindiniams"
+        " atstovams."
+    )
     assert said_of_roles(client, coordinator, editor) == [[ends], [ends]]
     client.post(erasing(editor))
     editor.refresh_from_db()

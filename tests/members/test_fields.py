@@ -1,4 +1,6 @@
-"""Who adds a field to a member is told of every place that lacks it: put it there, or here among what that place leaves out."""
+"""Who adds a field to a member is told of every place that lacks it: put it there, or here among what that place leaves
+out.
+"""
 
 import re
 from pathlib import Path

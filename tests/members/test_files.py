@@ -161,7 +161,8 @@ def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_ar
     rows = "".join(f"Narys {number};{factories.company_code(number)};\n" for number in range(3))
     page = choose(
         desk,
-        f'Pavadinimas;Įmonės kodas;Įstojo;Įkūrimo metai\n"UAB Pirma\neilutė";;\n{rows}Paskutinis;301844045;20200-01-01;20200\n',
+        'Pavadinimas;Įmonės kodas;Įstojo;Įkūrimo metai\n"UAB'
+        f' Pirma\neilutė";;\n{rows}Paskutinis;301844045;20200-01-01;20200\n',
     )
     faults = [
         [6, "Įmonės kodas", "Neteisingas kodo „301844045“ kontrolinis skaitmuo.", "Paskutinis"],

@@ -1,4 +1,6 @@
-"""The filters of a directory with many members, the table of offers and needs, the map; and how little of it a few need."""
+"""The filters of a directory with many members, the table of offers and needs, the map; and how little of it a few
+need.
+"""
 
 import random
 import re
@@ -40,7 +42,9 @@ FACETS = {"municipality": "place", "county": "place"}
 
 
 def test_each_choice_leads_to_members_and_no_other_does(client, mixed):
-    """Whatever is chosen already: what a filter offers is what finds somebody in the place of its own present choice."""
+    """Whatever is chosen already: what a filter offers is what finds somebody in the place of its own
+    present choice.
+    """
     for query in (
         "",
         "?q=gamyba",

@@ -1,4 +1,6 @@
-"""Who is a founder and who coordinates, changed at the desk: what it says, what it does to votes, what it leaves behind."""
+"""Who is a founder and who coordinates, changed at the desk: what it says, what it does to votes, what it leaves
+behind.
+"""
 
 import re
 from threading import Barrier, Thread

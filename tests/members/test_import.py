@@ -116,7 +116,10 @@ def test_a_bad_row_is_named_and_nothing_is_imported(tmp_path, content, fault):
 
 
 def test_what_excel_makes_of_a_file_is_read(tmp_path):
-    csv = '\ufeffname;phone;description_lt;joined_on\r\n"Alfa; UAB";37060000001;"Pirma\r\n""antra""";2021-03-05\r\n;;;\r\n'
+    csv = (
+        '\ufeffname;phone;description_lt;joined_on\r\n"Alfa;'
+        ' UAB";37060000001;"Pirma\r\n""antra""";2021-03-05\r\n;;;\r\n'
+    )
     assert load(tmp_path, csv) == ("+ Alfa; UAB\n1 added, 0 updated, 0 unchanged.\n", "")
     member = Member.objects.get()
     assert (member.phone, member.description_lt) == ("+37060000001", 'Pirma\n"antra"')
@@ -290,7 +293,10 @@ def test_a_dry_run_shows_what_would_change_from_what_to_what(tmp_path):
     member = factories.member("Alfa", website="https://a.example.org/", summary_lt="x" * 100)
     csv = "name,website,areas,summary_lt\nAlfa,https://b.example.org/,bendradarbiavimas,Nauja\n"
     out, _err = load(tmp_path, csv, dry_run=True)
-    change = f"~ Alfa: website “https://a.example.org/” → “https://b.example.org/”, summary_lt “{'x' * 60}…” → “Nauja”, areas"
+    change = (
+        f"~ Alfa: website “https://a.example.org/” → “https://b.example.org/”, summary_lt “{'x' * 60}…” → “Nauja”,"
+        " areas"
+    )
     assert out.startswith(change)
     assert out.endswith("Dry run, nothing was changed: 0 added, 1 updated, 0 unchanged.\n")
     assert list(Member.objects.values_list("website", "summary_lt")) == [("https://a.example.org/", "x" * 100)]

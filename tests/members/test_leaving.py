@@ -70,7 +70,9 @@ def test_an_owner_announces_it_everybody_is_told_and_the_coordinator_ends_the_me
 
 
 def confirm(client, coordinator, member, day):
-    """What the coordinator answers on the member's page of this step, with the announced reason; the page that follows."""
+    """What the coordinator answers on the member's page of this step, with the announced reason; the page
+    that follows.
+    """
     step = reverse("admin:members_member_end", args=[member.pk])
     reason = signed(client, coordinator).get(step).context["step"]["reason"].value()
     return client.post(step, {"day": day, "reason": reason, "tells": "on"}, follow=True).content.decode()
@@ -140,7 +142,8 @@ def test_a_member_that_stays_while_the_coordinators_page_is_open_is_not_ended(
     refused = signed(client, coordinator).post(step, opened)
     assert refused.context["step"].errors == {
         "__all__": [
-            "Kol šis puslapis buvo atvertas, nario atstovai pranešimą atšaukė: narys lieka klasteryje. Narystė nenutraukta."
+            "Kol šis puslapis buvo atvertas, nario atstovai pranešimą atšaukė: narys lieka klasteryje. Narystė"
+            " nenutraukta."
         ]
     }
     assert (Member.objects.get().status, MembershipStep.objects.count()) == ("active", 0)

@@ -1,4 +1,6 @@
-"""Whoever saves a member waits for the table of members before any row is locked: nobody waits for one that waits for them."""
+"""Whoever saves a member waits for the table of members before any row is locked: nobody waits for one that waits for
+them.
+"""
 
 from collections.abc import Callable
 from typing import Any

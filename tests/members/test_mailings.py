@@ -1,4 +1,6 @@
-"""The coordinator's emails to members: who gets one and who does not, in which language, once, and what is asked first."""
+"""The coordinator's emails to members: who gets one and who does not, in which language, once, and what is
+asked first.
+"""
 
 import pytest
 from django.urls import reverse

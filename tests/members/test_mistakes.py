@@ -1,4 +1,6 @@
-"""An organisation that was entered by mistake leaves the register as if it had never been there, but for its history."""
+"""An organisation that was entered by mistake leaves the register as if it had never been there, but for
+its history.
+"""
 
 from datetime import date
 

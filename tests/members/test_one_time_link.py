@@ -124,7 +124,9 @@ def test_no_link_stands_for_the_second_factor(client):
 
 @pytest.mark.django_db(transaction=True)  # allauth tells of the app when it is committed
 def test_whoever_comes_by_the_link_sets_the_second_factor_up_without_an_email(client, settings):
-    """However long the cluster's set-up took them: a code by email, which others are asked for then, might never come."""
+    """However long the cluster's set-up took them: a code by email, which others are asked for then, might
+    never come.
+    """
     settings.DEMO = False
     client.post(create()[1])
     factories.leave_open(client)

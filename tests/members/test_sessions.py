@@ -1,4 +1,6 @@
-"""Sessions end, are listed, and may be ended from another device; the record of log-ins is shown, kept for a time and erasable."""
+"""Sessions end, are listed, and may be ended from another device; the record of log-ins is shown, kept for a time and
+erasable.
+"""
 
 import logging
 from datetime import timedelta

@@ -119,7 +119,10 @@ def test_letters_are_read_in_the_encodings_of_windows(encoding):
     [
         (
             "name",
-            "Įmonė, Įmonės pav., Pavadinimas / Name, Organizacijos pavadinimas, Narys, Juridinio asmens pavadinimas, Company name",
+            (
+                "Įmonė, Įmonės pav., Pavadinimas / Name, Organizacijos pavadinimas, Narys, Juridinio asmens"
+                " pavadinimas, Company name"
+            ),
         ),
         (
             "company_code",
@@ -136,7 +139,10 @@ def test_letters_are_read_in_the_encodings_of_windows(encoding):
         ("", "Eil. Nr., Nr., #, No."),
         (
             None,
-            "Pastabos, Aprašymas (EN), Kodas (pašto), Išstojimo data, Vadovas, Veiklos sritis, Pašto kodas, Įmonės el. paštas, 2025",
+            (
+                "Pastabos, Aprašymas (EN), Kodas (pašto), Išstojimo data, Vadovas, Veiklos sritis, Pašto kodas, Įmonės"
+                " el. paštas, 2025"
+            ),
         ),
     ],
 )

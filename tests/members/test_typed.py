@@ -1,4 +1,6 @@
-"""What people type of an organisation is kept in one form, wherever they type it: applying, at the desk, in a CSV file."""
+"""What people type of an organisation is kept in one form, wherever they type it: applying, at the desk, in
+a CSV file.
+"""
 
 from io import StringIO
 from pathlib import Path

@@ -42,7 +42,9 @@ def secret(**fields) -> Post:
 
 
 def public_addresses(post: Post) -> list[str]:
-    """All that strangers may open and that name no record, so that a new page is searched too; and those about this post."""
+    """All that strangers may open and that name no record, so that a new page is searched too; and those about this
+    post.
+    """
     found = []
     for language in ("lt", "en"):
         with translation.override(language):

@@ -1,4 +1,6 @@
-"""Pictures in posts: chosen with the text, described, shown in the size that a screen needs, removed when no post has them."""
+"""Pictures in posts: chosen with the text, described, shown in the size that a screen needs, removed when no post has
+them.
+"""
 
 import re
 from importlib import import_module

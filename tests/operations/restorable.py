@@ -80,8 +80,8 @@ def fill(portal: Portal) -> None:
 
 @contextmanager
 def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
-    """While the block runs, we are connected to such a portal. It has been restored once, by its owner: from its own backup, or
-    from the archive.
+    """While the block runs, we are connected to such a portal. It has been restored once, by its owner: from its own
+    backup, or from the archive.
     """
     usual = connection.settings_dict
     if usual["PASSWORD"]:
@@ -95,7 +95,8 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("PATH", f"{os.environ['PATH']}{os.pathsep}{server_program('pg_dump').parent}")
         on_server(
-            f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{usual['NAME']}' AND usesysid IS NOT NULL",
+            f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{usual['NAME']}' AND usesysid IS"
+            " NOT NULL",
             f'CREATE ROLE "{owner}" LOGIN CREATEDB IN ROLE pg_signal_backend',
             f'CREATE DATABASE "{name}" TEMPLATE "{usual["NAME"]}" OWNER "{owner}"',
         )

@@ -173,7 +173,8 @@ def test_two_hosts_are_one_portal_and_one_of_them_may_die(hosts, inbox, settings
     person.fill_in(first.url + attachments, file=file("planas.pdf", PDF))
     assert person.open(f"{second.url}{attachments}{draft.attachments.get().pk}/").content == PDF
 
-    # One dies at work. Nobody notices but those whom it was answering, and they find the other; who asks that one finds all.
+    # One dies at work. Nobody notices but those whom it was answering, and they find the other; who asks that one finds
+    # all.
     turns, has_died, pages = first.turns(), Event(), [f"/mano-organizacija/{member.slug}/" for member in members]
     ways = [[first.url, second.url], [first.url, second.url], [second.url]]
     with ThreadPoolExecutor(len(members)) as at_once:

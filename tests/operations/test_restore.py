@@ -115,7 +115,9 @@ class SlowServer(Inbox):
 
 
 def test_a_restored_portal_is_quiet_until_it_resumes(portal, tmp_path, monkeypatch, capsys):
-    """Whoever is at work during the restore stops too: a worker in the middle of its emails, which wait in the copy again."""
+    """Whoever is at work during the restore stops too: a worker in the middle of its emails, which wait in the copy
+    again.
+    """
     call_command("resume", "--yes")
     application = factories.voting(factories.person(), factories.person(is_staff=True))
     factories.past_deadline(application)

@@ -82,13 +82,18 @@ def attacks(numbers: dict[str, int]) -> list[str]:
         "SET session_replication_role = replica",
         f"SET ROLE {connection.settings_dict['USER']}",
         "DROP FUNCTION never_emptied CASCADE",
-        "CREATE OR REPLACE FUNCTION _pgtrigger_should_ignore(trigger_name name) RETURNS bool LANGUAGE sql AS 'SELECT true'",
+        (
+            "CREATE OR REPLACE FUNCTION _pgtrigger_should_ignore(trigger_name name) RETURNS bool LANGUAGE sql AS"
+            " 'SELECT true'"
+        ),
         "INSERT INTO applications_votehistory SELECT * FROM applications_votehistory",
         "INSERT INTO operations_seal (sealed_at, covers, value) VALUES (now(), '{}', '')",
         "DELETE FROM operations_seal",
         # Its triggers write with their owner's rights: not from a table of one's own.
-        "CREATE TEMP TABLE mine (LIKE applications_vote); CREATE TRIGGER forge AFTER INSERT ON mine FOR EACH ROW"
-        f" EXECUTE FUNCTION {recording}()",
+        (
+            "CREATE TEMP TABLE mine (LIKE applications_vote); CREATE TRIGGER forge AFTER INSERT ON mine FOR EACH ROW"
+            f" EXECUTE FUNCTION {recording}()"
+        ),
     ]
 
 

@@ -60,15 +60,20 @@ def doctor(capsys, *arguments: str) -> tuple[int, dict[str, dict]]:
         ("UPDATE applications_votehistory SET choice = 'for' WHERE choice = 'against'", [0]),
         ("DELETE FROM applications_recusalhistory", [0]),
         (
-            "INSERT INTO applications_ballothistory SELECT (jsonb_populate_record(history, '{\"pgh_id\": -1}')).*"
-            " FROM applications_ballothistory history LIMIT 1",
+            (
+                "INSERT INTO applications_ballothistory SELECT (jsonb_populate_record(history, '{\"pgh_id\": -1}')).*"
+                " FROM applications_ballothistory history LIMIT 1"
+            ),
             [0],
         ),
         ("UPDATE pghistory_context SET metadata = metadata || '{\"user\": 0}' WHERE metadata->>'verb' = 'recuse'", [0]),
         ("UPDATE applications_minutes SET pdf_lt = 'another'", [0]),
         ("UPDATE applications_decisionrule SET quorum_numerator = 0", [0]),
         (
-            "DELETE FROM applications_applicationhistory WHERE pgh_id = (SELECT max(pgh_id) FROM applications_applicationhistory)",
+            (
+                "DELETE FROM applications_applicationhistory WHERE pgh_id = (SELECT max(pgh_id) FROM"
+                " applications_applicationhistory)"
+            ),
             [1],
         ),
         ("UPDATE operations_seal SET covers = '{}' WHERE id = (SELECT max(id) FROM operations_seal)", [1]),
@@ -108,7 +113,8 @@ def test_the_doctor_names_the_day_and_knows_an_emailed_value(records, capsys):
     assert (status, found["record"]["state"]) == (2, "fault")
     assert f"sealed on {timezone.localdate()} were changed" in found["record"]["found"]
 
-    # Whoever owns the tables could make the chain again, and it would hold; but not with the value that is in the email.
+    # Whoever owns the tables could make the chain again, and it would hold; but not with the value that is in the
+    # email.
     as_superuser("DELETE FROM operations_seal")
     seals.make_seal()
     status, found = doctor(capsys, *emailed)

@@ -233,7 +233,9 @@ def test_where_there_is_no_more_room_the_others_go():
 
 
 def test_nobody_waits_for_another_ones_question_to_the_database(settings, monkeypatch):
-    """One thread's reading takes long; meanwhile another reads for itself, and what the first one learnt too late is not believed."""
+    """One thread's reading takes long; meanwhile another reads for itself, and what the first one learnt too late is
+    not believed.
+    """
     settings.PAGE_CACHE = True
     process, asking, answered = Generation(), Event(), Event()
 

@@ -1,4 +1,6 @@
-"""The identity among the kept pages: whoever has saved it sees it, and so does everyone else; nothing is kept before it."""
+"""The identity among the kept pages: whoever has saved it sees it, and so does everyone else; nothing is kept before
+it.
+"""
 
 import pytest
 from django.test import Client

@@ -500,7 +500,9 @@ def through_the_server(path: str, query: str = "", **said: str) -> bytes:
 
 
 def test_nobody_puts_another_page_in_the_place_of_a_kept_one(alfa):
-    """A visitor's header SCRIPT_NAME, which gunicorn believes, cuts the page's path and would stand in all addresses."""
+    """A visitor's header SCRIPT_NAME, which gunicorn believes, cuts the page's path and would stand in all
+    addresses.
+    """
     for _ in range(2):
         through_the_server("/", SCRIPT_NAME="/kaip-prisijungti", PATH_INFO="/")
         through_the_server("/nariai/", SCRIPT_NAME="//evil.example", PATH_INFO="/nariai/")

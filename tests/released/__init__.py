@@ -1,8 +1,8 @@
 """What was released goes on working.
 
-`surface.txt` lists all that users and programs rely on in any release, and each archive is a backup that a release made.
-Version 1.0.0 is commit 6d153ee, and version 1.1.0 is commit cc07788b. That commit still called itself 1.0.0, and so
-does the manifest of its archive.
+`surface.txt` lists all that users and programs rely on in any release, and each archive is a backup that a release
+made. Version 1.0.0 is commit 6d153ee, and version 1.1.0 is commit cc07788b. That commit still called itself 1.0.0, and
+so does the manifest of its archive.
 
 At a release, `python -m tests.released` adds what is new to the surface. If there are new tables, make another archive:
 

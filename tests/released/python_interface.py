@@ -44,7 +44,9 @@ def is_ours(module: str) -> bool:
 
 
 def is_importable(name: str) -> bool:
-    """Whether the path can be imported and takes the argument, if one follows it. A wrapper of what has moved counts."""
+    """Whether the path can be imported and takes the argument, if one follows it. A wrapper of what has
+    moved counts.
+    """
     path, _space, argument = name.partition(" ")
     try:
         found = resolve_name(path)

@@ -1,4 +1,6 @@
-"""What users and programs rely on, a line for each address, flag, column …; `surface.txt` has all that was released of it."""
+"""What users and programs rely on, a line for each address, flag, column …; `surface.txt` has all that was released of
+it.
+"""
 
 import re
 import subprocess

@@ -1,4 +1,6 @@
-"""The portal of an earlier version goes on with this one: its backup is restored here, and nothing that was in it is missing."""
+"""The portal of an earlier version goes on with this one: its backup is restored here, and nothing that was in it is
+missing.
+"""
 
 import json
 import lzma
@@ -122,7 +124,9 @@ def lacking(version: str) -> Iterator[str]:
 
 
 def refused_links() -> Iterator[str]:
-    """Of each kind of emailed link that is a key, one that no longer is. They were signed with the tests' SECRET_KEY."""
+    """Of each kind of emailed link that is a key, one that no longer is. They were signed with the tests'
+    SECRET_KEY.
+    """
     texts = "\n".join(Content.objects.values_list("text", flat=True))
     links = dict(re.findall(r"^http://[\d.:]+(/\S+/)([\w:-]{40,}/)$", texts, re.M))
     assert len(links) > 5

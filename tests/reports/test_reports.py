@@ -1,4 +1,6 @@
-"""The reports on the year and on readiness: the right numbers, each leading to its records, as page, PDF and workbook."""
+"""The reports on the year and on readiness: the right numbers, each leading to its records, as page, PDF
+and workbook.
+"""
 
 from datetime import date, timedelta
 from io import BytesIO

@@ -1,5 +1,5 @@
-"""Demo accounts, example members with their news, events and calls (`seed_demo.toml`), and an example application at each stage, made through the
-workflow. They are created once: later, what people have made of them stays.
+"""Demo accounts, example members with their news, events and calls (`seed_demo.toml`), and an example application at
+each stage, made through the workflow. They are created once: later, what people have made of them stays.
 """
 
 import tomllib
@@ -122,7 +122,9 @@ def person(local: str, hashed: str, first_name: str, **fields: Any) -> User:
 
 
 def example_members(owner: User) -> None:
-    """Members that show what each page is for, and a year of news about them, which nobody is emailed; `owner` acts for the first."""
+    """Members that show what each page is for, and a year of news about them, which nobody is emailed; `owner` acts for
+    the first.
+    """
     examples = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     Tag.introduce(examples["tags"])
     areas, members = list(Area.objects.all()), {}
@@ -165,7 +167,8 @@ def example(applicant: User, name: str, code: str) -> Application:
 
 
 def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User]) -> list[tuple[Any, ...]]:
-    """The steps that bring a draft to `stage`: the verb, who takes it, and its other arguments. Between them they show every email.
+    """The steps that bring a draft to `stage`: the verb, who takes it, and its other arguments. Between them they show
+    every email.
 
     The last founders act first, so that the demo's first log-ins find a ballot waiting.
     """
@@ -225,8 +228,8 @@ def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User])
 
 
 def take(application: Application, verb: Verb[Any, ..., Any], by: User | None, *said: Any) -> None:
-    """Take a step when the emails of the one before have been sent: it would discard some. Votes come by their links; a ballot
-    closes as if its deadline had come, or the end of the time to object.
+    """Take a step when the emails of the one before have been sent: it would discard some. Votes come by their links; a
+    ballot closes as if its deadline had come, or the end of the time to object.
     """
     now, ballots = timezone.now(), Ballot.objects.filter(application=application)
     mails = OutgoingMail.objects.filter(topic=application.topic, status=OutgoingMail.Status.QUEUED)

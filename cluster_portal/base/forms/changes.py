@@ -108,7 +108,9 @@ class Change:
 
     @property
     def sides(self) -> dict[str, list[Passage]]:
-        """Both values, `old` and `new`, in the parts in which they are alike or differ; of long ones alike only the ends."""
+        """Both values, `old` and `new`, in the parts in which they are alike or differ; of long ones alike only the
+        ends.
+        """
         old, new = (re.findall(r"\S+\s*", f"{text} ") for text in (self.old, self.new))
         sides: dict[str, list[Passage]] = {"old": [], "new": []}
         for kind, *ends in SequenceMatcher(None, old, new).get_opcodes():

@@ -27,7 +27,9 @@ class SeenField(forms.CharField):
 
 
 class SeenForm(Prompts, forms.Form):
-    """A form on what its page shows: it is refused once where that, its `state`, is another by now. The caller holds it."""
+    """A form on what its page shows: it is refused once where that, its `state`, is another by now. The caller holds
+    it.
+    """
 
     stale: str | Promise  # why, and what to do
 
@@ -84,8 +86,8 @@ class OpenedForm(Prompts, forms.ModelForm):
         return [name for name, now in digests(self.stored).items() if seen.get(name, now) != now]
 
     def leave_to_others(self) -> None:
-        """Take out of `cleaned_data` what somebody else has changed meanwhile and this page only sent back as it had shown it: two
-        who change different fields both get what they want.
+        """Take out of `cleaned_data` what somebody else has changed meanwhile and this page only sent back as it had
+        shown it: two who change different fields both get what they want.
         """
         for name in self.changed_meanwhile():
             if name in self.cleaned_data and self.is_as_shown(name, self.cleaned_data[name]):
@@ -96,8 +98,8 @@ class OpenedForm(Prompts, forms.ModelForm):
         return digests({name: comparable(sent)})[name] == self.fingerprints()[name]
 
     def seen_once_saved(self, stored: dict[str, Any]) -> str:
-        """What the page carries on with after this form was saved and `stored` is there: it still shows what others have changed
-        as it was.
+        """What the page carries on with after this form was saved and `stored` is there: it still shows what others
+        have changed as it was.
         """
         saved = digests({name: stored[name] for name in self.names if name in self.cleaned_data})
         return json.dumps({**self.fingerprints(), **saved})
@@ -141,7 +143,8 @@ class EditForm(OpenedForm):
             self.show_as_seen(self.stored)
             raise forms.ValidationError(
                 gettext(
-                    "While you were writing, %(who)s changed this page. It now says: %(what)s. What you typed is kept below; save again to replace it."
+                    "While you were writing, %(who)s changed this page. It now says: %(what)s. What you typed is kept"
+                    " below; save again to replace it."
                 ),
                 "stale",
                 {
@@ -182,8 +185,8 @@ MORE_ROWS = 100  # than there are, sent at once
 
 
 class RecordRows(forms.BaseModelFormSet):
-    """Rows of records on one page. Those whose records somebody else has removed since the page was opened are left out, and the
-    page is refused once to say so.
+    """Rows of records on one page. Those whose records somebody else has removed since the page was opened are left
+    out, and the page is refused once to say so.
     """
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

@@ -63,7 +63,9 @@ def prompt(name: str, field: forms.Field, sentence: str | Promise | None) -> Non
 
 
 def name_no_choice(field: forms.Field, sentence: str | Promise | None) -> None:
-    """Say in words what Django's lists call “---------”: what to choose, or that nothing is chosen where that will do."""
+    """Say in words what Django's lists call “---------”: what to choose, or that nothing is chosen where
+    that will do.
+    """
     words = str(sentence or (_("Choose") if field.required else _("Not chosen"))).removesuffix(".")
     (dashes,) = BLANK_CHOICE_DASH
     if isinstance(field, forms.ModelChoiceField):

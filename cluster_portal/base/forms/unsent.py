@@ -1,11 +1,11 @@
 """What was typed into a form that could not be taken, because the session had ended or the form's token was stale.
 
-It waits for an hour at most; the form's own page shows it after the log-in, in the browser that sent it. Nothing is saved
-until the person sends the form again. A form whose address is not one person's own names the person whom it was shown to
-in a hidden field, `person`: whoever else logs in at that computer does not see what was typed.
+It waits for an hour at most; the form's own page shows it after the log-in, in the browser that sent it. Nothing is
+saved until the person sends the form again. A form whose address is not one person's own names the person whom it was
+shown to in a hidden field, `person`: whoever else logs in at that computer does not see what was typed.
 
-Anybody may send a form without a log-in, so that what waits is bounded: by its size, by the client, and by all there is,
-of which the oldest goes first.
+Anybody may send a form without a log-in, so that what waits is bounded: by its size, by the client, and by all there
+is, of which the oldest goes first.
 """
 
 import json
@@ -37,8 +37,8 @@ def keeps_typed(view: View) -> View:
 
 
 def keep(request: HttpRequest, view: Callable[..., HttpResponseBase], response: HttpResponseBase) -> bool:
-    """Keep what was sent to `view`, and let `response` tell the browser where; false where there is nothing to keep or it
-    is too much. Files are not kept.
+    """Keep what was sent to `view`, and let `response` tell the browser where; false where there is nothing to keep or
+    it is too much. Files are not kept.
     """
     if request.method != "POST" or not getattr(view, "keeps_typed", False):
         return False

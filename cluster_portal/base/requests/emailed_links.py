@@ -1,11 +1,11 @@
 """Links in emails that act: whoever opens one may vote, subscribe or leave without a password.
 
-Such a link's token is a key, and an address is read by many: logs, the browser's history, whoever looks at the screen. So
-the first visit changes the token for a cookie, which is sent to that page alone, and leads on to an address that holds
-the link's reference, which opens nothing by itself. Looking changes nothing, however often an email scanner does.
+Such a link's token is a key, and an address is read by many: logs, the browser's history, whoever looks at the screen.
+So the first visit changes the token for a cookie, which is sent to that page alone, and leads on to an address that
+holds the link's reference, which opens nothing by itself. Looking changes nothing, however often an email scanner does.
 
-A link is one person's, and may have been forwarded: a view that acts or shows something in that person's name says so by
-`only_for`.
+A link is one person's, and may have been forwarded: a view that acts or shows something in that person's name says so
+by `only_for`.
 """
 
 import re
@@ -55,8 +55,8 @@ class ForAnother(Exception):
 
 
 def only_for(person: AbstractBaseUser, request: HttpRequest, typed: str = "") -> None:
-    """Refuse the link, which is this person's, while somebody else is logged in: the page says how to go on, and shows them
-    what they have `typed`. Without a log-in the link is a key.
+    """Refuse the link, which is this person's, while somebody else is logged in: the page says how to go on, and shows
+    them what they have `typed`. Without a log-in the link is a key.
     """
     if request.user.is_authenticated and request.user != person:
         raise ForAnother(typed)
@@ -90,7 +90,9 @@ def by_emailed_link(view: View) -> View:
 
 
 def lead_on(request: HttpRequest, view_name: str, token: str) -> HttpResponseBase:
-    """To the page of another link of the same kind, which the browser holds from now on: what was done by the first one spent it."""
+    """To the page of another link of the same kind, which the browser holds from now on: what was done by the first one
+    spent it.
+    """
     return led_to(reverse(view_name, kwargs={"token": reference(token)}), request, token)
 
 

@@ -13,8 +13,8 @@ request_id: ContextVar[str] = ContextVar("request_id", default="-")
 
 
 def begin_request(given: str | None = None) -> str:
-    """What this thread logs from now on is of one request, or of the task that it has caused; returns its id: the one that was
-    given, if it is well-formed.
+    """What this thread logs from now on is of one request, or of the task that it has caused; returns its id: the one
+    that was given, if it is well-formed.
     """
     known = given if given and WELL_FORMED.fullmatch(given) else secrets.token_hex(16)
     request_id.set(known)

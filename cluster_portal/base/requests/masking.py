@@ -1,10 +1,13 @@
-"""The tokens of links in emails are keys, so nothing that is kept of a request holds them: no log, history or error report."""
+"""The tokens of links in emails are keys, so nothing that is kept of a request holds them: no log, history or error
+report.
+"""
 
 import logging
 import re
 from typing import Any
 
-# The address as it is, and as part of another one, in which its slashes may be encoded several times; people also double them
+# The address as it is, and as part of another one, in which its slashes may be encoded several times; people also
+# double them
 SLASH = "(?:/|%(?:25)*2F)"
 TOKEN = re.compile(
     rf"({SLASH}(?:nuoroda|link|leave|prenumerata|subscribe|confirm-email|reset{SLASH}key|atsaukti-pakeitima|stop-change|"

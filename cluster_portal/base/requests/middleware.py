@@ -23,13 +23,14 @@ from cluster_portal.base.requests.masking import masked
 
 METHODS = ("GET", "HEAD", "POST", "OPTIONS")
 SECRETS = {"token", "key", "uidb64"}  # parts of the addresses that are emailed to one person
-# In a link or a redirect, //evil.example/ leads away; browsers take a backslash for a slash, and drop tabs and line breaks.
+# In a link or a redirect, //evil.example/ leads away; browsers take a backslash for a slash, and drop tabs and line
+# breaks.
 OTHER_SITE = re.compile(r"/[\t\r\n]*[/\\]")
 
 
 def refuse_odd_requests(get_response: Callable[[HttpRequest], HttpResponseBase]) -> Callable:
-    """So that no view need think of them: TRACE and whatever else no page answers; and a path that a browser would take for the
-    address of another site, where a page links or leads back to it.
+    """So that no view need think of them: TRACE and whatever else no page answers; and a path that a browser would take
+    for the address of another site, where a page links or leads back to it.
     """
 
     def answer(request: HttpRequest) -> HttpResponseBase:
@@ -41,7 +42,9 @@ def refuse_odd_requests(get_response: Callable[[HttpRequest], HttpResponseBase])
 
 
 class LogInMiddleware(LoginRequiredMiddleware):
-    """Every page asks for a log-in unless it says otherwise; what a form held when its session had ended is not lost."""
+    """Every page asks for a log-in unless it says otherwise; what a form held when its session had ended is
+    not lost.
+    """
 
     def process_view(self, request: HttpRequest, view_func: Callable[..., HttpResponseBase], *arguments: Any) -> Any:
         """Django's asks the database who is there before it looks whether the page is everybody's."""
@@ -67,9 +70,9 @@ class LogInMiddleware(LoginRequiredMiddleware):
 class PrivatePagesMiddleware(MiddlewareMixin):
     """No browser and no proxy stores a private page: after the log-out, Back shows nothing of it.
 
-    Private is what needs a log-in or was opened by a link from an email, whatever a visitor with a session gets (a public
-    page names the person in its head, and so does an error page), and what sets a cookie (a log-in form). Files that say
-    themselves that they are public are the same for everybody.
+    Private is what needs a log-in or was opened by a link from an email, whatever a visitor with a session gets (a
+    public page names the person in its head, and so does an error page), and what sets a cookie (a log-in form). Files
+    that say themselves that they are public are the same for everybody.
     """
 
     def process_response(self, request: HttpRequest, response: HttpResponseBase) -> HttpResponseBase:

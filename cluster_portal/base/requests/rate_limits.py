@@ -12,8 +12,8 @@ from cluster_portal.base.text.cleaning import mailbox
 def within(name: str, key: str, amount: int, seconds: int) -> bool:
     """Count one more `name` of `key`; false once there are more than `amount` in the `seconds` since the first.
 
-    Ask outside of a transaction: whoever asks for the same key waits until it ends, and one that fails has counted nothing.
-    `key` (a client, an address, a person) is kept as a hash.
+    Ask outside of a transaction: whoever asks for the same key waits until it ends, and one that fails has counted
+    nothing. `key` (a client, an address, a person) is kept as a hash.
     """
     with connection.cursor() as cursor:
         cursor.execute(
@@ -41,7 +41,9 @@ def hashed(name: str, key: str) -> str:
 
 
 def client(request: HttpRequest) -> str:
-    """The address that the request came from, behind our proxies; of an IPv6 address the network, which is one client's."""
+    """The address that the request came from, behind our proxies; of an IPv6 address the network, which is one
+    client's.
+    """
     return get_ip(request)
 
 

@@ -1,7 +1,7 @@
 """When sessions end: two weeks after the log-in whatever happens, and those of the desk's staff once they are not used.
 
-Those of strangers, in which a log-in that is under way waits, end after an hour, and a client begins so many of them: nobody fills
-the table, which is read whole when a person's sessions are ended.
+Those of strangers, in which a log-in that is under way waits, end after an hour, and a client begins so many of them:
+nobody fills the table, which is read whole when a person's sessions are ended.
 """
 
 import time

@@ -1,7 +1,8 @@
 """How long the web server waits for PostgreSQL: its few threads are not there to hang with a server that hangs.
 
-A machine that has stopped takes connections and closes none, and by a Unix socket no time-out of TCP ends the waiting. So each wait
-is ours (psycopg2's wait callback): whoever has heard nothing for a moment asks, as a newcomer, whether anybody is there.
+A machine that has stopped takes connections and closes none, and by a Unix socket no time-out of TCP ends the waiting.
+So each wait is ours (psycopg2's wait callback): whoever has heard nothing for a moment asks, as a newcomer, whether
+anybody is there.
 """
 
 import os
@@ -16,15 +17,17 @@ from psycopg2.extensions import POLL_OK, POLL_READ
 SILENCE = 1.5  # seconds
 GREETING = 2.5  # seconds for each answer to somebody new, whom a busy server first makes a process for
 CONNECTED = 0  # libpq's CONNECTION_OK
-# "Do you speak TLS?", the one question that PostgreSQL and PgBouncer answer before they know who asks (protocol: SSLRequest)
+# "Do you speak TLS?", the one question that PostgreSQL and PgBouncer answer before they know who asks (protocol:
+# SSLRequest)
 SSL_REQUEST = bytes([0, 0, 0, 8, 4, 210, 22, 47])
 
 
 class Timeouts:
-    """Waits for answers. Once the server was found silent, one connection at a time tries it again, and all others fail at once.
+    """Waits for answers. Once the server was found silent, one connection at a time tries it again, and all others fail
+    at once.
 
-    A statement that takes more than `seconds` is cancelled (0: never). The client does it, as a pooler such as PgBouncer takes no
-    `statement_timeout`.
+    A statement that takes more than `seconds` is cancelled (0: never). The client does it, as a pooler such as
+    PgBouncer takes no `statement_timeout`.
     """
 
     def __init__(self, seconds: float) -> None:

@@ -3,8 +3,8 @@
 Two places see to it, so that no form has to: `CleanTextMiddleware` for all that a request brings, and the model fields
 below for all that is kept, whoever writes it (an import, a command, a data file).
 
-What is done: letters are composed (NFC: a Mac types "Š" as two characters), characters that nobody sees go, and a text of
-one line has single blanks. A text with nothing to see in it is an empty one.
+What is done: letters are composed (NFC: a Mac types "Š" as two characters), characters that nobody sees go, and a text
+of one line has single blanks. A text with nothing to see in it is an empty one.
 """
 
 import re
@@ -25,10 +25,13 @@ from django.utils.translation import gettext_lazy as _
 
 LINE_BREAK = re.compile("\r\n|[\r\x0b\x0c\x1c-\x1e\x85\u2028\u2029]")
 # Symbols that a variation selector or a joiner may turn into another picture.
-EMOJI = "\u00a9\u00ae\u203c\u2049\u2122\u2139\u2190-\u21ff\u2300-\u27bf\u2900-\u297f\u2b00-\u2bff\u3030\u303d\u3297\u3299\U0001f000-\U0001faff"
+EMOJI = (
+    "\u00a9\u00ae\u203c\u2049\u2122\u2139\u2190-\u21ff\u2300-\u27bf"
+    "\u2900-\u297f\u2b00-\u2bff\u3030\u303d\u3297\u3299\U0001f000-\U0001faff"
+)
 # Controls, soft hyphen, zero-width characters, marks and overrides of direction (which make a headline run backwards),
-# fillers, blanks of Braille and of hieroglyphs with what arranges these, a note without its head, what stands for a lost
-# object, halves of characters, tags, and selectors that select nothing.
+# fillers, blanks of Braille and of hieroglyphs with what arranges these, a note without its head, what stands for a
+# lost object, halves of characters, tags, and selectors that select nothing.
 INVISIBLE = re.compile(
     "[\0-\x08\x0e-\x1b\x1f\x7f-\x84\x86-\x9f\u00ad\u034f\u061c\u115f\u1160\u17b4\u17b5\u180b-\u180f\u200b\u200c\u200e\u200f"
     "\u202a-\u202e\u2060-\u206f\u2800\u3164\ufe00-\ufe0d\ufeff\uffa0\ufff0-\ufffc\ufffe\uffff\ud800-\udfff"
@@ -53,7 +56,9 @@ def clean_text(text: str) -> str:
 
 
 def clean_line(text: str) -> str:
-    """`text` on one line: single blanks, and empty where there is nothing to see. For names, words that are searched for."""
+    """`text` on one line: single blanks, and empty where there is nothing to see. For names, words that are searched
+    for.
+    """
     text = " ".join(without_invisible(LINE_BREAK.sub("\n", text)).split())
     return text if is_visible(text) else ""
 
@@ -88,7 +93,9 @@ def single_marks(words: Any) -> Any:
 
 
 def is_visible(text: str) -> bool:
-    """Whether a text without invisible characters has a letter, figure, sign or picture: an accent by itself is none."""
+    """Whether a text without invisible characters has a letter, figure, sign or picture: an accent by
+    itself is none.
+    """
     return any(unicodedata.category(character)[0] in "LNPS" for character in text)
 
 
@@ -102,7 +109,9 @@ def clean_address(address: str) -> str:
 
 
 def mailbox(address: str) -> str:
-    """Where emails to the address arrive: what follows a plus is a label of its owner's, and some providers skip dots."""
+    """Where emails to the address arrive: what follows a plus is a label of its owner's, and some providers
+    skip dots.
+    """
     name, _at, domain = address.lower().rpartition("@")
     return f"{name.partition('+')[0].replace('.', '')}@{domain}"
 
@@ -116,8 +125,8 @@ def clean_website(address: str) -> str:
     return address
 
 
-# Parts of domains with letters that are their own since 2010 (IDNA 2008). Python's codec would make another domain of them,
-# with "ss" and "σ"; it leaves alone what is in the form for servers.
+# Parts of domains with letters that are their own since 2010 (IDNA 2008). Python's codec would make another domain of
+# them, with "ss" and "σ"; it leaves alone what is in the form for servers.
 LATER_LETTERS = re.compile("[^.:@]*[ßẞς][^.:@]*")
 
 
@@ -172,7 +181,9 @@ class CleanTextMiddleware(MiddlewareMixin):
 
 
 class PlainInMigrations(models.Field):
-    """For migrations the field is the one of Django that it extends: the table has nothing of what ours does besides."""
+    """For migrations the field is the one of Django that it extends: the table has nothing of what ours
+    does besides.
+    """
 
     def deconstruct(self) -> Any:
         name, _path, args, kwargs = super().deconstruct()

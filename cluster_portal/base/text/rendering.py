@@ -1,7 +1,7 @@
 """The texts that people write, as pages and emails show them: posts, emails, messages.
 
-Paragraphs and lists may be typed or copied from Word. `[words](https://…)` is a link within a sentence, and a typed address
-can be pressed. All else is shown as it was typed; only posts may hold the rest of Markdown (`news/text.py`).
+Paragraphs and lists may be typed or copied from Word. `[words](https://…)` is a link within a sentence, and a typed
+address can be pressed. All else is shown as it was typed; only posts may hold the rest of Markdown (`news/text.py`).
 """
 
 import re
@@ -23,7 +23,8 @@ BULLET = re.compile(
 )
 ITEM = re.compile(r"[ \t]*([-+*]|\d{1,9}[.)])[ \t]")
 SENTENCE_END = re.compile(r"[.!?…][\"'”“»)\]*_]*$")
-# A line, and how the next one begins where that is text and no sign of Markdown's; nor did a person write one at the end.
+# A line, and how the next one begins where that is text and no sign of Markdown's; nor did a person write one at the
+# end.
 LINE_END = re.compile(r"(?m)^(.*[^\s\\])[ \t\xa0]?\n(?![ \t>#|<=`~]|[-+*][ \t]|--|\*\*\*|\d{1,9}[.)][ \t])(?=(\S))")
 # Typed in a sentence: its punctuation and brackets are not the address's, but brackets may come in pairs.
 INNER = r"\([^\s(){}<>]*\)|[^\s(){}<>\"„“”»"

@@ -84,7 +84,9 @@ class ChosenFilesMiddleware(MiddlewareMixin):
 
 
 def _restore(request: HttpRequest, field: str) -> None:
-    """A new file replaces a kept one of the same name. New files come last, so a field for one file takes the new one."""
+    """A new file replaces a kept one of the same name. New files come last, so a field for one file takes
+    the new one.
+    """
     new = request.FILES.getlist(field)
     new_names = {upload.name for upload in new}
     dropped = request.POST.getlist(f"{field}-dropped")

@@ -1,5 +1,5 @@
-"""Reading uploaded files, and the texts of posts, in a process of its own, which can take neither the machine's memory and time
-nor the portal's secrets, whatever they do to their readers.
+"""Reading uploaded files, and the texts of posts, in a process of its own, which can take neither the machine's memory
+and time nor the portal's secrets, whatever they do to their readers.
 """
 
 import subprocess
@@ -10,7 +10,8 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.concurrency import Busy, ConcurrencyLimit
 
-# KB of memory (the largest picture that is taken needs two thirds of it), seconds of the processor, blocks of written files.
+# KB of memory (the largest picture that is taken needs two thirds of it), seconds of the processor, blocks of written
+# files.
 LIMITS = 'ulimit -v 786432; ulimit -t 20; ulimit -f 0; exec nice "$0" "$@"'
 SECONDS = 60  # by the clock, on a busy machine
 READERS = ConcurrencyLimit(at_once=1, waiting=1)

@@ -8,8 +8,8 @@ from django.core.files.storage import FileSystemStorage
 
 
 class Disk(FileSystemStorage):
-    """Whoever has broken into the web server may have laid links and pipes among the files. Who backs them up or restores them is
-    another user: a link leads that one nowhere, and a pipe does not hold it up.
+    """Whoever has broken into the web server may have laid links and pipes among the files. Who backs them up or
+    restores them is another user: a link leads that one nowhere, and a pipe does not hold it up.
     """
 
     def path(self, name: str) -> str:

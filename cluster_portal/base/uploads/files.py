@@ -91,8 +91,8 @@ class RowImageField(FollowsRow, models.ImageField):
 def drop_unless_committed(storage: Storage, name: str) -> None:
     """Delete the file should the transaction, or the savepoint in it, be rolled back.
 
-    Django calls nobody then: it only forgets what was to be done on commit. So the callback itself is watched: forgotten
-    without having been called, it takes the file along. Without a transaction it is called at once.
+    Django calls nobody then: it only forgets what was to be done on commit. So the callback itself is watched:
+    forgotten without having been called, it takes the file along. Without a transaction it is called at once.
     """
 
     def committed() -> None:
@@ -130,7 +130,8 @@ class UnstoredContent(BytesIO):
     def read(self, *size: Any) -> NoReturn:
         raise ValidationError(
             _(
-                "The portal cannot store files at the moment. Everything else you entered is still here. Choose the file again later."
+                "The portal cannot store files at the moment. Everything else you entered is still here. Choose the"
+                " file again later."
             ),
             "storage",
         )

@@ -154,7 +154,9 @@ def _unpacked_size(file: ZipFile) -> int:
 
 
 def is_locked(content: bytes) -> bool:
-    """Whether it takes a password to read a PDF; many that only restrict printing are encrypted as well, and open without one."""
+    """Whether it takes a password to read a PDF; many that only restrict printing are encrypted as well, and open
+    without one.
+    """
     from pypdf import PasswordType, PdfReader  # only here: the portal itself needs nothing but the statuses
 
     try:

@@ -59,8 +59,8 @@ class KeptFile(models.Model):
 
 
 def attachment_response(request: HttpRequest, attachment: KeptFile) -> HttpResponseBase:
-    """The file inline, in a tab of its own where it may load and run nothing; browsers must not guess another kind. One that is
-    gone answers 404.
+    """The file inline, in a tab of its own where it may load and run nothing; browsers must not guess another kind. One
+    that is gone answers 404.
     """
     try:
         content = attachment.file.open()

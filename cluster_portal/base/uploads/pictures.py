@@ -17,8 +17,8 @@ HEIC_PHOTO = gettext_lazy(
 )
 REFUSALS = {
     "text": gettext_lazy(
-        "The drawing has text, which the portal would set in another typeface. In your drawing program convert the text "
-        "to outlines, or save the logo as PNG, and try again."
+        "The drawing has text, which the portal would set in another typeface. In your drawing program convert the text"
+        " to outlines, or save the logo as PNG, and try again."
     ),
     "unseen": gettext_lazy(
         "The logo can hardly be seen on white, where the portal shows it. Choose one for a light background."
@@ -56,8 +56,8 @@ def is_heic(content: bytes) -> bool:
 
 
 def redrawn(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> bytes:
-    """The picture encoded again in its own format, of at most `bytes_max`; with a `side` as a PNG that fits such a square (SVG
-    drawings too), or as a WebP of a `quality` from 1 to 100.
+    """The picture encoded again in its own format, of at most `bytes_max`; with a `side` as a PNG that fits such a
+    square (SVG drawings too), or as a WebP of a `quality` from 1 to 100.
 
     Raises ValidationError, in words for the person, for what is no picture, is damaged or too large.
     """
@@ -81,8 +81,8 @@ def too_large(width: int, height: int, pixels_max: int) -> ValidationError:
     shrink = sqrt(pixels_max / (width * height))
     return ValidationError(
         _(
-            "The picture is too large: %(width)d by %(height)d pixels. Scale it down to %(most_wide)d by %(most_high)d or "
-            "less and try again."
+            "The picture is too large: %(width)d by %(height)d pixels. Scale it down to %(most_wide)d by %(most_high)d"
+            " or less and try again."
         ),
         "pixels",
         {"width": width, "height": height, "most_wide": int(width * shrink), "most_high": int(height * shrink)},

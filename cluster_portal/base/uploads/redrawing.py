@@ -1,9 +1,9 @@
 """Draws an uploaded picture again as the eye sees it, with nothing else of the file.
 
-Run by `confined.py` as a program of its own, which knows neither the portal nor its secrets: `redrawing.py SIDE BYTES_MAX
-QUALITY < upload > picture`. With a SIDE the picture is made to fit a square of it, as WebP where there is a QUALITY (1 to 100),
-else as PNG without empty margins, of an SVG drawing as well; with 0 it keeps its size and format. It ends with the status
-REFUSED where it says why (see `NotRedrawn`).
+Run by `confined.py` as a program of its own, which knows neither the portal nor its secrets: `redrawing.py SIDE
+BYTES_MAX QUALITY < upload > picture`. With a SIDE the picture is made to fit a square of it, as WebP where there is a
+QUALITY (1 to 100), else as PNG without empty margins, of an SVG drawing as well; with 0 it keeps its size and format.
+It ends with the status REFUSED where it says why (see `NotRedrawn`).
 """
 
 import io
@@ -19,8 +19,8 @@ from PIL import Image, ImageChops, ImageCms, ImageMath, ImageOps
 SRGB = ImageCms.createProfile("sRGB")
 FORMATS = ("PNG", "JPEG", "WEBP")
 PIXELS_MAX = 4096 * 4096  # decoded; each copy of them takes 64 MB
-# The decoder of JPEG gives half or a quarter of the width and height at the same cost: phones have 200 megapixels. A progressive one,
-# which no camera writes, it unfolds as a whole.
+# The decoder of JPEG gives half or a quarter of the width and height at the same cost: phones have 200 megapixels. A
+# progressive one, which no camera writes, it unfolds as a whole.
 JPEG_PIXELS_MAX, PROGRESSIVE_PIXELS_MAX = 16 * PIXELS_MAX, 4 * PIXELS_MAX
 REFUSED = 3
 PALE = 220  # of 255: what is as light as this hardly stands out from white
@@ -46,7 +46,8 @@ class NotRedrawn(Exception):
 
     - "pixels WIDTH HEIGHT PIXELS_MAX": it has more points than may be decoded;
     - "unseen": the logo is white, as its ground on all pages is;
-    - "text": the drawing has text, whose typeface only its owner's computer has: here it would be set in another one, or left out.
+    - "text": the drawing has text, whose typeface only its owner's computer has: here it would be set in another one,
+      or left out.
     """
 
 
@@ -120,8 +121,8 @@ def encoded(picture: Image.Image, kind: str, **options: Any) -> bytes:
 def read_picture(content: bytes, side: int = 0) -> tuple[Image.Image, str]:
     """The picture, and which of FORMATS it is in.
 
-    It is upright, in the colours of a screen, with eight bits a channel: L, RGB or RGBA. Of an animation it is the first
-    frame. A JPEG may come in half its size or less, where `side` needs no more or it has too many points.
+    It is upright, in the colours of a screen, with eight bits a channel: L, RGB or RGBA. Of an animation it is the
+    first frame. A JPEG may come in half its size or less, where `side` needs no more or it has too many points.
     """
     with warnings.catch_warnings(action="ignore"):  # Pillow's, of odd pictures
         upright, kind = opened(content, side)

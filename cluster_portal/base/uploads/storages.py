@@ -6,7 +6,9 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 
 
 def file_storage(url: str, folder: Path) -> dict[str, Any]:
-    """The entry in STORAGES of one folder: in the bucket that the URL names (`s3://KEY:SECRET@host/bucket`), without one on disk."""
+    """The entry in STORAGES of one folder: in the bucket that the URL names (`s3://KEY:SECRET@host/bucket`), without
+    one on disk.
+    """
     if not url:
         return {
             "BACKEND": "cluster_portal.base.uploads.disk.Disk",

@@ -26,22 +26,26 @@ def clean_vat_code(text: str) -> str:
 
 
 def company_code_is_valid(code: str) -> bool:
-    """Whether the check digit of `code` is right: it is that of a VAT code. Seven digits (before 2004) carry none and hold."""
+    """Whether the check digit of `code` is right: it is that of a VAT code. Seven digits (before 2004) carry none and
+    hold.
+    """
     if re.fullmatch(r"[0-9]{7}", code):
         return True
     return bool(re.fullmatch(r"[0-9]{9}", code)) and check_digit(code[:8]) == code[8]
 
 
 def vat_code_is_valid(code: str) -> bool:
-    """Whether `code`, which begins with the letters of a country of the EU, is as long as there and has the right check digits."""
+    """Whether `code`, which begins with the letters of a country of the EU, is as long as there and has the right check
+    digits.
+    """
     return code.isalnum() and vat.is_valid(code)
 
 
 class CodeField(CleanField, models.CharField):
     """A company code. A form takes it however it is typed; how long it is, the validators of its shape say.
 
-    A wrong check digit is refused, unless the record says that it was confirmed (`<field>_confirmed`) or another has the code
-    already.
+    A wrong check digit is refused, unless the record says that it was confirmed (`<field>_confirmed`) or another has
+    the code already.
     """
 
     clean_value = staticmethod(clean_code)
@@ -57,7 +61,9 @@ class CodeField(CleanField, models.CharField):
 
     @property
     def validators(self) -> Any:
-        """A new list each time, so that CharField does not add its own of the length, which would say the same again."""
+        """A new list each time, so that CharField does not add its own of the length, which would say the
+        same again.
+        """
         return list(super().validators)
 
     def formfield(self, **kwargs: Any) -> Any:

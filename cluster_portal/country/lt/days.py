@@ -32,14 +32,18 @@ SERIAL, SERIAL_ZERO = re.compile("[1-9][0-9]{4}"), date(1899, 12, 30)
 
 
 def months_come_first(texts: Iterable[str]) -> bool | None:
-    """Whether the days of a column are written like 04/27/2020, and not like 27/04/2020; None where no text shows it, or both do."""
+    """Whether the days of a column are written like 04/27/2020, and not like 27/04/2020; None where no text shows it,
+    or both do.
+    """
     pairs = [(int(found[1]), int(found[2])) for text in texts if (found := WITHOUT_YEAR_FIRST.match(text))]
     shown = {second > 12 for first, second in pairs if (first > 12) != (second > 12)}
     return shown.pop() if len(shown) == 1 else None
 
 
 def possible_days(text: str) -> list[date]:
-    """The days that `text` may mean, none where it names no whole day. For 03/04/2020 there are two: 3 April, then 4 March."""
+    """The days that `text` may mean, none where it names no whole day. For 03/04/2020 there are two: 3 April, then 4
+    March.
+    """
     if len(text) > 100:
         return []
     if SERIAL.fullmatch(text):

@@ -136,8 +136,8 @@ def quoted_name(name: str, legal_name: str, is_company: bool) -> str:
 
 
 def short_and_legal(name: str) -> tuple[str, str]:
-    """The name as the directory shows it, without legal form and quotation marks, and the whole one; where nothing is left out,
-    that is empty: UAB "Alfa" → Alfa, UAB „Alfa“.
+    """The name as the directory shows it, without legal form and quotation marks, and the whole one; where nothing is
+    left out, that is empty: UAB "Alfa" → Alfa, UAB „Alfa“.
     """
     legal = re.sub(r'"(.*?)"', r"„\1“", name)
     quoted = QUOTED.search(legal)

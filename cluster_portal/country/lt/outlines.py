@@ -16,8 +16,8 @@ SPIT = "LT-28"  # the Curonian Spit is too narrow for a figure, which stands bes
 
 
 def country(names: dict[str, str], counts: dict[str, int], url: Callable[[str], str]) -> dict[str, Any]:
-    """What `members/map_view.html` draws, by municipality code: `places` in the order of drawing, `peopled` from the most
-    members down. `url` gives the address of the list of a place's members.
+    """What `members/map_view.html` draws, by municipality code: `places` in the order of drawing, `peopled` from the
+    most members down. `url` gives the address of the list of a place's members.
     """
     most = max(counts.values(), default=0)
     places: list[dict[str, Any]] = []

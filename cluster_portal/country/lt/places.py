@@ -51,8 +51,9 @@ def town_and_kind(text: str) -> tuple[str, str]:
 class Places(Generic[Place]):
     """Finds a municipality by its ISO code or any of its usual names, with or without diacritics.
 
-    "LT-15", "Kauno miestas", "Kauno miesto savivaldybė", "Kauno m. sav.", "Kaunas m." and "Kaunas City" are one place. A bare name
-    means the town where a district has the same name; where there is one municipality alone, it may be called either.
+    "LT-15", "Kauno miestas", "Kauno miesto savivaldybė", "Kauno m. sav.", "Kaunas m." and "Kaunas City" are one place.
+    A bare name means the town where a district has the same name; where there is one municipality alone, it may be
+    called either.
     """
 
     def __init__(self, municipalities: Iterable[Place]) -> None:

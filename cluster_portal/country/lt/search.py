@@ -64,7 +64,8 @@ SMALL_WORDS = frozenset(
 )
 # A whole company code (nine digits, once seven) or VAT code.
 CODE = re.compile(r"[0-9]{7}|[0-9]{9}|lt[0-9]{9}|lt[0-9]{12}")
-# How the stems of nouns and adjectives end that are made from verbs and nouns: "suvirinimas", "frezavimas", "dažymas", "plieninis".
+# How the stems of nouns and adjectives end that are made from verbs and nouns: "suvirinimas", "frezavimas", "dažymas",
+# "plieninis".
 SUFFIXES = ("inim", "avim", "im", "ym", "in")
 SUFFIX = re.compile(f"(?<=.{{3}})({'|'.join(SUFFIXES)})$")
 
@@ -98,7 +99,9 @@ def root(word: str) -> str:
 
 
 def root_query(root: str) -> str:
-    """The words with that root, for PostgreSQL: a short root matches only its known forms, since too many words begin with it."""
+    """The words with that root, for PostgreSQL: a short root matches only its known forms, since too many words begin
+    with it.
+    """
     return f"'{root}':*" if len(root) > 3 else " | ".join(f"'{root}{suffix}'" for suffix in ("", *SUFFIXES))
 
 
@@ -111,7 +114,8 @@ def search_name_field() -> models.GeneratedField:
     )
 
 
-# Legal forms in the shape in which words are compared; one organisation is registered with the long one and called by the short.
+# Legal forms in the shape in which words are compared; one organisation is registered with the long one and called by
+# the short.
 LEGAL_FORMS = (
     r"\m(uzdaroji akcine bendrove|akcine bendrove|mazoji bendrija|viesoji istaiga|individuali imone|valstybes imone|"
     r"biudzetine istaiga|zemes ukio bendrove|kooperatine bendrove|tikroji ukine bendrija|komanditine ukine bendrija|"

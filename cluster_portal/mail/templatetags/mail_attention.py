@@ -1,4 +1,6 @@
-"""What about the mail waits for the coordinator: on the first page of the desk, and on the pages of people and members."""
+"""What about the mail waits for the coordinator: on the first page of the desk, and on the pages of people
+and members.
+"""
 
 from collections.abc import Iterable
 from datetime import timedelta
@@ -28,7 +30,9 @@ def mail_attention() -> dict[str, Any]:
 
 @register.inclusion_tag("admin/mail/mails_to.html", takes_context=True)
 def mails_to(context: Any, people: QuerySet | str, path: str = "", *others: str) -> dict[str, Any]:
-    """A link to the emails to an address, or to all those that `path` leads to and `others`; and which of them take no email."""
+    """A link to the emails to an address, or to all those that `path` leads to and `others`; and which of them take no
+    email.
+    """
     is_one = isinstance(people, str)
     found = {people} if isinstance(people, str) else {*people.values_list(path, flat=True), *others}
     addresses = sorted(found - {""})

@@ -1,7 +1,7 @@
 """The archive of a backup: a plain tar, written and read as a stream, and by `age` if it is encrypted.
 
-Its last part is the manifest, which says what the backup is of and has the size and checksum of every other part; its own
-checksum is in its header. So an archive that was cut or changed is known as such, and by which part.
+Its last part is the manifest, which says what the backup is of and has the size and checksum of every other part; its
+own checksum is in its header. So an archive that was cut or changed is known as such, and by which part.
 """
 
 import hashlib
@@ -80,7 +80,9 @@ def written_to(target: IO[bytes]) -> Iterator[ArchiveWriter]:
 
 @contextmanager
 def opened(path: Path, identity: str = "", key: IO[bytes] | None = None) -> Iterator[IO[bytes]]:
-    """The archive as it was before `age` encrypted it, if it did: `identity` is then the file with the key, "-" for `key`."""
+    """The archive as it was before `age` encrypted it, if it did: `identity` is then the file with the key, "-" for
+    `key`.
+    """
     with path.open("rb") as file:
         if file.read(len(ENCRYPTED)) != ENCRYPTED:
             file.seek(0)
@@ -112,7 +114,9 @@ def damaged(part: str) -> CommandError:
 
 
 def checked(archive: IO[bytes]) -> Manifest:
-    """The manifest, once the whole archive was read and is as it was written. Raises CommandError naming the first damaged part."""
+    """The manifest, once the whole archive was read and is as it was written. Raises CommandError naming the first
+    damaged part.
+    """
     found: dict[str, list[Any]] = {}
     manifest, place = None, "its beginning"
     with suppress(tarfile.TarError, EOFError, ValueError):
@@ -135,13 +139,14 @@ def checked(archive: IO[bytes]) -> Manifest:
 
 @contextmanager
 def running(command: list[str], **options: Any) -> Iterator[Popen[bytes]]:
-    """One of PostgreSQL's programs, or `age`, beside us while the block runs. Raises CommandError with its own words where it
-    fails.
+    """One of PostgreSQL's programs, or `age`, beside us while the block runs. Raises CommandError with its own words
+    where it fails.
     """
     if not shutil.which(command[0]):
         raise CommandError(f"The program {command[0]} is missing: apt-get install age.")
     with TemporaryFile() as errors:
-        # Not in the folder of whoever called us: it may be closed to the user that we are, and PostgreSQL's programs complain.
+        # Not in the folder of whoever called us: it may be closed to the user that we are, and PostgreSQL's programs
+        # complain.
         with Popen(command, cwd="/", stderr=errors, **options) as process:
             try:
                 with suppress(BrokenPipeError):  # it has ended early, and its own words say why

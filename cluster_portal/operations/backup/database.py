@@ -29,8 +29,8 @@ def known_migrations() -> set[str]:
 
 
 def migrations() -> list[str]:
-    """Which of ours the database has been migrated to. Since a rollback it may have those of a newer version too, beside which our
-    code works, and so it does on what is restored.
+    """Which of ours the database has been migrated to. Since a rollback it may have those of a newer version too,
+    beside which our code works, and so it does on what is restored.
     """
     applied = {f"{app}.{name}" for app, name in MigrationRecorder(connection).applied_migrations()}
     return sorted(known_migrations() & applied)
@@ -50,7 +50,8 @@ def postgres_major() -> int:
 
 
 def postgres_command(name: str, *arguments: str) -> tuple[list[str], dict[str, str]]:
-    """One of PostgreSQL's programs on the database that we are connected to, as the role that we are: command and environment.
+    """One of PostgreSQL's programs on the database that we are connected to, as the role that we are: command and
+    environment.
 
     It must be of the server's major version: an older one refuses the server, a newer one writes what the server's own
     cannot read.

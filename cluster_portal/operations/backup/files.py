@@ -1,6 +1,7 @@
 """The uploaded files: those that the database's rows name, wherever they are kept.
 
-A file's name is made up for it and never used a second time, so whoever finds a file by its name finds the same content.
+A file's name is made up for it and never used a second time, so whoever finds a file by its name finds the same
+content.
 """
 
 from collections.abc import Iterator, Mapping
@@ -18,7 +19,9 @@ PUBLIC, PRIVATE = "media", "private"  # the folders of the two storages
 
 
 class Uploads:
-    """Public and private files together, by names such as "media/logos/….png". Each is small enough to be held in memory."""
+    """Public and private files together, by names such as "media/logos/….png". Each is small enough to be held in
+    memory.
+    """
 
     def __init__(self, storages: Mapping[str, Storage]) -> None:
         self.storages = storages
@@ -68,7 +71,9 @@ class Uploads:
 
 
 def fields() -> Iterator[tuple[type[models.Model], Any, str]]:
-    """The fields whose files go with their rows, and their folders. Histories name files as well, but those may be gone."""
+    """The fields whose files go with their rows, and their folders. Histories name files as well, but those may be
+    gone.
+    """
     for model in apps.get_models():
         for field in model._meta.concrete_fields:
             if isinstance(field, FollowsRow):

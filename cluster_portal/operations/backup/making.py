@@ -1,4 +1,6 @@
-"""Making a backup: one archive of the database and the uploaded files, written beside, read back, and then given its name."""
+"""Making a backup: one archive of the database and the uploaded files, written beside, read back, and then given its
+name.
+"""
 
 import fcntl
 import os
@@ -29,8 +31,8 @@ DAYS, WEEKS = 7, 4  # of each of the last so many that have a backup the newest 
 
 
 def make(folder: Path, recipient: str = "") -> tuple[Backup, set[str]]:
-    """Make a backup in the folder, encrypted for the `age` recipient if there is one; returns it with the files that rows name
-    and that are nowhere. Where it fails nothing of it is left, and earlier backups are as they were.
+    """Make a backup in the folder, encrypted for the `age` recipient if there is one; returns it with the files that
+    rows name and that are nowhere. Where it fails nothing of it is left, and earlier backups are as they were.
     """
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
     with alone_in(folder):
@@ -74,7 +76,9 @@ def alone_in(folder: Path) -> Iterator[None]:
 
 
 def write_encrypted(file: IO[bytes], recipient: str, key: IO[bytes]) -> set[str]:
-    """Write the archive through `age`: for its recipient, and for a key of the moment, with which it is read back here."""
+    """Write the archive through `age`: for its recipient, and for a key of the moment, with which it is
+    read back here.
+    """
     with running(["age-keygen"], stdout=key):
         pass
     key.seek(0)
@@ -87,8 +91,9 @@ def write_encrypted(file: IO[bytes], recipient: str, key: IO[bytes]) -> set[str]
 def write(target: IO[bytes], folder: Path) -> set[str]:
     """Write the archive, with room for the dump in the folder; returns the files that are lost.
 
-    People go on working meanwhile. So what was uploaded since the last look is added, and a file that is not found was deleted
-    since, unless its row is still there at the next look. The dump is of the very state that was looked at last.
+    People go on working meanwhile. So what was uploaded since the last look is added, and a file that is not found was
+    deleted since, unless its row is still there at the next look. The dump is of the very state that was looked at
+    last.
     """
     lost: set[str] = set()
     with written_to(target) as archive:
@@ -126,7 +131,9 @@ def add_database(archive: ArchiveWriter, state: str, folder: Path) -> None:
 
 
 def superseded(folder: Path, now: datetime) -> list[Path]:
-    """The backups that are no longer kept. Those of the last day all stay: an upgrade may have to go back to one of them."""
+    """The backups that are no longer kept. Those of the last day all stay: an upgrade may have to go back to one of
+    them.
+    """
     made = {
         datetime.strptime(match[1], "%Y-%m-%d-%H%M%S").replace(tzinfo=now.tzinfo): path
         for path in folder.iterdir()

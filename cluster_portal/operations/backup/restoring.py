@@ -1,8 +1,8 @@
 """Putting a backup in the place of the portal that is there.
 
-The backup becomes a database beside the present one, and its files come beside the present files; then the two databases
-change their names in one transaction. Whenever this is interrupted, the portal is either what it was or what the backup has,
-and it can be done again.
+The backup becomes a database beside the present one, and its files come beside the present files; then the two
+databases change their names in one transaction. Whenever this is interrupted, the portal is either what it was or what
+the backup has, and it can be done again.
 """
 
 import re
@@ -83,7 +83,8 @@ def refuse_unfit(manifest: Manifest, replaces: bool) -> None:
         )
     if manifest.postgres > database.postgres_major():
         raise CommandError(
-            f"The backup is of PostgreSQL {manifest.postgres}, and this server is {database.postgres_major()}: restore it on a newer one."
+            f"The backup is of PostgreSQL {manifest.postgres}, and this server is {database.postgres_major()}: restore"
+            " it on a newer one."
         )
     if replaces:  # then nothing is asked of the present tables, which may be those of another version
         return
@@ -97,8 +98,8 @@ def refuse_unfit(manifest: Manifest, replaces: bool) -> None:
 
 
 def refuse_without_rights() -> None:
-    """Raises CommandError where we may not make a database, or end the connections of those who use the present one: what to do
-    PostgreSQL does not say, and of the second it would tell only when all else is done.
+    """Raises CommandError where we may not make a database, or end the connections of those who use the present one:
+    what to do PostgreSQL does not say, and of the second it would tell only when all else is done.
     """
     with connection.cursor() as cursor:
         cursor.execute("SELECT rolname, rolcreatedb OR rolsuper FROM pg_roles WHERE rolname = current_user")
@@ -114,13 +115,17 @@ def refuse_without_rights() -> None:
         )
         if other := cursor.fetchone():
             raise CommandError(
-                f"“{role}” may not end the connections of “{other[0]}”. End them for the restore, as by stopping the portal’s services;"
-                f' or let it end those of all but superusers, as PostgreSQL’s superuser, once: GRANT pg_signal_backend TO "{role}"'
+                f"“{role}” may not end the connections of “{other[0]}”. End them for the restore, as by stopping the"
+                " portal’s services;"
+                " or let it end those of all but superusers, as PostgreSQL’s superuser, once: GRANT pg_signal_backend"
+                f' TO "{role}"'
             )
 
 
 def create_beside(name: str) -> None:
-    """An empty database with the options of the one that we are connected to: it sorts letters, and changes their case, alike."""
+    """An empty database with the options of the one that we are connected to: it sorts letters, and changes their case,
+    alike.
+    """
     command, environment = database.postgres_command("pg_dump", "--create", "--schema-only", "--exclude-schema=*")
     with running(command, stdout=PIPE, env=environment) as pg_dump:
         said: Any = pg_dump.stdout
@@ -177,7 +182,8 @@ def change_places(present: str, kept: str, beside: str, before_commit: Callable[
             try:
                 with transaction.atomic(), connection.cursor() as cursor:
                     cursor.execute(
-                        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s AND usesysid IS NOT NULL",
+                        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s AND usesysid IS NOT"
+                        " NULL",
                         [present],
                     )
                     cursor.execute(f"ALTER DATABASE {old} RENAME TO {put_aside}")

@@ -15,7 +15,9 @@ GB = 1024**3
 
 
 def environment() -> Finding:
-    """Whether every variable has a value that can be meant; here alone the portal goes on without those that have not."""
+    """Whether every variable has a value that can be meant; here alone the portal goes on without those
+    that have not.
+    """
     if settings.ENVIRONMENT_FAULTS:
         remedy = "correct it in the environment (.env.example explains each variable) and restart the portal"
         return fault(f"the portal does not start: {settings.ENVIRONMENT_FAULTS}", remedy)
@@ -34,7 +36,10 @@ def purpose() -> Finding:
     """Whether a portal that others can reach runs as a demo or with Django's debug pages."""
     wrong = [name for name in ("DEBUG", "DEMO") if getattr(settings, name)]
     if wrong and not is_private():
-        found = f"{' and '.join(wrong)} is on at {settings.SITE_URL}: strangers see its inside, or log in by published passwords"
+        found = (
+            f"{' and '.join(wrong)} is on at {settings.SITE_URL}: strangers see its inside, or log in by published"
+            " passwords"
+        )
         return fault(found, f"set {' and '.join(f'{name}=0' for name in wrong)} and restart")
     return fine("a demo on this machine" if wrong else "neither DEBUG nor DEMO is on")
 

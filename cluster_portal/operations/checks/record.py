@@ -18,8 +18,8 @@ def roles() -> Finding:
     """Whether the portal's role could change the tables themselves, and so what was recorded."""
     with connection.cursor() as cursor:
         cursor.execute(
-            "SELECT current_user, EXISTS (SELECT FROM pg_class WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace"
-            " AND pg_has_role(relowner, 'USAGE'))"
+            "SELECT current_user, EXISTS (SELECT FROM pg_class WHERE relkind = 'r' AND relnamespace ="
+            " 'public'::regnamespace AND pg_has_role(relowner, 'USAGE'))"
         )
         role, owns = cursor.fetchone()
     if owns:
@@ -79,7 +79,10 @@ def erasing() -> Finding:
 def compared(words: list[str]) -> Finding:
     """Whether the value that was once emailed, typed in groups or not, is still a seal of the chain."""
     if seal := Seal.objects.filter(value="".join("".join(words).split()).lower()).first():
-        found = f"the value is that of {timezone.localdate(seal.sealed_at)}; “record” says whether all until then still holds"
+        found = (
+            f"the value is that of {timezone.localdate(seal.sealed_at)}; “record” says whether all until then still"
+            " holds"
+        )
         return fine(found)
     found = "no seal has this value: the history was rewritten, or a part of the value is missing"
     return fault(found, "see “the record was changed” in docs/operations.md")

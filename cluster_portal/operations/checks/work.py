@@ -20,7 +20,10 @@ def restored() -> Finding:
     """Whether the portal is a restored copy that nobody has resumed: then nothing of what follows happens."""
     copy = restored_copy()
     if copy and not copy.is_drill:
-        found = f"paused since it was restored, with the state of {timezone.localtime(copy.backed_up_at):%Y-%m-%d %H:%M}: no email leaves"
+        found = (
+            f"paused since it was restored, with the state of {timezone.localtime(copy.backed_up_at):%Y-%m-%d %H:%M}:"
+            " no email leaves"
+        )
         return warning(found, "look whether all is there, then “portal resume”")
     return fine("a copy for a drill, quiet for ever" if copy else "the portal is not paused")
 

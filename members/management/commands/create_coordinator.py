@@ -24,8 +24,8 @@ from members.people.addresses import release
 
 class Command(ServerCommand):
     help = (
-        "Makes an account that works at the coordinator's desk, or finds it, and prints a link that lets its person in once "
-        "within 24 hours, without an email. The first account becomes the portal's administrator."
+        "Makes an account that works at the coordinator's desk, or finds it, and prints a link that lets its person in"
+        " once within 24 hours, without an email. The first account becomes the portal's administrator."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
@@ -67,5 +67,8 @@ def let_in(address: str, as_administrator: bool) -> tuple[User, str]:
     areas = ", ".join(person.desk_areas) or "nothing yet"
     return (
         person,
-        f"works at the coordinator’s desk, on: {areas}. The lead coordinator changes that at the desk, under Settings, Colleagues.",
+        (
+            f"works at the coordinator’s desk, on: {areas}. The lead coordinator changes that at the desk, under"
+            " Settings, Colleagues."
+        ),
     )

@@ -41,7 +41,9 @@ def processes(data_dir: Path) -> list[str]:
 
 
 def left_after(data_dir: Path, seconds: float = 2) -> list[str]:
-    """What still works for this data after waiting so long; after an orderly stop only for killed processes to vanish."""
+    """What still works for this data after waiting so long; after an orderly stop only for killed processes
+    to vanish.
+    """
     deadline = time.monotonic() + seconds
     while (left := processes(data_dir)) and time.monotonic() < deadline:
         time.sleep(0.1)

@@ -12,8 +12,8 @@ from cluster_portal.identity.cluster_file import FileRefused, load, read_file
 
 class Command(BaseCommand):
     help = (
-        "Sets a cluster up from a TOML file: identity, founders, coordinator, areas, first posts. All of it or nothing; "
-        "run again it makes what is new in the file and leaves all else as people made it."
+        "Sets a cluster up from a TOML file: identity, founders, coordinator, areas, first posts. All of it or nothing;"
+        " run again it makes what is new in the file and leaves all else as people made it."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:

@@ -14,8 +14,8 @@ from cluster_portal.operations.command import ServerCommand
 
 class Command(ServerCommand):
     help = (
-        "Makes one archive of the database and all uploaded files, and reads it back. Of the backups in its folder it keeps those"
-        f" of the last day, and one for each of {making.DAYS} days and {making.WEEKS} weeks."
+        "Makes one archive of the database and all uploaded files, and reads it back. Of the backups in its folder it"
+        f" keeps those of the last day, and one for each of {making.DAYS} days and {making.WEEKS} weeks."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:

@@ -17,7 +17,10 @@ MUST_PAUSE = 3  # the exit status by which `portal upgrade` knows
 
 
 class Command(migrate.Command):
-    help = f"{migrate.Command.help} Connects by DATABASE_OWNER_URL where it is set, and gives the role in DATABASE_URL its rights."
+    help = (
+        f"{migrate.Command.help} Connects by DATABASE_OWNER_URL where it is set, and gives the role in DATABASE_URL its"
+        " rights."
+    )
 
     def add_arguments(self, parser: CommandParser) -> None:
         super().add_arguments(parser)
@@ -48,8 +51,8 @@ class Command(migrate.Command):
 
 @transaction.atomic
 def create_guards(runtime: str = "") -> None:
-    """Bring the guards that hold for all tables alike up to date; with `runtime`, give that role the rights that the portal needs and
-    no others.
+    """Bring the guards that hold for all tables alike up to date; with `runtime`, give that role the rights that the
+    portal needs and no others.
     """
     with connection.cursor() as cursor:
         cursor.execute((SQL / "guards.sql").read_text())
@@ -59,7 +62,9 @@ def create_guards(runtime: str = "") -> None:
 
 
 def breaking_migrations() -> list[str]:
-    """Which of the migrations that are still to be made do not declare that the code of the release before works on their tables."""
+    """Which of the migrations that are still to be made do not declare that the code of the release before works on
+    their tables.
+    """
     executor = MigrationExecutor(connection)
     plan = executor.migration_plan(executor.loader.graph.leaf_nodes())
     return [str(migration) for migration, _backwards in plan if not getattr(migration, "old_code_works", False)]

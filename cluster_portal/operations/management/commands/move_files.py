@@ -18,10 +18,10 @@ from cluster_portal.operations.command import ServerCommand
 
 class Command(ServerCommand):
     help = (
-        "Moves the uploaded files between this machine's disk and a bucket, in two steps: copy them --to the new place; set"
-        " STORAGE_URL to it and restart the portal; then fetch what was uploaded meanwhile --from the old place, which is emptied."
-        " Each step can be repeated, and goes on where it was interrupted. The STORAGE_URL of a bucket is asked for: everybody on"
-        " this machine can read a command line, and it has a secret in it."
+        "Moves the uploaded files between this machine's disk and a bucket, in two steps: copy them --to the new place;"
+        " set STORAGE_URL to it and restart the portal; then fetch what was uploaded meanwhile --from the old place,"
+        " which is emptied. Each step can be repeated, and goes on where it was interrupted. The STORAGE_URL of a"
+        " bucket is asked for: everybody on this machine can read a command line, and it has a secret in it."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
@@ -62,7 +62,9 @@ def asked_url() -> str:
 
 
 def copied(name: str, source: Uploads, target: Uploads) -> bool:
-    """Have the file in the target; False where it is in neither place. What was uploaded since the change is only there."""
+    """Have the file in the target; False where it is in neither place. What was uploaded since the change is only
+    there.
+    """
     content = source.read(name)
     if content is None:
         return target.exists(name)

@@ -15,8 +15,8 @@ from cluster_portal.operations.command import ServerCommand
 
 class Command(ServerCommand):
     help = (
-        "Puts a backup in the place of the portal. The restored portal is quiet until “resume”: it emails nobody, closes no"
-        " ballot and does nothing by the clock. The database that was there is kept under another name."
+        "Puts a backup in the place of the portal. The restored portal is quiet until “resume”: it emails nobody,"
+        " closes no ballot and does nothing by the clock. The database that was there is kept under another name."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
@@ -41,8 +41,8 @@ class Command(ServerCommand):
         with as_owner():
             kept = restore(file.absolute(), key, say=self.say, **asked)
         self.say(
-            f"The portal is restored. What it had before is kept for {KEPT.days} days as the database “{kept}”; to delete that now:"
-            f" runuser -u portal-owner -- dropdb {kept}"
+            f"The portal is restored. What it had before is kept for {KEPT.days} days as the database “{kept}”; to"
+            f" delete that now: runuser -u portal-owner -- dropdb {kept}"
         )
         if options["drill"]:
             self.say("This copy is for a drill: it emails nobody and does nothing by the clock, for ever.")
