@@ -18,7 +18,7 @@ from applications.vote_links import VoteLink
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.permissions import staff as people_of_the_desk
 from cluster_portal.mail.models import Announcement, OutgoingMail
-from cluster_portal.mail.outbox import Recipient, queue_mails, willing, without_repeats
+from cluster_portal.mail.outbox import Recipient, deliverable_recipients, queue_mails, without_repeats
 from cluster_portal.mail.words import Words
 from members.models import Member, Representative, User
 from members.people.invitations import owner_of
@@ -141,7 +141,7 @@ def admission_recipients(application: Application) -> list[Recipient]:
     contacts = [Recipient(address, settings.LANGUAGE_CODE) for address in listed]
     welcomed, *others = applicant(application)
     others += [*map(recipient, representatives), *contacts]
-    return without_repeats([welcomed, *willing(Announcement.MEMBERS, others)])
+    return without_repeats([welcomed, *deliverable_recipients(Announcement.MEMBERS, others)])
 
 
 # Recipients

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import Application, Revision, Status
 from members.models import User
 from members.privacy.erasure import ErasureHook
-from members.privacy.tables import BY_NUMBER, Excerpt, Kept, addressed, invited
+from members.privacy.tables import BY_NUMBER, Excerpt, PersonalDataTable, addressed, invited
 
 EFFECT = _(
     "Drafts and the contact data in applications are erased; what was submitted, votes and history stay on record, and"
@@ -66,7 +66,7 @@ ORGANISATION = (
     " description_lt description_en offers seeks motivation created_at submitted_at public_status told_on told_reason"
 )
 TABLES = [
-    Kept(
+    PersonalDataTable(
         "applications",
         "applications.Application",
         _("Your applications"),
@@ -75,7 +75,7 @@ TABLES = [
         AS_TOLD,
         erase=erase,
     ),
-    Kept(
+    PersonalDataTable(
         "answers",
         "applications.ApplicationHistory",
         _("Questions about your applications, and your answers"),
@@ -83,7 +83,7 @@ TABLES = [
         lambda user: Q(pgh_obj__applicant=user, status__in=["information_requested", "submitted"]),
         stays=DECIDED,
     ),
-    Kept(
+    PersonalDataTable(
         "attachments",
         "applications.Attachment",
         _("Files that you attached"),
@@ -93,7 +93,7 @@ TABLES = [
             "They go with a draft; others are part of what was decided on, for as long as the rule for old files says."
         ),
     ),
-    Kept(
+    PersonalDataTable(
         "submitted_versions",
         "applications.Revision",
         _("What you submitted, as it was each time"),
@@ -101,7 +101,7 @@ TABLES = [
         "application__applicant",
         erase=lambda user: Revision.objects.filter(application__applicant=user).forget_contact(),
     ),
-    Kept(
+    PersonalDataTable(
         "contact_in_versions",
         "applications.Revision",
         _("Submitted versions whose contact person you are"),
@@ -110,7 +110,7 @@ TABLES = [
         CONTACT_THEN,
         erase=lambda user: Revision.objects.filter(WAS_CONTACT(user)).forget_contact(),
     ),
-    Kept(
+    PersonalDataTable(
         "contact_in_applications",
         "applications.Application",
         _("Applications whose contact person you are"),
@@ -118,7 +118,7 @@ TABLES = [
         lambda user: IS_CONTACT(user) & Q(submitted_at__isnull=False),
         erase=lambda user: Application.objects.filter(IS_CONTACT(user)).update(**NO_CONTACT),
     ),
-    Kept(
+    PersonalDataTable(
         "votes",
         "applications.Vote",
         _("Votes that you cast or recorded"),
@@ -126,7 +126,7 @@ TABLES = [
         "voter",
         stays=DECIDED,
     ),
-    Kept(
+    PersonalDataTable(
         "vote_history",
         "applications.VoteHistory",
         _("History of these votes"),
@@ -134,7 +134,7 @@ TABLES = [
         "voter",
         stays=DECIDED,
     ),
-    Kept(
+    PersonalDataTable(
         "recusals",
         "applications.Recusal",
         _("Recusals that you declared"),
@@ -142,7 +142,7 @@ TABLES = [
         "declared_by",
         stays=DECIDED,
     ),
-    Kept(
+    PersonalDataTable(
         "recusal_history",
         "applications.RecusalHistory",
         _("History of these recusals"),
@@ -150,21 +150,21 @@ TABLES = [
         "declared_by",
         stays=DECIDED,
     ),
-    Kept(
+    PersonalDataTable(
         "application_invitations",
         "applications.Colleague",
         _("Invitations to work on applications"),
         "invited_at organisation__name role email accepted_at revoked_at",
         invited,
     ),
-    Kept(
+    PersonalDataTable(
         "application_access_requests",
         "applications.ApplicationAccessRequest",
         _("Your requests for access to applications"),
         "asked_at asked_for message answered_at role",
         "person",
     ),
-    Kept(
+    PersonalDataTable(
         "application_invitations_sent",
         "applications.Colleague",
         _("Colleagues you invited or removed"),
@@ -172,7 +172,7 @@ TABLES = [
         "invited_by revoked_by",
         stays=BY_NUMBER,
     ),
-    Kept(
+    PersonalDataTable(
         "application_access_answers",
         "applications.ApplicationAccessRequest",
         _("Requests for access to applications that you answered"),
@@ -180,7 +180,7 @@ TABLES = [
         "answered_by",
         stays=BY_NUMBER,
     ),
-    Kept(
+    PersonalDataTable(
         "application_edits",
         "applications.DraftEdit",
         _("What you changed in applications"),
@@ -188,7 +188,7 @@ TABLES = [
         "person",
         stays=BY_NUMBER,
     ),
-    Kept(
+    PersonalDataTable(
         "minutes",
         "applications.Minutes",
         _("Minutes that name you"),

@@ -150,7 +150,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         response = super().step_view(request, pk, step)
         if response.status_code == HTTPStatus.FOUND:
             with translation.override(None):
-                self.log_done(request, self.found(request, pk), str(step.title))
+                self.log_done(request, self.get_editable_or_404(request, pk), str(step.title))
         return response
 
     def save_model(self, request: HttpRequest, obj: Post, form: Any, change: bool) -> None:
@@ -207,7 +207,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
 
     def look(self, request: HttpRequest, pk: int, language: str) -> HttpResponse:
         """The post's page as it is saved, public or not."""
-        return self.page(request, self.found(request, pk), language, is_saved=True)
+        return self.page(request, self.get_editable_or_404(request, pk), language, is_saved=True)
 
     def page(self, request: HttpRequest, post: Post, language: str, **context: Any) -> HttpResponse:
         with translation.override("en" if language == "en" else "lt"):

@@ -14,7 +14,7 @@ from django.urls import reverse
 from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.requests.rate_limits import within
+from cluster_portal.base.requests.rate_limits import count_and_allow
 from cluster_portal.base.text.cleaning import mailbox
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import (
@@ -25,7 +25,7 @@ from cluster_portal.mail.models import (
     OutgoingMailQuerySet,
     Subscription,
 )
-from cluster_portal.mail.outbox import Recipient, queue_mails, willing, without_repeats
+from cluster_portal.mail.outbox import Recipient, deliverable_recipients, queue_mails, without_repeats
 from cluster_portal.mail.words import Words, filled, sendable
 from members.mailings import new_mailing, people_by_member, send_to
 from members.models import Member, User
@@ -57,14 +57,14 @@ def may_ask(client: str) -> bool:
     """Whether this client may have us write to a stranger now; it counts as asking."""
     hour_ago = timezone.now() - timedelta(hours=1)
     asked = to_strangers().filter(created_at__gte=hour_ago).count()
-    return asked < HOURLY and within(TOPIC, client, BY_CLIENT if asked < MANY else BY_CLIENT_OF_MANY, 3600)
+    return asked < HOURLY and count_and_allow(TOPIC, client, BY_CLIENT if asked < MANY else BY_CLIENT_OF_MANY, 3600)
 
 
 def confirm_subscription(address: str, language: str) -> None:
     """To whoever owns the address, at most once a day: do you want the news? Nothing is remembered until
     they confirm.
     """
-    if not within(f"{TOPIC} mailbox", mailbox(address), 1, DAY):
+    if not count_and_allow(f"{TOPIC} mailbox", mailbox(address), 1, DAY):
         return
     queue_mails(
         key=f"{TOPIC}:{timezone.localdate():%Y-%m-%d}",
@@ -227,7 +227,7 @@ def to_be_mailed(post: Post, *, is_mailed: bool, to_members: bool, to_matching: 
         return 0
     people: list[Recipient] = []
     if is_mailed:
-        readers = willing(Announcement.NEWS, subscribers(post))
+        readers = deliverable_recipients(Announcement.NEWS, subscribers(post))
         people += not_yet_told(post.topic, readers)
         if invitation_to(post):
             people += not_yet_told(invitation_key(post), _invited_among(post, readers))

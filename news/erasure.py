@@ -10,7 +10,7 @@ from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import forget_mails
 from cluster_portal.operations.retention import Rule
-from members.privacy.tables import Excerpt, Kept, addressed, addresses
+from members.privacy.tables import Excerpt, PersonalDataTable, addressed, addresses
 from news.calls import upkeep
 from news.events import forgetting
 from news.events.registering import erase
@@ -47,7 +47,7 @@ def forget(address: str) -> int:
 
 
 TABLES = [
-    Kept(
+    PersonalDataTable(
         "registrations",
         "news.Registration",
         _("Your registrations for events"),
@@ -56,7 +56,7 @@ TABLES = [
         erase=lambda user: forgetting.forget(addresses(user), user.get_full_name()),
         effects=lambda user: forgetting.effects(addresses(user), user.get_full_name()),
     ),
-    Kept(
+    PersonalDataTable(
         "call_answers",
         "news.CallAnswer",
         _("Your answers to calls"),

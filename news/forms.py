@@ -20,7 +20,7 @@ from news.calls.checks import call_faults, is_closed_early
 from news.documents import DocumentsField, as_choice, refuse_too_many
 from news.events.checks import event_faults, stays_closed
 from news.models import Document, Post
-from news.pictures import fitting, keep_picture, put_into, refuse_missing
+from news.pictures import keep_picture, put_into, refuse_missing, resize_upload
 from news.text import refuse_foreign_pictures
 
 EVENT_FIELDS = ("is_event", "starts_at", "ends_at", "venue", "online_url", "places", "last_day", "admits_guests")
@@ -158,7 +158,7 @@ class PostForm(EditForm):
     def clean_picture(self) -> ContentFile | None:
         if not self.cleaned_data["picture"]:
             return None
-        picture = fitting(self.cleaned_data["picture"])
+        picture = resize_upload(self.cleaned_data["picture"])
         self.fields["picture"].widget.keep(self.cleaned_data["picture"].name, picture)
         return picture
 

@@ -20,7 +20,7 @@ LARGE_SIDE = 2 * SMALL_SIDE  # pixels, for screens with two in each of the page'
 QUALITY = 82  # of WebP: nobody sees a difference
 
 
-def fitting(upload: Any) -> ContentFile:
+def resize_upload(upload: Any) -> ContentFile:
     """The picture that was chosen, of at most LARGE_SIDE, under the name that it will have. Raises ValidationError in
     words.
     """
@@ -35,7 +35,7 @@ def fitting(upload: Any) -> ContentFile:
 
 
 def keep_picture(picture: ContentFile, alt_lt: str, alt_en: str) -> Picture:
-    """Store a `fitting` picture, a large one with its small copy."""
+    """Store a resized picture, a large one with its small copy."""
     kept = Picture(file=picture, alt_lt=alt_lt, alt_en=alt_en)
     picture.seek(0)
     sides: Any = get_image_dimensions(picture)

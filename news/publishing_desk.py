@@ -20,7 +20,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.editing import SeenForm, digests
-from cluster_portal.desk.admin import DeskAdmin, key_of
+from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member
@@ -187,7 +187,7 @@ def _to_page(step: str, posts: Iterable[Post]) -> HttpResponse:
 
 def _chosen(request: HttpRequest) -> PostQuerySet:
     """The posts that the URL names. A POST locks them, so that what it has checked still holds when it writes."""
-    posts = Post.objects.filter(pk__in=[key_of(Post, key) for key in request.GET.getlist("post")])
+    posts = Post.objects.filter(pk__in=[parse_pk(Post, key) for key in request.GET.getlist("post")])
     if request.method == "POST":
         list(posts.order_by("pk").select_for_update().values_list("pk"))
     if not posts:

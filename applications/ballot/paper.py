@@ -25,7 +25,7 @@ from cluster_portal.base.requests.emailed_links import (
     only_for,
     reference,
 )
-from cluster_portal.base.requests.rate_limits import within
+from cluster_portal.base.requests.rate_limits import count_and_allow
 from members.models import Member, User
 from members.permissions import founder_of, signed_in
 
@@ -74,7 +74,9 @@ class Paper:
 
     def count_step(self) -> None:
         """Raise Refused where the founder changes its mind too often: each time others are emailed."""
-        if not within("steps on a ballot", f"{self.application.ballot.pk} {self.founder.pk}", STEPS_AN_HOUR, 3600):
+        if not count_and_allow(
+            "steps on a ballot", f"{self.application.ballot.pk} {self.founder.pk}", STEPS_AN_HOUR, 3600
+        ):
             raise Refused(
                 gettext("Your organisation has changed its vote too often. Wait an hour, then cast your final vote.")
             )

@@ -18,7 +18,7 @@ from applications.desk.steps import STEPS, next_steps
 from applications.models import Application, Status
 from applications.models.revision import clarifications
 from applications.workflow import balloting
-from cluster_portal.desk.admin import DeskAdmin, key_of
+from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from cluster_portal.mail.models import OutgoingMail
 
 
@@ -87,14 +87,14 @@ class ApplicationAdmin(DeskAdmin):
             *super().get_urls(),
         ]
 
-    def found(self, request: HttpRequest, pk: str | int) -> Application:
+    def get_editable_or_404(self, request: HttpRequest, pk: str | int) -> Application:
         """With its ballot. Raises Http404."""
         queryset = (
             Application.objects.filter(submitted_at__isnull=False)
             .with_ballot()
             .select_related("applicant", "municipality", "member")
         )
-        return get_object_or_404(queryset, pk=key_of(Application, str(pk)))
+        return get_object_or_404(queryset, pk=parse_pk(Application, str(pk)))
 
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
@@ -102,7 +102,7 @@ class ApplicationAdmin(DeskAdmin):
         """Everything about one application; nothing is changed here."""
         if request.method not in ("GET", "HEAD"):
             raise PermissionDenied
-        application = self.found(request, object_id)
+        application = self.get_editable_or_404(request, object_id)
         steps = [(step, step.title_for(application)) for step in next_steps(application)]
         open_for = balloting.close_voting.refusal(application) if application.status == Status.VOTING else None
         mails = OutgoingMail.objects.filter(topic=application.topic)
@@ -125,7 +125,7 @@ class ApplicationAdmin(DeskAdmin):
 
     def tally_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """The founders' votes as they stand now: what the page asks for every few seconds while a vote is open."""
-        application = self.found(request, pk)
+        application = self.get_editable_or_404(request, pk)
         if not hasattr(application, "ballot"):
             raise Http404
         return TemplateResponse(request, "admin/applications/application/tally.html", {"application": application})

@@ -21,7 +21,7 @@ from applications.models import Application, DecisionRule, Status
 from applications.models.rule import MAJORITIES, QUORUMS
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm, digests
-from cluster_portal.base.history import editions
+from cluster_portal.base.history import revisions
 from cluster_portal.desk.admin import DeskAdmin
 from members.models import Member
 from members.permissions import signed_in
@@ -94,7 +94,7 @@ class DecisionRuleForm(EditForm):
         return cleaned
 
     def last_editor(self) -> AbstractBaseUser | None:
-        return next((edition.who for edition in editions(DecisionRule.current())), None)
+        return next((edition.who for edition in revisions(DecisionRule.current())), None)
 
 
 @admin.register(DecisionRule)

@@ -23,7 +23,7 @@ from applications.workflow.transitions import Verb
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import required
 from cluster_portal.base.uploads.attachments import CheckedFileField, checked_files, size_limit
-from cluster_portal.desk.admin import key_of
+from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Announcement, BadAddress
@@ -69,7 +69,7 @@ class ApplicationStep(Step):
         return str(len(self.happened))
 
     def why_stale(self) -> str:
-        seen = key_of(Application, self.data.get("seen", ""))
+        seen = parse_pk(Application, self.data.get("seen", ""))
         news = self.happened[seen:] if seen else []
         words = _(
             "While this page was open, the application changed: “%(what)s”. Your action was not carried out. If it"

@@ -36,7 +36,7 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed
-from cluster_portal.desk.admin import key_of
+from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.permissions import keeps_rights
 from members.models import User
 from members.permissions import signed_in
@@ -109,7 +109,7 @@ def new(request: HttpRequest) -> HttpResponse:
         # The person's own rejected, withdrawn or closed application, to start again with what it held
         closed = person.applications.filter(status__in=[Status.REJECTED, Status.WITHDRAWN, Status.CLOSED])
         closed = closed.exclude(status=Status.REJECTED, applicant_told_at=None)
-        earlier = closed.filter(pk=key_of(Application, request.GET.get("from", ""))).first()
+        earlier = closed.filter(pk=parse_pk(Application, request.GET.get("from", ""))).first()
         copied = {name: getattr(earlier, name) for name in (*Application.COPIED, "motivation")} if earlier else {}
         new = Application(applicant=person, **(copied or {"contact_email": person.email}))
         return fill_in(request, new, "code", typed_before, earlier=earlier)

@@ -16,7 +16,7 @@ from applications.workflow.admission import already_member
 from applications.workflow.joining import OF_REGISTERED, PROMPTS
 from cluster_portal.base.forms.changes import comparable, own_field
 from cluster_portal.base.forms.editing import OpenedForm
-from cluster_portal.base.requests.rate_limits import within
+from cluster_portal.base.requests.rate_limits import count_and_allow
 from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from members.models import User
@@ -163,7 +163,7 @@ class CompanyCodeForm(CodeForm):
         others = Application.objects.open().exclude(applicant=self.instance.applicant_id).filter(company_code=code)
         is_new = code not in ("", self.stored.get("company_code"))
         person = str(self.instance.applicant_id)
-        return is_new and others.exists() and within("known codes", person, TOLD_A_DAY, 24 * 3600)
+        return is_new and others.exists() and count_and_allow("known codes", person, TOLD_A_DAY, 24 * 3600)
 
     def way_on(self, code: str) -> tuple[str, Any]:
         signed = signing.Signer(salt=ACCESS_SALT).sign(code)

@@ -30,7 +30,7 @@ from applications.workflow.admission import already_member, member_to_be
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed
-from cluster_portal.base.requests.rate_limits import within
+from cluster_portal.base.requests.rate_limits import count_and_allow
 from cluster_portal.mail.models import LETTER, OutgoingMail
 from members.directory import member_page
 from members.models import User
@@ -52,7 +52,7 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
     person = signed_in(request)
     form = QuestionForm(request.POST if request.method == "POST" else unsent.typed(request))
     if request.method == "POST" and form.is_valid():
-        if within("questions", str(person.pk), A_DAY, 24 * 3600):
+        if count_and_allow("questions", str(person.pk), A_DAY, 24 * 3600):
             with transaction.atomic():
                 question = form.cleaned_data["question"]
                 once = sha256(question.encode()).hexdigest()[:20]  # however often it is sent

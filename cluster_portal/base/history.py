@@ -11,11 +11,11 @@ from cluster_portal.base.forms.changes import Change, changes, values
 
 HISTORY_SHOWN = 50
 KNOWN = "known"  # the label of a first row for a record that was there before its history began
-Besides = dict[datetime, tuple[Any, Change]]
+ExtraChanges = dict[datetime, tuple[Any, Change]]
 
 
 @dataclass(frozen=True)
-class Edition:
+class Revision:
     """One line of a record's history; `who` (a user) is None for what was done outside the portal's pages."""
 
     at: datetime
@@ -24,7 +24,7 @@ class Edition:
     changes: list[Change]
 
 
-def editions(record: Any, besides: Besides | None = None) -> list[Edition]:
+def revisions(record: Any, besides: ExtraChanges | None = None) -> list[Revision]:
     """The record's history, the newest first, at most HISTORY_SHOWN lines of it.
 
     `besides`: changes of which its own rows do not tell, by their moments, each with a history row that tells who made
@@ -43,8 +43,8 @@ def editions(record: Any, besides: Besides | None = None) -> list[Edition]:
         changed = changes(type(record), values(before, names), values(row, names)) if before else []
         if row.pgh_created_at in besides:  # both were saved in one transaction
             changed.append(besides.pop(row.pgh_created_at)[1])
-        lines.append(Edition(row.pgh_created_at, people.get(user_key(row)), before is None, changed))
-    lines += [Edition(at, people.get(user_key(row)), False, [change]) for at, (row, change) in besides.items()]
+        lines.append(Revision(row.pgh_created_at, people.get(user_key(row)), before is None, changed))
+    lines += [Revision(at, people.get(user_key(row)), False, [change]) for at, (row, change) in besides.items()]
     return sorted(lines, key=attrgetter("at"), reverse=True)[:HISTORY_SHOWN]
 
 

@@ -22,7 +22,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm, RecordRows, model_fields
-from cluster_portal.base.history import Edition, editions, kept_fields
+from cluster_portal.base.history import Revision, kept_fields, revisions
 from cluster_portal.base.required import required
 from cluster_portal.desk.filters import filter_of
 from cluster_portal.desk.models import Note, SavedFilter
@@ -31,7 +31,7 @@ from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview, TakesSteps
 
 
-def key_of(model: type[models.Model], text: str) -> Any:
+def parse_pk(model: type[models.Model], text: str) -> Any:
     """The text as a key of a record; None for what is none."""
     try:
         return required(model._meta.pk).clean(text, None)
@@ -49,7 +49,7 @@ class RecordSelect(AutocompleteSelect):
             page: Any = self.admin_site.get_model_admin(type(self.chosen))
             return [(None, [self.create_option(name, value[0], page.label(self.chosen), True, 0)], 0)]
         model = self.field.remote_field.model
-        return super().optgroups(name, [key for key in value if key_of(model, key) is not None], attr)
+        return super().optgroups(name, [key for key in value if parse_pk(model, key) is not None], attr)
 
 
 class StaffOnly:
@@ -122,7 +122,7 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Django's, which fails when it looks for a record by a key that cannot be one."""
-        if any(key_of(self.model, key) is None for key in request.POST.getlist(ACTION_CHECKBOX_NAME)):
+        if any(parse_pk(self.model, key) is None for key in request.POST.getlist(ACTION_CHECKBOX_NAME)):
             nothing = _("Items must be selected in order to perform actions on them. No items have been changed.")
             self.message_user(request, nothing, messages.WARNING)
             return redirect(request.get_full_path())
@@ -173,9 +173,9 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
     def get_action_choices(self, request: HttpRequest, default_choices: Any = None) -> list[tuple[str, str]]:
         return super().get_action_choices(request, [("", gettext("Choose an action"))])
 
-    def history_of(self, record: Any) -> list[Edition]:
+    def history_of(self, record: Any) -> list[Revision]:
         """What its page tells of its changes."""
-        return editions(record) if hasattr(record, "events") else []
+        return revisions(record) if hasattr(record, "events") else []
 
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
@@ -261,7 +261,7 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
 
     def preview_typed(self, request: HttpRequest, object_id: str | None) -> HttpResponse:
         """Where the button `_preview` was pressed: what the form says is shown and not saved, or why it cannot be."""
-        record = self.found(request, unquote(object_id)) if object_id else None
+        record = self.get_editable_or_404(request, unquote(object_id)) if object_id else None
         fields = flatten_fieldsets(self.get_fieldsets(request, record))
         form = self.get_form(request, record, change=bool(record), fields=fields)(
             request.POST, request.FILES, instance=record
@@ -286,7 +286,7 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
 
         Within the transaction of the request (see `CoordinatorSite.admin_view`).
         """
-        key = key_of(self.model, unquote(object_id)) if object_id else None
+        key = parse_pk(self.model, unquote(object_id)) if object_id else None
         if key is not None:  # Django answers for what is no key
             list(self.model._default_manager.select_for_update().filter(pk=key).values_list("pk"))
 
@@ -312,7 +312,7 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         """A page of the desk beside Django's own."""
         return self.admin_site.show(request, template, title, **{"opts": self.opts, **context})
 
-    def found(self, request: HttpRequest, pk: int | str) -> Any:
+    def get_editable_or_404(self, request: HttpRequest, pk: int | str) -> Any:
         """The record that a step is about. Raises Http404, and PermissionDenied for who may not change it."""
         record = self.get_object(request, str(pk))
         if record is None:

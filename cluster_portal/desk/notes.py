@@ -216,7 +216,7 @@ class TaskAdmin(AboutAdmin):
     def done_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Mark the task as done; of two who do it the second is told of the first."""
         self.lock(str(pk))
-        task = self.found(request, pk)
+        task = self.get_editable_or_404(request, pk)
         if task.done_at:
             messages.warning(request, gettext("The task was done already, by %(person)s.") % {"person": task.done_by})
         else:

@@ -112,7 +112,7 @@ class CoordinatorSite(admin.AdminSite):
             "version": __version__,
         }
 
-    def seen(self, sources: Iterable[Source], request: HttpRequest) -> list[Source]:
+    def visible_sources(self, sources: Iterable[Source], request: HttpRequest) -> list[Source]:
         """The sources whose records have a page that the person may see."""
         pages = [page.opts for page in self._registry.values() if page.has_view_permission(request)]
         names = tuple(f"admin:{page.app_label}_{page.model_name}_" for page in pages)
@@ -137,8 +137,8 @@ class CoordinatorSite(admin.AdminSite):
             "admin/desk.html",
             _("To do"),
             checklist=start_page.checklist(request.user),
-            groups=start_page.waiting_for(request.user, self.seen(start_page.WAITING, request)),
-            dates=start_page.dates_to_come(request.user, self.seen(start_page.DATES, request)),
+            groups=start_page.waiting_for(request.user, self.visible_sources(start_page.WAITING, request)),
+            dates=start_page.dates_to_come(request.user, self.visible_sources(start_page.DATES, request)),
             parts=[(part.template, part.content()) for part in start_page.PARTS if works_on(request.user, part.area)],
             snoozed=Snooze.objects.filter(person=request.user.pk, until__gt=localdate()).count(),
             in_a_week=localdate() + timedelta(days=7),
@@ -156,7 +156,7 @@ class CoordinatorSite(admin.AdminSite):
     def search(self, request: HttpRequest) -> TemplateResponse:
         """Whatever has the typed words, of all apps."""
         words = clean_line(request.GET.get("q", ""))[:QUERY_LENGTH]
-        found = search(words, self.seen(SEARCHED, request))
+        found = search(words, self.visible_sources(SEARCHED, request))
         return self.show(request, "admin/search.html", _("Search the desk"), searched_for=words, groups=found)
 
     def log(self, request: HttpRequest) -> TemplateResponse:

@@ -108,7 +108,7 @@ class TakesSteps:
         sent = [request.POST, step.read(request.FILES)] if is_sent else []
         if is_sent:
             self.lock(str(pk))
-        record = self.found(request, pk)
+        record = self.get_editable_or_404(request, pk)
         back = Subject(self.model, pk).address
         given = {name: value for name, value in request.GET.items() if name in step.from_address}
         form = step(*sent, record=record, initial=given)

@@ -66,7 +66,7 @@ def claim(urgent: bool | None = None) -> OutgoingMail | None:
         claimed = OutgoingMail.objects.select_related("content").filter(status=Status.SENDING, claim=mine)
         return (claimed.first() if again else None) or take(mine, urgent)
 
-    return persist(work)
+    return retry_on_disconnect(work)
 
 
 @transaction.atomic
@@ -82,7 +82,7 @@ def take(mine: UUID, urgent: bool | None) -> OutgoingMail | None:
     return mail
 
 
-def persist(work: Callable[[bool], Result]) -> Result:
+def retry_on_disconnect(work: Callable[[bool], Result]) -> Result:
     """Do `work(again)` and return its result. When the connection to the database breaks, reconnect and do it again
     (`again` is True then: the first time may have been committed), for up to `RECONNECT` seconds.
     """

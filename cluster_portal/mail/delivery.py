@@ -27,7 +27,7 @@ from django.db.models.functions import Now
 from cluster_portal.identity.current import identity, read_once
 from cluster_portal.mail import stoppage
 from cluster_portal.mail.backend import EmailBackend
-from cluster_portal.mail.claims import claim, due, mark_abandoned, persist
+from cluster_portal.mail.claims import claim, due, mark_abandoned, retry_on_disconnect
 from cluster_portal.mail.conversation import LOOK, About, NotTaken, Refusal, Unknown, close, converse, reason
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.outbox import closed_addresses
@@ -185,7 +185,7 @@ class DeliveryRun:
         """Whether the server takes no mail of ours, whichever it is."""
         if attempt.refused is not About.MAIL:
             return attempt.refused is About.SESSION
-        is_stopped = persist(lambda _again: Stoppage.objects.exists())
+        is_stopped = retry_on_disconnect(lambda _again: Stoppage.objects.exists())
         return len(self.doubted) >= (1 if is_stopped else DOUBTS)
 
     def stop(self, answer: str, refused: OutgoingMail | None = None) -> None:
@@ -201,7 +201,7 @@ class DeliveryRun:
 
     def record(self, attempt: Attempt) -> None:
         """Write down what became of an email, however often the database goes away meanwhile."""
-        persist(lambda _again: self.write_down(attempt))
+        retry_on_disconnect(lambda _again: self.write_down(attempt))
 
     @transaction.atomic
     def write_down(self, attempt: Attempt) -> None:
@@ -230,7 +230,9 @@ class DeliveryRun:
 
 def _is_overtaken(mail: OutgoingMail) -> bool:
     """It may have been sent again just as a later one left, or been deferred by a version that kept no order."""
-    return bool(mail.series) and persist(lambda _again: OutgoingMail.objects.filter(pk=mail.pk).overtaken().exists())
+    return bool(mail.series) and retry_on_disconnect(
+        lambda _again: OutgoingMail.objects.filter(pk=mail.pk).overtaken().exists()
+    )
 
 
 def _is_wiped(attempt: Attempt) -> bool:

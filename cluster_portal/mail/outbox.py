@@ -72,7 +72,7 @@ def closed_addresses() -> set[str]:
     return {address for (address,) in accounts.union(others)}
 
 
-def willing(announcement: str, recipients: Iterable[Recipient]) -> list[Recipient]:
+def deliverable_recipients(announcement: str, recipients: Iterable[Recipient]) -> list[Recipient]:
     """Who of the recipients gets such an announcement, once each: not those who chose so, and no closed account. Other
     mail ("") all the rest get.
     """
@@ -119,7 +119,7 @@ def queue_mails(
     """
     described = replace(KINDS[template], announcement=announcement or KINDS[template].announcement)
     now = timezone.now()
-    addressed = willing("" if is_asked_for else described.announcement, recipients)
+    addressed = deliverable_recipients("" if is_asked_for else described.announcement, recipients)
     if not addressed:
         return
     with read_once():
@@ -195,7 +195,9 @@ class MailPreview:
         **_for_the_outbox: Any,
     ) -> None:
         kind = KINDS[template]
-        addressed = [to for to in willing(kind.announcement, recipients) if to.email.lower() not in self.addresses]
+        addressed = [
+            to for to in deliverable_recipients(kind.announcement, recipients) if to.email.lower() not in self.addresses
+        ]
         self.addresses |= {to.email.lower() for to in addressed}
         self.letters += composed(kind, addressed, context, words)
 

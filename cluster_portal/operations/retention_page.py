@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.base.history import editions
+from cluster_portal.base.history import revisions
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.operations.models import RetentionPeriod
 from cluster_portal.operations.retention import RULES, Rule, last_runs, periods
@@ -44,7 +44,7 @@ class PeriodForm(EditForm):
         return self.rule.name if field_name == "days" else f"{self.rule.name}-{field_name}"
 
     def last_editor(self) -> Any:
-        return next((edition.who for edition in editions(self.instance)), None)
+        return next((edition.who for edition in revisions(self.instance)), None)
 
 
 def may_see(request: HttpRequest) -> bool:

@@ -20,7 +20,7 @@ from django.utils import timezone
 from django.utils.crypto import constant_time_compare, get_random_string, salted_hmac
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.requests.rate_limits import client, forget, within
+from cluster_portal.base.requests.rate_limits import client, count_and_allow, forget
 from members.accounts.log_ins import record
 from members.models import LogIn, User
 
@@ -48,7 +48,9 @@ def count_try(request: HttpRequest, means: str, address: str) -> None:
     user = owner(address)
     if may_try(request, means, str(user.pk) if user else address.lower(), known_device(request, user)):
         return
-    if user and within("told", f"{user.pk} {client(request)}", 1, 3600):  # or whoever goes on trying fills the record
+    if user and count_and_allow(
+        "told", f"{user.pk} {client(request)}", 1, 3600
+    ):  # or whoever goes on trying fills the record
         record(request, user, means, LogIn.Refusal.TOO_MANY)
     raise ValidationError(
         _(
@@ -62,14 +64,16 @@ def count_try(request: HttpRequest, means: str, address: str) -> None:
 def may_try(request: HttpRequest, means: str, account: str, device: str) -> bool:
     """Whether this try, which is counted, is one of those that are allowed."""
     one = device or client(request)
-    if not (within("tries", one, TRIES_A_MINUTE, 60) and within(means, f"{account} {one}", TRIES, SECONDS)):
+    if not (
+        count_and_allow("tries", one, TRIES_A_MINUTE, 60) and count_and_allow(means, f"{account} {one}", TRIES, SECONDS)
+    ):
         return False
     if device:
         return True
     refused = LogIn.objects.filter(client=one, at__gt=timezone.now() - timedelta(seconds=SECONDS)).exclude(refusal="")
     return refused[:REFUSED_MAX].count() < REFUSED_MAX and (
-        within(f"{means}, all", account, TRIES_OF_ALL, SECONDS)
-        or within(f"{means}, one", f"{account} {one}", 1, SECONDS)
+        count_and_allow(f"{means}, all", account, TRIES_OF_ALL, SECONDS)
+        or count_and_allow(f"{means}, one", f"{account} {one}", 1, SECONDS)
     )
 
 

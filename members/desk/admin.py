@@ -23,9 +23,9 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.history import Edition
+from cluster_portal.base.history import Revision
 from cluster_portal.country.lt.search import array, query_words, searched
-from cluster_portal.desk.admin import DeskAdmin, key_of
+from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from members.desk import merging
 from members.desk.certificates import CertificateSteps
 from members.desk.entering import EntryForm
@@ -50,7 +50,7 @@ from members.files.downloads import DownloadForm, chosen_filters
 from members.mailings import new_mailing
 from members.models import Member, MemberInvitation, Representative, Transfer
 from members.organisation.forms import MemberForm
-from members.organisation.history import editions
+from members.organisation.history import revisions
 from members.organisation.logo import scale_logo
 from members.people.access_list import everybody_with_access, losses_on_removal, why_without_access
 from members.people.access_pages import revoke
@@ -185,7 +185,7 @@ class MemberAdmin(CertificateSteps):
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Member | None:
         """A record that was entered by mistake keeps its page, to which the log leads."""
         found = super().get_object(request, object_id, from_field)
-        return found or Member.with_mistakes.filter(pk=key_of(Member, object_id)).first()
+        return found or Member.with_mistakes.filter(pk=parse_pk(Member, object_id)).first()
 
     def get_search_results(self, request: HttpRequest, queryset: Any, search_term: str) -> tuple[Any, bool]:
         """As the directory searches, former members too; and by any part of a name, or of the contact person's name or
@@ -234,7 +234,7 @@ class MemberAdmin(CertificateSteps):
         """POST invites the contact person of one member, or of those that have no main representative; a GET (after a
         log-in) does nothing.
         """
-        key = key_of(Member, request.POST.get("member", ""))
+        key = parse_pk(Member, request.POST.get("member", ""))
         if request.method == "POST":
             members = unrepresented().filter(pk=key) if key else unrepresented()
             count = invite_contacts(members, signed_in(request))
@@ -293,8 +293,8 @@ class MemberAdmin(CertificateSteps):
             done = contact_replaced(form.instance, form.initial["contact_email"], form.initial["contact_name"])
             tell_consequences(request, done)
 
-    def history_of(self, record: Member) -> list[Edition]:
-        return editions(record)
+    def history_of(self, record: Member) -> list[Revision]:
+        return revisions(record)
 
     def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
         if kind not in STEPS:
@@ -313,8 +313,8 @@ class MemberAdmin(CertificateSteps):
         """Asks which record is the same organisation's; the step then makes one of the two."""
         if request.method == "POST":
             self.lock(str(pk))
-        member = self.found(request, pk)
-        key = key_of(Member, request.GET.get("other", ""))
+        member = self.get_editable_or_404(request, pk)
+        key = parse_pk(Member, request.GET.get("other", ""))
         other = Member.objects.unmerged().exclude(pk=pk).filter(pk=key).first() if key else None
         if other is None:
             typed = request.GET.get("q", "")

@@ -68,7 +68,7 @@ class AreaAdmin(DeskAdmin):
         self, request: HttpRequest, object_id: str, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
         """GET says what removing does, or why it cannot be done; POST removes."""
-        area = self.found(request, unquote(object_id))
+        area = self.get_editable_or_404(request, unquote(object_id))
         uses = []
         relations: list[Any] = [relation for relation in Area._meta.related_objects if relation.many_to_many]
         for relation in relations:  # by which records of any app have areas

@@ -209,7 +209,7 @@ class UserAdmin(DeskAdmin):
         """
         if not works_on(request.user, *DeskArea.values):
             raise PermissionDenied
-        person = self.found(request, pk)
+        person = self.get_editable_or_404(request, pk)
         with translation.override(person.language):
             file = data_of(person)
         self.log_done(request, person, gettext_noop("Downloaded what the portal keeps of the person."))
@@ -221,7 +221,7 @@ class UserAdmin(DeskAdmin):
         if erased and erased.is_erased:
             messages.info(request, " ".join(obstacles(erased)))
             return redirect("admin:members_user_change", pk)
-        person = self.found(request, pk)
+        person = self.get_editable_or_404(request, pk)
         is_sent = request.method == "POST"
         asked = open_request(person, lock=is_sent)
         form = ErasureForm(request.POST if is_sent else None, asked=asked)
@@ -245,7 +245,7 @@ class UserAdmin(DeskAdmin):
         """
         if not request.user.is_superuser:
             raise PermissionDenied
-        person, asked_by = self.found(request, pk), signed_in(request)
+        person, asked_by = self.get_editable_or_404(request, pk), signed_in(request)
         obstacles = lost_factor.obstacles(person, asked_by)
         if request.method == "POST" and not obstacles:
             token = lost_factor.token_for(person, asked_by)
@@ -278,7 +278,7 @@ class UserAdmin(DeskAdmin):
             raise PermissionDenied
         if request.method == "POST":
             self.lock(str(pk))
-        person = self.found(request, pk)
+        person = self.get_editable_or_404(request, pk)
         why = ""
         if person.is_superuser == gives:
             why = gettext("Nothing was changed: this is already set.")

@@ -25,11 +25,11 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed
 from cluster_portal.base.requests.middleware import LogInMiddleware
-from cluster_portal.base.requests.rate_limits import client, hashed, within
+from cluster_portal.base.requests.rate_limits import client, count_and_allow, hashed
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.search import searched
 from cluster_portal.mail.models import BadAddress
-from cluster_portal.mail.outbox import Recipient, willing
+from cluster_portal.mail.outbox import Recipient, deliverable_recipients
 from members import emails
 from members.directory.tags import shown_tags
 from members.models import Member, ReceivedMessage, Representative, User
@@ -162,7 +162,7 @@ def is_confirmed(request: HttpRequest, form: MessageForm) -> bool:
     code = cache.get(key)
     is_asked_again = "resend" in form.data
     if code is None or is_asked_again:
-        if not within("codes", address, BY_PERSON, DAY) or not within(
+        if not count_and_allow("codes", address, BY_PERSON, DAY) or not count_and_allow(
             "codes of client", client(request), BY_NEWCOMERS_OF_CLIENT, DAY
         ):
             form.add_error(None, TOO_MANY)
@@ -177,7 +177,7 @@ def is_confirmed(request: HttpRequest, form: MessageForm) -> bool:
     entered = form.data["code"].strip()
     if not entered:
         form.add_error("code", _("Enter the code."))
-    elif not within("tries of a code", key, TRIES, CODE_SECONDS):
+    elif not count_and_allow("tries of a code", key, TRIES, CODE_SECONDS):
         form.add_error("code", _("Too many wrong codes. Your text is kept here: try again in an hour."))
     elif not compare_user_code(actual=entered, expected=code):
         form.add_error("code", _("This is not the code that we sent. Enter the code from the latest email."))
@@ -217,7 +217,7 @@ def recipients(member: Member) -> list[Recipient]:
         address = ""
     return (
         emails.to_people(reachable.filter(pk__in=keepers.values("user")))
-        or willing("", [Recipient(address, settings.LANGUAGE_CODE)] if address else [])
+        or deliverable_recipients("", [Recipient(address, settings.LANGUAGE_CODE)] if address else [])
         or emails.to_people(reachable.filter(pk__in=member.representatives.values("user")))
     )
 
@@ -246,11 +246,11 @@ def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
         return True
     is_new = not acts and (author.pk is None or author.date_joined > timezone.now() - NEW)
     # The author's own limit comes first, so that nobody uses up the member's by what is refused.
-    if not within("messages", author.email, BY_PERSON, DAY) or (
-        is_new and not within("messages of newcomers", client(request), BY_NEWCOMERS_OF_CLIENT, DAY)
+    if not count_and_allow("messages", author.email, BY_PERSON, DAY) or (
+        is_new and not count_and_allow("messages of newcomers", client(request), BY_NEWCOMERS_OF_CLIENT, DAY)
     ):
         form.add_error(None, TOO_MANY)
-    elif not within("messages to a member", f"{member.pk} {acts}", TO_MEMBER, DAY):
+    elif not count_and_allow("messages to a member", f"{member.pk} {acts}", TO_MEMBER, DAY):
         words = _(
             "This organisation has received many messages today. Your text is kept here: copy it and try again"
             " tomorrow."

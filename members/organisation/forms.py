@@ -19,7 +19,7 @@ from members import emails
 from members.models import Member, MembershipStep, RecordChange, User
 from members.models.organisation import TAG_LENGTH
 from members.models.tags import join_tags, split_tags
-from members.organisation.history import editions
+from members.organisation.history import revisions
 from members.organisation.logo import LogoField
 
 TAGS_MAX = 12
@@ -117,7 +117,7 @@ class MemberForm(EditForm):
         return day
 
     def last_editor(self) -> AbstractBaseUser | None:
-        return next((edition.who for edition in editions(self.instance)), None)
+        return next((edition.who for edition in revisions(self.instance)), None)
 
 
 class ProfileForm(MemberForm):

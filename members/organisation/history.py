@@ -5,15 +5,15 @@ from operator import attrgetter
 
 from cluster_portal.base import history
 from cluster_portal.base.forms.changes import Change
-from cluster_portal.base.history import Besides, Edition
+from cluster_portal.base.history import ExtraChanges, Revision
 from members.models import Member, MemberAreaEvent
 
 
-def editions(member: Member) -> list[Edition]:
-    """That of its record and that of its areas of activity together, the newest first (see `history.editions`)."""
+def revisions(member: Member) -> list[Revision]:
+    """That of its record and that of its areas of activity together, the newest first (see `history.revisions`)."""
     rows = MemberAreaEvent.objects.filter(member=member).select_related("pgh_context").order_by("-pgh_id")
     after = set(member.areas.values_list("pk", flat=True))
-    found: Besides = {}
+    found: ExtraChanges = {}
     for at, group in groupby(rows, attrgetter("pgh_created_at")):
         of_moment = list(group)
         before = after.copy()
@@ -22,4 +22,4 @@ def editions(member: Member) -> list[Edition]:
         if before != after:
             found[at] = (of_moment[0], Change(Member._meta.get_field("areas"), sorted(before), sorted(after)))
         after = before
-    return history.editions(member, found)
+    return history.revisions(member, found)

@@ -33,7 +33,7 @@ from members.models.tags import tag_key
 from members.organisation import missing
 from members.organisation.confirming import confirm
 from members.organisation.forms import ProfileForm, RecordForm
-from members.organisation.history import editions
+from members.organisation.history import revisions
 from members.organisation.logo import scale_logo
 from members.permissions import founder_of, is_owner, keeps_organisation, keeps_ownership, organisations_of, signed_in
 
@@ -212,7 +212,7 @@ def organisation_history(request: HttpRequest, member: Member) -> HttpResponse:
     answered = member.recordchanges.exclude(outcome=RecordChange.Outcome.WAITING).select_related(
         "asked_by", "decided_by"
     )
-    context = {"member": member, "editions": editions(member), "answered": answered[:20], "steps": member.steps.all()}
+    context = {"member": member, "editions": revisions(member), "answered": answered[:20], "steps": member.steps.all()}
     return render(request, "members/organisation_history.html", context)
 
 

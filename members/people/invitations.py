@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.requests.rate_limits import within
+from cluster_portal.base.requests.rate_limits import count_and_allow
 from cluster_portal.base.text.cleaning import ascii_address, mailbox
 from cluster_portal.desk.permissions import keeps_rights, works_on
 from cluster_portal.mail.models import OutgoingMail
@@ -197,7 +197,9 @@ def ask(request: AccessRequest) -> AccessRequest:
         raise ValidationError(
             _("You can ask for access up to %(count)d times a day. Try again tomorrow.") % {"count": ASKED_A_DAY}
         )
-    if not within("asking for access", f"{request._meta.label} {request.organisation.pk}", ASKING_ONE_A_DAY, 24 * 3600):
+    if not count_and_allow(
+        "asking for access", f"{request._meta.label} {request.organisation.pk}", ASKING_ONE_A_DAY, 24 * 3600
+    ):
         raise ValidationError(
             _("Too many people have asked for access to this organisation today. Try again tomorrow.")
         )

@@ -52,7 +52,7 @@ class Excerpt:
 
 
 @dataclass(frozen=True)
-class Kept(Excerpt):
+class PersonalDataTable(Excerpt):
     """What one table says of a person. Erasing the person deletes these rows, unless `erase` does something else, or
     `stays` says why they are left. `effects` gives sentences for the preview of erasing.
     """
@@ -145,7 +145,7 @@ RECORD = "The cluster must be able to show who decided; the name is gone with th
 # In the order of the download. They are erased from the last to the first, so that the account and its addresses are
 # there until the end.
 TABLES = [
-    Kept(
+    PersonalDataTable(
         "account",
         "members.User",
         _("Account"),
@@ -153,30 +153,32 @@ TABLES = [
         "pk",
         erase=close_account,
     ),
-    Kept("addresses", "account.EmailAddress", _("Email addresses"), "email verified primary"),
-    Kept("second_factors", "mfa.Authenticator", _("Two-factor authentication"), "type created_at last_used_at"),
-    Kept(
+    PersonalDataTable("addresses", "account.EmailAddress", _("Email addresses"), "email verified primary"),
+    PersonalDataTable(
+        "second_factors", "mfa.Authenticator", _("Two-factor authentication"), "type created_at last_used_at"
+    ),
+    PersonalDataTable(
         "sessions",
         "usersessions.UserSession",
         _("Where you are logged in"),
         "created_at last_seen_at ip user_agent",
         erase=forget_sessions,
     ),
-    Kept("log_ins", "members.LogIn", _("Log-ins"), "at client browser means second_factor refusal"),
-    Kept(
+    PersonalDataTable("log_ins", "members.LogIn", _("Log-ins"), "at client browser means second_factor refusal"),
+    PersonalDataTable(
         "account_changes",
         "members.AccountChange",
         _("Changes to how you log in"),
         "changed_at what old_address stopped_at",
     ),
-    Kept(
+    PersonalDataTable(
         "erasure_requests",
         "members.ErasureRequest",
         _("Your requests to erase your data"),
         "asked_at due_on ended_at outcome",
         stays="The cluster must be able to show that it did what was asked.",
     ),
-    Kept(
+    PersonalDataTable(
         "rights",
         "members.UserEvent",
         _("Your rights in the portal"),
@@ -184,36 +186,36 @@ TABLES = [
         "pgh_obj",
         stays=BY_NUMBER,
     ),
-    Kept("roles", "members.Representative", _("Your roles"), "member__name role votes_from"),
-    Kept(
+    PersonalDataTable("roles", "members.Representative", _("Your roles"), "member__name role votes_from"),
+    PersonalDataTable(
         "role_history",
         "members.RepresentativeEvent",
         _("History of your roles"),
         "pgh_created_at pgh_label member__name role",
         stays=RECORD,
     ),
-    Kept(
+    PersonalDataTable(
         "voting_right_history",
         "members.VoterEvent",
         _("History of your right to vote"),
         "pgh_created_at pgh_label member__name votes_from",
         stays=RECORD,
     ),
-    Kept(
+    PersonalDataTable(
         "invitations",
         "members.MemberInvitation",
         _("Invitations to act for members"),
         "invited_at organisation__name role email accepted_at revoked_at",
         invited,
     ),
-    Kept(
+    PersonalDataTable(
         "access_requests",
         "members.MemberAccessRequest",
         _("Your requests for access to members"),
         "asked_at asked_for message answered_at role",
         "person",
     ),
-    Kept(
+    PersonalDataTable(
         "contact_of_members",
         "members.Member",
         _("Members whose contact person you are"),
@@ -222,7 +224,7 @@ TABLES = [
         erase=clear_contact,
         effects=_contact_effects,
     ),
-    Kept(
+    PersonalDataTable(
         "emails",
         "mail.OutgoingMail",
         _("Emails to you"),
@@ -238,7 +240,7 @@ TABLES = [
         },
         erase=forget_mails,
     ),
-    Kept(
+    PersonalDataTable(
         "answers_to",
         "mail.Content",
         _("Emails to others whose answers go to you"),
@@ -246,23 +248,25 @@ TABLES = [
         addressed("reply_to"),
         erase=lambda user: Content.objects.filter(addressed("reply_to")(user)).update(reply_to=""),
     ),
-    Kept(
+    PersonalDataTable(
         "announcements",
         "mail.Subscription",
         _("Announcements"),
         "address announcement wanted changed_at",
         addressed("address"),
     ),
-    Kept(
+    PersonalDataTable(
         "bad_addresses",
         "mail.BadAddress",
         _("Addresses that do not accept email"),
         "address answer since",
         addressed("address"),
     ),
-    Kept("notes", "desk.Note", _("The coordinator’s notes about you"), "created_at day kind text", about),
-    Kept("tasks", "desk.Task", _("The coordinator’s tasks about you"), "created_at due_on text done_at", about),
-    Kept(
+    PersonalDataTable("notes", "desk.Note", _("The coordinator’s notes about you"), "created_at day kind text", about),
+    PersonalDataTable(
+        "tasks", "desk.Task", _("The coordinator’s tasks about you"), "created_at due_on text done_at", about
+    ),
+    PersonalDataTable(
         "log_of_you",
         "admin.LogEntry",
         _("What was done with your account at the desk"),
@@ -270,7 +274,7 @@ TABLES = [
         about,
         erase=erase_from_log,
     ),
-    Kept(
+    PersonalDataTable(
         "changes",
         "pghistory.Context",
         _("What you saved in the portal"),
@@ -279,7 +283,7 @@ TABLES = [
         {"page": KT("metadata__url")},
         stays=BY_NUMBER,
     ),
-    Kept(
+    PersonalDataTable(
         "invitations_sent",
         "members.MemberInvitation",
         _("Invitations that you sent or revoked"),
@@ -287,7 +291,7 @@ TABLES = [
         "invited_by revoked_by",
         stays=BY_NUMBER,
     ),
-    Kept(
+    PersonalDataTable(
         "access_answers",
         "members.MemberAccessRequest",
         _("Requests for access that you answered"),
@@ -295,7 +299,7 @@ TABLES = [
         "answered_by",
         stays=BY_NUMBER,
     ),
-    Kept(
+    PersonalDataTable(
         "record_changes",
         "members.RecordChange",
         _("Changes of a member’s record that you asked for or answered"),
@@ -303,7 +307,7 @@ TABLES = [
         "asked_by decided_by",
         stays=RECORD,
     ),
-    Kept(
+    PersonalDataTable(
         "departures",
         "members.Departure",
         _("Announcements that a member leaves, made or answered by you"),
@@ -311,7 +315,7 @@ TABLES = [
         "asked_by confirmed_by decided_by",
         stays=RECORD,
     ),
-    Kept(
+    PersonalDataTable(
         "yearly_confirmations",
         "members.YearlyConfirmation",
         _("Members’ data that you confirmed"),
@@ -320,9 +324,13 @@ TABLES = [
         stays=RECORD,
     ),
     # Of those who work at the desk
-    Kept("done_at_desk", "admin.LogEntry", _("What you did at the desk"), "action_time action_flag", stays=BY_NUMBER),
-    Kept("notes_written", "desk.Note", _("Notes that you wrote"), "created_at kind", "author", stays=BY_NUMBER),
-    Kept(
+    PersonalDataTable(
+        "done_at_desk", "admin.LogEntry", _("What you did at the desk"), "action_time action_flag", stays=BY_NUMBER
+    ),
+    PersonalDataTable(
+        "notes_written", "desk.Note", _("Notes that you wrote"), "created_at kind", "author", stays=BY_NUMBER
+    ),
+    PersonalDataTable(
         "tasks_given",
         "desk.Task",
         _("Tasks that you were given or did"),
@@ -330,8 +338,8 @@ TABLES = [
         "assignee done_by",
         stays=BY_NUMBER,
     ),
-    Kept("snoozed", "desk.Snooze", _("What you put off at the desk"), "snoozed_at source until", "person"),
-    Kept(
+    PersonalDataTable("snoozed", "desk.Snooze", _("What you put off at the desk"), "snoozed_at source until", "person"),
+    PersonalDataTable(
         "saved_filters",
         "desk.SavedFilter",
         _("Lists that you saved"),
@@ -339,8 +347,10 @@ TABLES = [
         "saved_by",
         erase=lambda user: SavedFilter.objects.filter(saved_by=user).update(saved_by=None),
     ),
-    Kept("uploads", "members.Upload", _("Files with members to import"), "changed_at name state", "person"),
-    Kept(
+    PersonalDataTable(
+        "uploads", "members.Upload", _("Files with members to import"), "changed_at name state", "person"
+    ),
+    PersonalDataTable(
         "transfers",
         "members.Transfer",
         _("Your imports and downloads of members"),
@@ -348,7 +358,7 @@ TABLES = [
         "person",
         stays=RECORD,
     ),
-    Kept(
+    PersonalDataTable(
         "certificates",
         "members.Certificate",
         _("Certificates that you issued or revoked"),
@@ -356,7 +366,7 @@ TABLES = [
         "issued_by revoked_by",
         stays=RECORD,
     ),
-    Kept(
+    PersonalDataTable(
         "mailings",
         "members.Mailing",
         _("Emails to members that you wrote or sent"),
@@ -364,7 +374,7 @@ TABLES = [
         "author sent_by",
         stays=BY_NUMBER,
     ),
-    Kept(
+    PersonalDataTable(
         "membership_steps",
         "members.MembershipStep",
         _("Steps of memberships that you took"),
@@ -372,7 +382,7 @@ TABLES = [
         "by",
         stays=RECORD,
     ),
-    Kept(
+    PersonalDataTable(
         "wordings",
         "mail.Wording",
         _("Texts of emails that you changed"),

@@ -92,7 +92,7 @@ class CallPages(DeskAdmin):
         ]
 
     def answers_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        post = self.found(request, pk)
+        post = self.get_editable_or_404(request, pk)
         if not post.is_call:
             raise Http404
         name = pgettext("file name", "answers") + f"-{post.slug}.xlsx"

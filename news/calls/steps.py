@@ -6,7 +6,7 @@ from django import forms
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.desk.admin import key_of
+from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.models import Announcement
@@ -123,7 +123,7 @@ class RemoveAnswer(Step):
     from_address = ("who",)
 
     def answer(self) -> CallAnswer:
-        found = self.record.answers.filter(pk=key_of(CallAnswer, self.initial.get("who", ""))).first()
+        found = self.record.answers.filter(pk=parse_pk(CallAnswer, self.initial.get("who", ""))).first()
         if found is None:
             raise StepRefused(gettext("This answer has been removed already."))
         return found

@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.desk.admin import DeskAdmin, key_of
+from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from members.models import Member
 from news.events import registering
 from news.events.namesakes import find_namesake
@@ -89,7 +89,7 @@ class RegistrationAdmin(DeskAdmin):
 
     def lock(self, object_id: str | None) -> None:
         """Its post, as everything that changes a registration does."""
-        registering.locked_for(Registration.objects.filter(pk=key_of(Registration, object_id or "")))
+        registering.locked_for(Registration.objects.filter(pk=parse_pk(Registration, object_id or "")))
 
     def log_change(self, request: HttpRequest, obj: Registration, message: Any) -> Any:
         """Django's entry would keep the name after it is erased."""

@@ -16,9 +16,9 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.requests.rate_limits import client, within
+from cluster_portal.base.requests.rate_limits import client, count_and_allow
 from cluster_portal.base.text.cleaning import clean_line, mailbox
-from cluster_portal.desk.admin import key_of
+from cluster_portal.desk.admin import parse_pk
 from members.people.represented import represented_by
 from news.emails import DAY, may_ask, to_strangers
 from news.events import emails, registering
@@ -142,9 +142,9 @@ def _why_no_link(address: str, ip_address: str) -> str:
     last_hour = to_strangers().filter(created_at__gte=timezone.now() - timedelta(hours=1))
     if last_hour.count() >= BUSY and not may_ask(ip_address):
         return gettext("Too many emails have been asked for. Please try again in an hour.")
-    if not within("links asked for", ip_address, LINKS_BY_CLIENT, DAY):
+    if not count_and_allow("links asked for", ip_address, LINKS_BY_CLIENT, DAY):
         return gettext("Too many emails have been asked for today. Try again tomorrow, or write to the coordinator.")
-    if not within("links to a mailbox", mailbox(address), LINKS_TO_MAILBOX, DAY):
+    if not count_and_allow("links to a mailbox", mailbox(address), LINKS_TO_MAILBOX, DAY):
         return gettext(
             "We have already sent several emails to this address today. Use the link in one of them, or try again "
             "tomorrow."
@@ -170,7 +170,7 @@ def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: Htt
 
 def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> None:
     theirs = post.registrations.filter(email=person.email)
-    if row := theirs.filter(pk=key_of(Registration, request.POST["cancel"])).first():
+    if row := theirs.filter(pk=parse_pk(Registration, request.POST["cancel"])).first():
         registering.cancel(post, row.pk)
         messages.success(request, gettext("Registration cancelled: %(name)s.") % {"name": row})
 
@@ -178,7 +178,7 @@ def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> N
 def take_registration(
     request: HttpRequest, post: Post, person: Respondent, names: list[str], organisation: str = ""
 ) -> None:
-    if not within("registrations", person.email, HOURLY, 3600):
+    if not count_and_allow("registrations", person.email, HOURLY, 3600):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     theirs = post.registrations.active().filter(email=person.email)
     earlier = list(theirs.values_list("pk", flat=True))

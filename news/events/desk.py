@@ -12,7 +12,7 @@ from django.utils.translation import gettext, gettext_noop, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.country.lt.sorting import sort_key
-from cluster_portal.desk.admin import DeskAdmin, key_of
+from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from cluster_portal.reports.documents import of_cluster
 from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
@@ -92,7 +92,7 @@ def as_workbook(post: Post) -> bytes:
 
 def _keys(values: list[str]) -> set[int]:
     """Read primary keys from a form. One field may hold several, separated by spaces."""
-    keys = [key_of(Registration, word) for word in " ".join(values).split()]
+    keys = [parse_pk(Registration, word) for word in " ".join(values).split()]
     return {key for key in keys if key is not None}
 
 
@@ -128,7 +128,7 @@ class EventPages(DeskAdmin):
                 messages.warning(request, sentence)
 
     def event(self, request: HttpRequest, pk: int) -> Post:
-        post: Post = self.found(request, pk)
+        post: Post = self.get_editable_or_404(request, pk)
         if not post.is_event:
             raise Http404
         return post

@@ -10,9 +10,9 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.base.text.cleaning import clean_line
-from cluster_portal.desk.admin import key_of
+from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview, Step, StepRefused
-from cluster_portal.mail.outbox import Recipient, closed_addresses, forget_mails, willing
+from cluster_portal.mail.outbox import Recipient, closed_addresses, deliverable_recipients, forget_mails
 from members.models import Member, User
 from news.events import emails, registering
 from news.events.outsiders import registrations_of_outsiders
@@ -25,7 +25,9 @@ from news.writing import WriteToRespondents
 def recipients(rows: Iterable[Registration]) -> list[Recipient]:
     """Each address once, with all the people whom it has named."""
     people = emails.by_address(rows)
-    return willing("", (Recipient(to, its[-1].language, ", ".join(map(str, its))) for to, its in people.items()))
+    return deliverable_recipients(
+        "", (Recipient(to, its[-1].language, ", ".join(map(str, its))) for to, its in people.items())
+    )
 
 
 def unreachable(rows: Iterable[Registration]) -> list[str]:
@@ -100,7 +102,7 @@ class RegistrationStep(EventStep):
         return super().obstacle(record) or ("" if record.is_ahead else gettext("The event has started."))
 
     def row(self, among: RegistrationQuerySet) -> Registration:
-        row = among.filter(pk=key_of(Registration, self.initial.get("who", ""))).first()
+        row = among.filter(pk=parse_pk(Registration, self.initial.get("who", ""))).first()
         if row is None:
             raise StepRefused(gettext("This registration has changed in the meantime. Look at the list again."))
         return row

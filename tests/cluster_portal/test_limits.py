@@ -8,19 +8,19 @@ from django.db import connection
 from django.db.models import F
 
 from cluster_portal.base.models import Limit
-from cluster_portal.base.requests.rate_limits import client, within
+from cluster_portal.base.requests.rate_limits import client, count_and_allow
 from cluster_portal.base.tasks import forget_expired
 
 
 @pytest.mark.django_db
 def test_so_many_in_a_window_and_no_more():
-    assert [within("ask", "one@example.org", 2, 60) for _ in range(4)] == [True, True, False, False]
-    assert within("ask", "other@example.org", 2, 60)  # each key, and each name, counts for itself
-    assert within("write", "one@example.org", 2, 60)
+    assert [count_and_allow("ask", "one@example.org", 2, 60) for _ in range(4)] == [True, True, False, False]
+    assert count_and_allow("ask", "other@example.org", 2, 60)  # each key, and each name, counts for itself
+    assert count_and_allow("write", "one@example.org", 2, 60)
     assert not Limit.objects.filter(key__contains="example").exists()
 
     Limit.objects.update(ends=F("ends") - timedelta(seconds=61))
-    assert [within("ask", "one@example.org", 2, 60) for _ in range(3)] == [True, True, False]
+    assert [count_and_allow("ask", "one@example.org", 2, 60) for _ in range(3)] == [True, True, False]
 
     forget_expired()
     assert Limit.objects.count() == 1
@@ -30,7 +30,7 @@ def test_so_many_in_a_window_and_no_more():
 def test_those_who_come_at_once_are_all_counted():
     def ask(_number: int) -> bool:
         try:
-            return within("ask", "one@example.org", 5, 60)
+            return count_and_allow("ask", "one@example.org", 5, 60)
         finally:
             connection.close()
 

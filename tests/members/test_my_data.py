@@ -57,7 +57,8 @@ def forgotten(found) -> list[str]:
 WHAT_TO_DO = """
 {models}: these tables may name people, but neither the download of one's data nor erasing a person covers them.
 Register each in the list TABLES, as one line that serves both:
-    Kept("key_in_json", "app.Model", _("Title in the PDF"), "fields that the person gets", "field_with_the_person")
+    PersonalDataTable("key_in_json", "app.Model", _("Title in the PDF"), "fields that the person gets",
+        "field_with_the_person")
   of members, or of an app below it: members/privacy/tables.py; of applications: applications/erasure.py;
   another app: a list of its own, which cluster_portal/contents.py adds.
 The rows are deleted when the person is erased. Otherwise add erase=function(user), or stays="why they are left".

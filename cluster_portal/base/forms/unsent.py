@@ -20,7 +20,7 @@ from django.utils import timezone
 from django.utils.crypto import get_random_string
 
 from cluster_portal.base.models import UnsentForm
-from cluster_portal.base.requests.rate_limits import client, within
+from cluster_portal.base.requests.rate_limits import client, count_and_allow
 
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 COOKIE = f"{settings.COOKIE_PREFIX}unsent"
@@ -48,7 +48,7 @@ def keep(request: HttpRequest, view: Callable[..., HttpResponseBase], response: 
         if name != "csrfmiddlewaretoken" and not name.endswith("-kept")
     }
     text = json.dumps(fields, ensure_ascii=False)
-    if len(text.encode()) > BYTES_MAX or not within("unsent", client(request), OF_ONE_CLIENT, SECONDS):
+    if len(text.encode()) > BYTES_MAX or not count_and_allow("unsent", client(request), OF_ONE_CLIENT, SECONDS):
         return False
     key = get_random_string(32)
     UnsentForm.objects.filter(key=request.COOKIES.get(COOKIE, "")).delete()  # a browser has one

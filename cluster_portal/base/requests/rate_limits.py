@@ -9,7 +9,7 @@ from cluster_portal.base.models import Limit
 from cluster_portal.base.text.cleaning import mailbox
 
 
-def within(name: str, key: str, amount: int, seconds: int) -> bool:
+def count_and_allow(name: str, key: str, amount: int, seconds: int) -> bool:
     """Count one more `name` of `key`; false once there are more than `amount` in the `seconds` since the first.
 
     Ask outside of a transaction: whoever asks for the same key waits until it ends, and one that fails has counted
@@ -55,6 +55,6 @@ def may_write_to(address: str, request: HttpRequest) -> bool:
     """
     box = mailbox(address)
     pair = f"{box} {client(request)}"
-    if not (within("strangers", pair, 5, 3600) and within("strangers, a day", pair, 10, 24 * 3600)):
+    if not (count_and_allow("strangers", pair, 5, 3600) and count_and_allow("strangers, a day", pair, 10, 24 * 3600)):
         return False
-    return within("strangers, all", box, 20, 3600) or within("strangers, one", pair, 1, 3600)
+    return count_and_allow("strangers, all", box, 20, 3600) or count_and_allow("strangers, one", pair, 1, 3600)

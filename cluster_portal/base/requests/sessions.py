@@ -22,7 +22,7 @@ from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 from django.utils.deprecation import MiddlewareMixin
 
-from cluster_portal.base.requests.rate_limits import client, within
+from cluster_portal.base.requests.rate_limits import client, count_and_allow
 
 STAFF_UNUSED = 12 * 3600  # seconds
 STRANGERS = 3600  # seconds
@@ -58,7 +58,7 @@ class SessionEndMiddleware(MiddlewareMixin):
         session = request.session
         if session.modified and not session.is_empty() and auth.SESSION_KEY not in session:
             is_new = session.session_key is None
-            if is_new and not within("sessions", client(request), STRANGERS_OF_ONE_CLIENT, STRANGERS):
+            if is_new and not count_and_allow("sessions", client(request), STRANGERS_OF_ONE_CLIENT, STRANGERS):
                 session.clear()
                 return respond_429(request)
             session.set_expiry(STRANGERS)
