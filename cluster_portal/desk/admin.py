@@ -1,22 +1,24 @@
 """The base of the desk's pages in all apps."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from operator import attrgetter
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any
 
 from django import forms
 from django.contrib import admin, messages
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME, AdminForm
 from django.contrib.admin.models import CHANGE, LogEntry
+from django.contrib.admin.options import BaseModelAdmin
 from django.contrib.admin.utils import flatten_fieldsets, get_fields_from_path, unquote
 from django.contrib.admin.widgets import AutocompleteSelect, RelatedFieldWidgetWrapper
 from django.contrib.contenttypes.models import ContentType
 from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import models
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
 from django.utils import translation
+from django.utils.functional import Promise
 from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -28,7 +30,12 @@ from cluster_portal.desk.filters import filter_of
 from cluster_portal.desk.models import Note, SavedFilter
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.desk.steps import Preview, TakesSteps
+from cluster_portal.desk.steps import Preview, Step, StepRefused
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+    from cluster_portal.desk.site import CoordinatorSite
 
 
 def parse_pk(model: type[models.Model], text: str) -> Any:
@@ -39,6 +46,19 @@ def parse_pk(model: type[models.Model], text: str) -> Any:
         return None
 
 
+def desk_admin_for(model: type[models.Model]) -> "DeskAdmin":
+    """Return the `DeskAdmin` that is registered for the model."""
+    model_admin = admin.site.get_model_admin(model)
+    if not isinstance(model_admin, DeskAdmin):
+        raise TypeError(f"The admin of {model.__name__} must be a DeskAdmin.")
+    return model_admin
+
+
+def submitted_data(request: HttpRequest) -> QueryDict | None:
+    """Return the data to bind a form to: the POST data, even if it is empty, or None for other methods."""
+    return request.POST if request.method == "POST" else None
+
+
 class RecordSelect(AutocompleteSelect):
     """Django's search-as-you-type box, which would ask the database in each row, and fails over a key that is none."""
 
@@ -46,28 +66,27 @@ class RecordSelect(AutocompleteSelect):
 
     def optgroups(self, name: str, value: Sequence[str], attr: Any = None) -> list[Any]:
         if self.chosen and list(value) == [str(self.chosen.pk)]:
-            page: Any = self.admin_site.get_model_admin(type(self.chosen))
+            page = desk_admin_for(type(self.chosen))
             return [(None, [self.create_option(name, value[0], page.label(self.chosen), True, 0)], 0)]
         model = self.field.remote_field.model
         return super().optgroups(name, [key for key in value if parse_pk(model, key) is not None], attr)
 
 
-class StaffOnly:
+class StaffOnly(BaseModelAdmin):
     """Those of the coordinator's staff who work on its area may see and change; nothing is deleted, for everything here
     is kept as record.
     """
 
-    area: Any = ""  # `DeskArea`; nobody but administrators comes to what has none
-    admin_site: Any
-    autocomplete_fields: ClassVar[Any]
+    area: str = ""  # `DeskArea`; nobody but administrators comes to what has none
+    admin_site: admin.AdminSite
 
     def formfield_for_foreignkey(self, db_field: Any, request: HttpRequest, **kwargs: Any) -> Any:
         if db_field.name in self.autocomplete_fields:
             kwargs["widget"] = RecordSelect(db_field, self.admin_site)
-        base: Any = super()
-        field = base.formfield_for_foreignkey(db_field, request, **kwargs)
-        if db_field.name in self.autocomplete_fields:
-            field.label_from_instance = self.admin_site.get_model_admin(db_field.remote_field.model).label
+        field = super().formfield_for_foreignkey(db_field, request, **kwargs)
+        if field and db_field.name in self.autocomplete_fields:
+            related_admin = desk_admin_for(db_field.remote_field.model)
+            field.label_from_instance = related_admin.label  # type: ignore[method-assign, assignment]
         return field
 
     def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
@@ -79,19 +98,20 @@ class StaffOnly:
         return False
 
 
-class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
+class DeskAdmin(StaffOnly, admin.ModelAdmin):
     """Titles are given whole: Django would put the models' names into sentences in the wrong case."""
 
+    admin_site: "CoordinatorSite"
     form: type[EditForm] = EditForm
     section = ""  # of the desk's navigation, with its purpose there (`navigation.Page`)
-    purpose: Any = ""
+    purpose: "StrOrPromise" = ""
     takes_notes = False  # whether staff keep notes and tasks about its records
-    list_title: Any = ""
-    add_title: Any = ""
-    change_title: Any = ""
+    list_title: "StrOrPromise" = ""
+    add_title: "StrOrPromise" = ""
+    change_title: "StrOrPromise" = ""
     list_per_page = 50
     show_facets = admin.ShowFacets.NEVER  # to count the choices of every filter asks the database thirty times
-    view_on_site: Any = False  # Django's own way there would look into any table
+    view_on_site: bool | Callable[..., str | None] = False
     # The browser's own fields, in the person's language; Django's calendar has no Lithuanian.
     formfield_overrides = {
         models.DateField: {"widget": forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"})},
@@ -290,6 +310,61 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         if key is not None:  # Django answers for what is no key
             list(self.model._default_manager.select_for_update().filter(pk=key).values_list("pk"))
 
+    def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
+        """Display a step for the record with this primary key on GET. On POST, lock the record and take the step.
+
+        Step views must be methods of the admin, because the site finds the required permission through the method's
+        owner.
+        """
+        data = None
+        files = None
+        if request.method == "POST":
+            data = request.POST
+            files = step.read(request.FILES)
+            self.lock(str(pk))
+        record = self.get_editable_or_404(request, pk)
+        initial = {name: value for name, value in request.GET.items() if name in step.from_address}
+        return self.run_step(request, step(data, files, record=record, initial=initial))
+
+    def run_step(self, request: HttpRequest, step: Step) -> HttpResponse:
+        """Take the step and redirect if it was submitted, is valid and has no obstacles. Otherwise display its page.
+
+        A view calls this instead of `step_view` if it loads and locks the record, and builds the form, in its own way.
+        """
+        obstacles = step.obstacles()
+        wants_preview = any(button in request.POST for button in step.preview_buttons)
+        preview = None
+        if not obstacles:
+            try:
+                if not wants_preview and step.is_valid():
+                    return self._take_step(request, step)
+                preview = step.preview()
+            except StepRefused as refusal:
+                obstacles = [str(refusal)]
+        return self.show(
+            request,
+            step.template,
+            step.title_for(step.record),
+            record=step.record,
+            step=step,
+            obstacles=obstacles,
+            preview=preview,
+            button=step.button,
+            is_final=step.is_final,
+            back=step.back_url(),
+            **step.extra_context(),
+        )
+
+    def _take_step(self, request: HttpRequest, step: Step) -> HttpResponse:
+        """Execute a valid step, log it, add its message and redirect."""
+        if not request.user.is_authenticated:
+            raise PermissionDenied
+        message = step.take(request.user)
+        if step.log_message:
+            self.log_change(request, step.record, step.log_message)
+        messages.add_message(request, step.message_level, str(message))
+        return redirect(step.success_url())
+
     def confirm(
         self,
         request: HttpRequest,
@@ -308,7 +383,7 @@ class DeskAdmin(StaffOnly, TakesSteps, admin.ModelAdmin):
         }
         return self.show(request, template, title, **{**usual, **context})
 
-    def show(self, request: HttpRequest, template: str, title: Any, **context: Any) -> TemplateResponse:
+    def show(self, request: HttpRequest, template: str, title: str | Promise, **context: Any) -> TemplateResponse:
         """A page of the desk beside Django's own."""
         return self.admin_site.show(request, template, title, **{"opts": self.opts, **context})
 

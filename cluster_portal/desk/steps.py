@@ -1,12 +1,16 @@
-"""Steps that the coordinator takes with a record: a page says what will happen, and its button does it."""
+"""Steps: actions on a record that the coordinator confirms on a page which says what will happen.
+
+`DeskAdmin.step_view` and `DeskAdmin.run_step` display and execute them.
+"""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
 
 from django.contrib import messages
-from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
+from django.core.files.uploadedfile import UploadedFile
+from django.db.models import Model
+from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import SeenForm
@@ -17,16 +21,20 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
     from cluster_portal.mail.outbox import Letter, Recipient
+    from members.models import User
+
+RecordT = TypeVar("RecordT", bound=Model)
 
 
 class StepRefused(Exception):
-    """The step cannot be taken now, and nothing was changed; the message is for the person."""
+    """The step cannot be taken now and nothing was changed. The message is shown to the user."""
 
 
 @dataclass(frozen=True)
 class Preview:
-    """What a step will do: sentences; the people whom it emails, or where the page shows them, the emails
-    themselves.
+    """A description of what a step will do.
+
+    A step that sends emails gives either their `recipients` or, to show the full texts, the `letters`.
     """
 
     sentences: "Sequence[StrOrPromise]"
@@ -34,101 +42,95 @@ class Preview:
     letters: "Sequence[Letter]" = ()
 
     @property
-    def lines(self) -> list[Any]:
-        """The sentences, in which a name may have brought marks of its own."""
+    def lines(self) -> "list[StrOrPromise]":
+        """Return the sentences without the doubled punctuation that an inserted name can cause."""
         return [single_marks(sentence) for sentence in self.sentences]
 
     @property
     def addressed(self) -> "list[Recipient]":
-        """Who gets an email of `letters`."""
-        return [to for letter in self.letters for to in letter.recipients]
+        """Return the recipients of all `letters`."""
+        return [recipient for letter in self.letters for recipient in letter.recipients]
 
 
-class Step(SeenForm):
-    """The base of the steps: a form on one record; without fields the step is only confirmed.
+class Step(SeenForm, Generic[RecordT]):
+    """The base form for an action on one record. A step without fields is a plain confirmation.
 
-    Reading the page writes and locks nothing. `state` is what the page shows and somebody else may change meanwhile:
-    then the step is refused once, with the words of `why_stale`.
+    Subclasses set `title` and implement `preview` and `take`. Displaying the page must not write or lock anything.
     """
 
     title: "StrOrPromise"
-    button: "ClassVar[StrOrPromise]" = ""  # the title, where it is empty
+    # The label of the submit button. The title is used if this is empty.
+    button: "ClassVar[StrOrPromise]" = ""
+    # The success message, for subclasses whose `take` returns a fixed one.
     done: "ClassVar[StrOrPromise]"
     stale = _("This page was out of date, so nothing was done. Check it and try again.")
     template: ClassVar[str] = "admin/step.html"
-    is_final: ClassVar[bool] = False  # cannot be undone, and looks so
-    # What a link may fill in. Nothing else: else a link could put words into an email, where nobody looks before
-    # pressing.
+    # Whether the step cannot be undone. Its button is then styled as a warning.
+    is_final: ClassVar[bool] = False
+    # The fields that the query string may prefill. Keep this short: a crafted link could otherwise put text into an
+    # email, and the user might not notice it before submitting.
     from_address: ClassVar[tuple[str, ...]] = ()
+    # The names of the submit buttons that display the page again instead of taking the step.
+    preview_buttons: ClassVar[tuple[str, ...]] = ("_preview",)
+    # If set, this untranslated message is written to the admin log once the step has been taken.
+    log_message: ClassVar[str] = ""
+    # The level of the message that `take` returns. `take` may change it to report that nothing was done.
+    message_level: int = messages.SUCCESS
 
-    do_not_call_in_templates = True  # a record's page lists the classes
+    # A record's page lists step classes, which the template engine would otherwise instantiate.
+    do_not_call_in_templates = True
 
-    def __init__(self, *args: Any, record: Any, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, record: RecordT, **kwargs: Any) -> None:
         self.record = record
         super().__init__(*args, state=self.state(), **kwargs)
 
     @classmethod
-    def title_for(cls, record: Any) -> "StrOrPromise":
+    def title_for(cls, record: RecordT) -> "StrOrPromise":
+        """Return the title of the step's page for this record."""
         return cls.title
 
     @classmethod
-    def obstacle(cls, record: Any) -> str:
-        """Why the step cannot be taken as the record stands; empty where it can."""
+    def obstacle(cls, record: RecordT) -> str:
+        """Return the reason why the step cannot be taken on this record, or "" if it can."""
         return ""
 
-    @classmethod
-    def read(cls, files: Any) -> Any:
-        """The files that were sent, as the form takes them. Called before the record is locked, since it may take a
-        while.
+    def obstacles(self) -> list[str]:
+        """Return all reasons why the step cannot be taken. If there are any, the page shows them instead of a preview.
+
+        Override this rather than `obstacle` if there can be several, or if they depend on more than the record.
         """
+        if obstacle := self.obstacle(self.record):
+            return [obstacle]
+        return []
+
+    @classmethod
+    def read(cls, files: MultiValueDict[str, UploadedFile]) -> MultiValueDict[str, UploadedFile]:
+        """Prepare the uploaded files for the form. This may be slow, so it runs before the record is locked."""
         return files
 
     def state(self) -> str:
+        """Return a fingerprint of the displayed data that another user could change while the page is open.
+
+        If it differs when the form is submitted, the step is refused once with the message of `why_stale`.
+        """
         return ""
 
     def preview(self) -> Preview:
-        """What the step will do as the record stands; asked for only where nothing is in the way."""
+        """Describe what the step will do. This is called only if there are no obstacles."""
         raise NotImplementedError
 
-    def take(self, by: Any) -> "StrOrPromise":
-        """Take the step with what the valid form holds; returns what is said then. Raises StepRefused."""
+    def take(self, by: "User") -> "StrOrPromise":
+        """Execute the step with the validated form data and return the message to show. May raise StepRefused."""
         raise NotImplementedError
 
+    def back_url(self) -> str:
+        """Return the URL of the page's "go back" link, which by default is the record's page at the desk."""
+        return Subject(type(self.record), self.record.pk).address
 
-class TakesSteps:
-    """The part of `DeskAdmin` that shows and takes steps. The view is its method: that is how the site knows whose
-    right it needs.
-    """
+    def success_url(self) -> str:
+        """Return the URL to redirect to after the step has been taken."""
+        return self.back_url()
 
-    def step_view(self: Any, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
-        """GET says what the step will do, POST does it. Where it is refused, the page says why and what was typed
-        stays.
-        """
-        is_sent = request.method == "POST"
-        sent = [request.POST, step.read(request.FILES)] if is_sent else []
-        if is_sent:
-            self.lock(str(pk))
-        record = self.get_editable_or_404(request, pk)
-        back = Subject(self.model, pk).address
-        given = {name: value for name, value in request.GET.items() if name in step.from_address}
-        form = step(*sent, record=record, initial=given)
-        obstacle, preview = step.obstacle(record), None
-        try:
-            if is_sent and not obstacle and "_preview" not in request.POST and form.is_valid():
-                messages.success(request, str(form.take(request.user)))
-                return redirect(back)
-            preview = None if obstacle else form.preview()
-        except StepRefused as refusal:
-            obstacle = str(refusal)
-        return self.show(
-            request,
-            step.template,
-            step.title_for(record),
-            record=record,
-            step=form,
-            obstacles=[obstacle] if obstacle else [],
-            preview=preview,
-            button=step.button,
-            is_final=step.is_final,
-            back=back,
-        )
+    def extra_context(self) -> dict[str, Any]:
+        """Return additional template context. The key `also` lists further lines to show below the record's name."""
+        return {}

@@ -3,21 +3,24 @@
 from typing import Any
 
 from django import forms
-from django.contrib import admin, messages
+from django.contrib import admin
+from django.contrib.admin.models import DELETION, LogEntry
 from django.contrib.admin.utils import unquote
 from django.db import models
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
+from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.numbering import number_after_the_last
+from cluster_portal.base.required import required
 from cluster_portal.base.slugs import free_slug
-from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
-from members.models import Area
+from cluster_portal.desk.steps import Preview, Step
+from members.models import Area, User
 
 
 class AreaForm(EditForm):
@@ -28,6 +31,51 @@ class AreaForm(EditForm):
         "name_en": gettext_lazy("Enter the name in English."),
         "position": gettext_lazy("Enter the place in the order as a number."),
     }
+
+
+class RemoveArea(Step[Area]):
+    """Delete an area that no record uses."""
+
+    title = gettext_lazy("Remove the area")
+    is_final = True
+
+    def obstacles(self) -> list[str]:
+        """Return a sentence that counts the records, of any app, which use the area.
+
+        On POST this locks the many-to-many tables, to wait for transactions that are assigning the area.
+        """
+        uses = []
+        for relation in Area._meta.related_objects:
+            if not isinstance(relation, models.ManyToManyRel):
+                continue
+            if self.is_bound:
+                lock_table(required(relation.through))
+            count = getattr(self.record, required(relation.get_accessor_name())).count()
+            if count:
+                uses.append(f"{relation.related_model._meta.verbose_name_plural}: {count}")
+        if not uses:
+            return []
+        message = _(
+            "This area is in use (%(uses)s). You can rename it; it can be removed only when nothing uses it any more."
+        )
+        return [message % {"uses": "; ".join(uses)}]
+
+    def preview(self) -> Preview:
+        return Preview(
+            [
+                _("Nothing uses this area. It disappears from the forms, the filters and the public pages at once."),
+                _("This cannot be undone; you can add an area with the same name again."),
+            ]
+        )
+
+    def take(self, by: User) -> str:
+        area = self.record
+        LogEntry.objects.log_actions(user_id=by.pk, queryset=Area.objects.filter(pk=area.pk), action_flag=DELETION)
+        area.delete()
+        return _("The area “%(area)s” has been removed.") % {"area": area}
+
+    def success_url(self) -> str:
+        return reverse("admin:members_area_changelist")
 
 
 @admin.register(Area)
@@ -67,26 +115,5 @@ class AreaAdmin(DeskAdmin):
     def delete_view(
         self, request: HttpRequest, object_id: str, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """GET says what removing does, or why it cannot be done; POST removes."""
         area = self.get_editable_or_404(request, unquote(object_id))
-        uses = []
-        relations: list[Any] = [relation for relation in Area._meta.related_objects if relation.many_to_many]
-        for relation in relations:  # by which records of any app have areas
-            if request.method == "POST":
-                lock_table(relation.through)  # what is being chosen in this moment is waited for
-            if count := getattr(area, relation.get_accessor_name()).count():
-                uses.append(f"{relation.related_model._meta.verbose_name_plural}: {count}")
-        if request.method == "POST" and not uses:
-            self.log_deletions(request, Area.objects.filter(pk=area.pk))
-            area.delete()
-            messages.success(request, _("The area “%(area)s” has been removed.") % {"area": area})
-            return redirect("admin:members_area_changelist")
-        sentences = [
-            _("Nothing uses this area. It disappears from the forms, the filters and the public pages at once."),
-            _("This cannot be undone; you can add an area with the same name again."),
-        ]
-        why = _(
-            "This area is in use (%(uses)s). You can rename it; it can be removed only when nothing uses it any more."
-        )
-        obstacles = [why % {"uses": "; ".join(uses)}] if uses else []
-        return self.confirm(request, area, _("Remove the area"), sentences, obstacles=obstacles, is_final=True)
+        return self.run_step(request, RemoveArea(submitted_data(request), record=area))

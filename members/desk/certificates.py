@@ -4,17 +4,80 @@ from typing import Any
 
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404, redirect
+from django.shortcuts import get_object_or_404
 from django.urls import URLPattern, path, reverse
 from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.admin import DeskAdmin, submitted_data
+from cluster_portal.desk.steps import Preview, Step
 from members.certificates import issue, revoke
-from members.models import Certificate, Member
-from members.permissions import signed_in
+from members.models import Certificate, Member, User
+
+
+class IssueCertificate(Step[Member]):
+    """Issue a certificate to an active member, which revokes its current one."""
+
+    title = _("Issue a certificate")
+
+    @classmethod
+    def obstacle(cls, record: Member) -> str:
+        if record.status != Member.Status.ACTIVE:
+            return gettext("Only an active member gets a certificate.")
+        return ""
+
+    def preview(self) -> Preview:
+        member = self.record
+        sentences = [
+            gettext("%(name)s gets a certificate with today’s date and the next number.")
+            % {"name": member.legal_name or member.name},
+            gettext("Its representatives can download it from the page of their organisation; no email is sent."),
+        ]
+        if present := member.certificates.filter(revoked_at=None).first():
+            sentences.append(gettext("The present certificate, no. %(number)s, will be revoked.") % {"number": present})
+        return Preview(sentences)
+
+    def take(self, by: User) -> str:
+        certificate = issue(self.record, by)
+        message = gettext("Certificate no. %(number)s is issued.") % {"number": certificate}
+        download_url = reverse("certificate-pdf", args=[certificate.token])
+        return format_html('{} <a href="{}">{}</a>', message, download_url, gettext("Download PDF"))
+
+
+class RevokeCertificate(Step[Member]):
+    """Revoke one of a member's certificates."""
+
+    title = _("Revoke the certificate")
+    is_final = True
+
+    def __init__(self, *args: Any, certificate: Certificate) -> None:
+        self.certificate = certificate
+        super().__init__(*args, record=certificate.member)
+
+    def obstacles(self) -> list[str]:
+        """Report a revoked certificate, except on a valid POST, where `take` finds that out atomically."""
+        if self.certificate.revoked_at and not self.is_valid():
+            return [gettext("The certificate was revoked already.")]
+        return []
+
+    def preview(self) -> Preview:
+        return Preview(
+            [
+                gettext("The page to which the certificate’s code leads says that it is not valid."),
+                gettext("This cannot be undone; a new certificate can be issued."),
+            ]
+        )
+
+    def take(self, by: User) -> str:
+        if not revoke(self.certificate, by):
+            self.message_level = messages.WARNING
+            return gettext("The certificate was revoked already.")
+        return gettext("Certificate no. %(number)s is revoked.") % {"number": self.certificate}
+
+    def extra_context(self) -> dict[str, Any]:
+        return {"also": [self.certificate]}
 
 
 class CertificateSteps(DeskAdmin):
@@ -29,42 +92,13 @@ class CertificateSteps(DeskAdmin):
         ]
 
     def issue_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """GET says what happens, POST issues a certificate to the member of this key."""
+        """Run the step that issues a certificate to the member with this primary key."""
         if request.method == "POST":
             lock_table(Member)
         member = get_object_or_404(Member, pk=pk)
-        is_active = member.status == Member.Status.ACTIVE
-        if request.method == "POST" and is_active:
-            certificate = issue(member, signed_in(request))
-            said = gettext("Certificate no. %(number)s is issued.") % {"number": certificate}
-            download = reverse("certificate-pdf", args=[certificate.token])
-            messages.success(request, format_html('{} <a href="{}">{}</a>', said, download, gettext("Download PDF")))
-            return redirect("admin:members_member_change", pk)
-        sentences = [
-            gettext("%(name)s gets a certificate with today’s date and the next number.")
-            % {"name": member.legal_name or member.name},
-            gettext("Its representatives can download it from the page of their organisation; no email is sent."),
-        ]
-        if present := member.certificates.filter(revoked_at=None).first():
-            sentences.append(gettext("The present certificate, no. %(number)s, will be revoked.") % {"number": present})
-        why = [] if is_active else [gettext("Only an active member gets a certificate.")]
-        return self.confirm(request, member, _("Issue a certificate"), sentences, obstacles=why)
+        return self.run_step(request, IssueCertificate(submitted_data(request), record=member))
 
     def revoke_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """GET says what happens, POST revokes the certificate."""
-        certificate: Any = get_object_or_404(Certificate, pk=pk)
-        if request.method == "POST":
-            if revoke(certificate, signed_in(request)):
-                messages.success(request, gettext("Certificate no. %(number)s is revoked.") % {"number": certificate})
-            else:
-                messages.warning(request, gettext("The certificate was revoked already."))
-            return redirect("admin:members_member_change", certificate.member_id)
-        sentences = [
-            gettext("The page to which the certificate’s code leads says that it is not valid."),
-            gettext("This cannot be undone; a new certificate can be issued."),
-        ]
-        why = [gettext("The certificate was revoked already.")] if certificate.revoked_at else []
-        title = _("Revoke the certificate")
-        return self.confirm(
-            request, certificate.member, title, sentences, obstacles=why, also=[certificate], is_final=True
-        )
+        """Run the step that revokes the certificate with this primary key."""
+        certificate = get_object_or_404(Certificate, pk=pk)
+        return self.run_step(request, RevokeCertificate(submitted_data(request), certificate=certificate))

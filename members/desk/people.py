@@ -17,23 +17,22 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.forms.editing import SeenForm
 from cluster_portal.country.lt.search import query_words, searched
-from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.models import BadAddress
 from members import emails
-from members.accounts import lost_factor
+from members.desk.account_steps import ErasePerson, GrantSuperuser, ResetSecondFactor, RevokeSuperuser
 from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
 from members.desk.representatives import RepresentativeInline, tell_consequences
 from members.desk.start_page import people_found
-from members.models import ErasureRequest, Member, Representative, User
+from members.models import Member, Representative, User
 from members.people.addresses import may_be_corrected
 from members.people.forms import PersonForm
 from members.people.shutting_out import account_closed
 from members.permissions import signed_in
 from members.privacy.download import data_of
-from members.privacy.erasure import StillNeeded, anonymise, asked_for, effects, obstacles, open_request
+from members.privacy.erasure import obstacles, open_request
 
 
 class RoleInline(RepresentativeInline):
@@ -41,18 +40,6 @@ class RoleInline(RepresentativeInline):
 
     verbose_name, verbose_name_plural = _("add a member"), _("acts for")
     autocomplete_fields = ["member"]
-
-
-class ErasureForm(SeenForm):
-    """Erases a person who has asked for it, or has not."""
-
-    def __init__(self, *args: Any, asked: ErasureRequest | None) -> None:
-        super().__init__(*args, state=asked.asked_at.isoformat() if asked else "")
-        self.stale = (
-            _("The person has asked for it since you opened this page. Look at it again.")
-            if asked
-            else _("While this page was open, the person withdrew the request. Nothing has been erased.")
-        )
 
 
 @admin.register(User)
@@ -222,86 +209,24 @@ class UserAdmin(DeskAdmin):
             messages.info(request, " ".join(obstacles(erased)))
             return redirect("admin:members_user_change", pk)
         person = self.get_editable_or_404(request, pk)
-        is_sent = request.method == "POST"
-        asked = open_request(person, lock=is_sent)
-        form = ErasureForm(request.POST if is_sent else None, asked=asked)
-        if is_sent and form.is_valid():
-            try:
-                anonymise(person, signed_in(request))
-            except StillNeeded as refusal:
-                messages.error(request, str(refusal))
-            else:
-                messages.success(request, gettext("The personal data have been erased."))
-            return redirect("admin:members_user_change", pk)
-        title = _("Erase personal data")
-        also = [asked_for(asked)] if asked else []
-        return self.confirm(
-            request, person, title, effects(person), obstacles=obstacles(person), form=form, also=also, is_final=True
-        )
+        erasure_request = open_request(person, lock=request.method == "POST")
+        step = ErasePerson(submitted_data(request), record=person, erasure_request=erasure_request)
+        return self.run_step(request, step)
 
     def reset_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Where a superuser asks to reset a lost second factor. GET says what happens, POST emails the person, who
-        confirms it.
-        """
+        """Let a superuser email a person the link that resets their lost second factor."""
         if not request.user.is_superuser:
             raise PermissionDenied
-        person, asked_by = self.get_editable_or_404(request, pk), signed_in(request)
-        obstacles = lost_factor.obstacles(person, asked_by)
-        if request.method == "POST" and not obstacles:
-            token = lost_factor.token_for(person, asked_by)
-            emails.reset_second_factor(person, asked_by, reverse("reset-second-factor", args=[token]))
-            self.log_change(request, person, gettext_noop("Asked to reset two-factor authentication."))
-            messages.success(request, gettext("We have emailed %(address)s a link.") % {"address": person.email})
-            return redirect("admin:members_user_change", pk)
-        make_sure = gettext(
-            "First make sure, by phone or in person, that it is really this person who has lost the device."
-        )
-        emailed = gettext(
-            "%(address)s gets an email with a link that is valid for 72 hours. Nothing changes until the person"
-            " confirms."
-        )
-        removed = gettext(
-            "Then the passkeys, the authenticator app and the recovery codes are removed, and all sessions end."
-        )
-        return self.confirm(
-            request,
-            person,
-            _("Reset two-factor authentication"),
-            [make_sure, emailed % {"address": person.email}, removed],
-            obstacles=obstacles,
-            button=_("Send the link"),
-        )
+        person = self.get_editable_or_404(request, pk)
+        step = ResetSecondFactor(submitted_data(request), record=person, asked_by=signed_in(request))
+        return self.run_step(request, step)
 
     def superuser_view(self, request: HttpRequest, pk: int, gives: bool) -> HttpResponse:
-        """Where a superuser makes another person one, or takes that away. GET says what it means, POST does it."""
+        """Let a superuser grant superuser status to another person or, if `gives` is false, revoke it."""
         if not request.user.is_superuser:
             raise PermissionDenied
         if request.method == "POST":
             self.lock(str(pk))
         person = self.get_editable_or_404(request, pk)
-        why = ""
-        if person.is_superuser == gives:
-            why = gettext("Nothing was changed: this is already set.")
-        elif person.pk == request.user.pk:
-            why = gettext("You cannot remove your own administrator rights; another administrator must do it.")
-        elif not person.is_active:
-            why = gettext("The account is closed.")
-        if gives:
-            title, done = _("Make an administrator of the portal"), gettext_noop("Made an administrator of the portal.")
-            sentences = [
-                gettext("The person may do everything at this desk, as you may: also give and take the right to it."),
-                gettext("The person may reset others’ two-factor authentication and set the portal up."),
-            ]
-        else:
-            title = _("Take away the administrator’s rights")
-            done = gettext_noop("No longer an administrator of the portal.")
-            sentences = [gettext("The person still works at this desk; that right ends under Settings, Colleagues.")]
-        if request.method != "POST" or why:
-            return self.confirm(request, person, title, sentences, obstacles=[why] if why else [])
-        person.is_superuser = gives
-        if gives:
-            person.is_staff, person.desk_areas, person.desk_until = True, DeskArea.values, None
-        person.save(update_fields=["is_superuser", "is_staff", "desk_areas", "desk_until"])
-        self.log_change(request, person, done)
-        messages.success(request, gettext(done))
-        return redirect("admin:members_user_change", pk)
+        step_class = GrantSuperuser if gives else RevokeSuperuser
+        return self.run_step(request, step_class(submitted_data(request), record=person, asked_by=signed_in(request)))

@@ -1,0 +1,152 @@
+"""Desk steps on a person's account: erasing it, resetting its second factor and changing its superuser status."""
+
+from typing import Any, ClassVar
+
+from django.contrib import messages
+from django.urls import reverse
+from django.utils.translation import gettext, gettext_noop
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.steps import Preview, Step
+from members import emails
+from members.accounts import lost_factor
+from members.models import ErasureRequest, User
+from members.privacy import erasure
+
+
+class ErasePerson(Step[User]):
+    """Erase a person's data, whether or not they have asked for it.
+
+    The step is refused once if the person has made or withdrawn a request since the page was opened.
+    """
+
+    title = _("Erase personal data")
+    is_final = True
+
+    def __init__(self, *args: Any, record: User, erasure_request: ErasureRequest | None) -> None:
+        self.erasure_request = erasure_request
+        super().__init__(*args, record=record)
+
+    def state(self) -> str:
+        if self.erasure_request is None:
+            return ""
+        return self.erasure_request.asked_at.isoformat()
+
+    def why_stale(self) -> str:
+        if self.erasure_request is None:
+            return gettext("While this page was open, the person withdrew the request. Nothing has been erased.")
+        return gettext("The person has asked for it since you opened this page. Look at it again.")
+
+    def obstacles(self) -> list[str]:
+        """Return the reasons against erasing, except on a valid POST, where `take` checks them under its locks."""
+        if self.is_valid():
+            return []
+        return erasure.obstacles(self.record)
+
+    def preview(self) -> Preview:
+        return Preview(erasure.effects(self.record))
+
+    def take(self, by: User) -> str:
+        try:
+            erasure.anonymise(self.record, by)
+        except erasure.StillNeeded as refusal:
+            self.message_level = messages.ERROR
+            return str(refusal)
+        return gettext("The personal data have been erased.")
+
+    def extra_context(self) -> dict[str, Any]:
+        if self.erasure_request is None:
+            return {}
+        return {"also": [erasure.asked_for(self.erasure_request)]}
+
+
+class SuperuserStep(Step[User]):
+    """The base of the steps whose obstacles depend on the superuser who takes them, `asked_by`."""
+
+    def __init__(self, *args: Any, record: User, asked_by: User) -> None:
+        self.asked_by = asked_by
+        super().__init__(*args, record=record)
+
+
+class ResetSecondFactor(SuperuserStep):
+    """Email a person a link with which they confirm the reset of their two-factor authentication."""
+
+    title = _("Reset two-factor authentication")
+    button = _("Send the link")
+    log_message = gettext_noop("Asked to reset two-factor authentication.")
+
+    def obstacles(self) -> list[str]:
+        return lost_factor.obstacles(self.record, self.asked_by)
+
+    def preview(self) -> Preview:
+        make_sure = gettext(
+            "First make sure, by phone or in person, that it is really this person who has lost the device."
+        )
+        emailed = gettext(
+            "%(address)s gets an email with a link that is valid for 72 hours. Nothing changes until the person"
+            " confirms."
+        )
+        removed = gettext(
+            "Then the passkeys, the authenticator app and the recovery codes are removed, and all sessions end."
+        )
+        return Preview([make_sure, emailed % {"address": self.record.email}, removed])
+
+    def take(self, by: User) -> str:
+        person = self.record
+        token = lost_factor.token_for(person, by)
+        emails.reset_second_factor(person, by, reverse("reset-second-factor", args=[token]))
+        return gettext("We have emailed %(address)s a link.") % {"address": person.email}
+
+
+class ChangeSuperuserStatus(SuperuserStep):
+    """The base of the steps that set another person's `is_superuser` to `new_status`."""
+
+    new_status: ClassVar[bool]
+
+    def obstacles(self) -> list[str]:
+        person = self.record
+        if person.is_superuser == self.new_status:
+            return [gettext("Nothing was changed: this is already set.")]
+        if person.pk == self.asked_by.pk:
+            return [gettext("You cannot remove your own administrator rights; another administrator must do it.")]
+        if not person.is_active:
+            return [gettext("The account is closed.")]
+        return []
+
+    def take(self, by: User) -> str:
+        person = self.record
+        person.is_superuser = self.new_status
+        if person.is_superuser:
+            person.is_staff = True
+            person.desk_areas = DeskArea.values
+            person.desk_until = None
+        person.save(update_fields=["is_superuser", "is_staff", "desk_areas", "desk_until"])
+        return gettext(self.log_message)
+
+
+class GrantSuperuser(ChangeSuperuserStatus):
+    """Make a person a superuser, with permanent access to every area of the desk."""
+
+    title = _("Make an administrator of the portal")
+    log_message = gettext_noop("Made an administrator of the portal.")
+    new_status = True
+
+    def preview(self) -> Preview:
+        return Preview(
+            [
+                gettext("The person may do everything at this desk, as you may: also give and take the right to it."),
+                gettext("The person may reset others’ two-factor authentication and set the portal up."),
+            ]
+        )
+
+
+class RevokeSuperuser(ChangeSuperuserStatus):
+    """Take away a person's superuser status. They keep their access to the desk."""
+
+    title = _("Take away the administrator’s rights")
+    log_message = gettext_noop("No longer an administrator of the portal.")
+    new_status = False
+
+    def preview(self) -> Preview:
+        return Preview([gettext("The person still works at this desk; that right ends under Settings, Colleagues.")])
