@@ -15,7 +15,7 @@ ExtraChanges = dict[datetime, tuple[Any, Change]]
 
 
 @dataclass(frozen=True)
-class Revision:
+class HistoryEntry:
     """One line of a record's history; `who` (a user) is None for what was done outside the portal's pages."""
 
     at: datetime
@@ -24,7 +24,7 @@ class Revision:
     changes: list[Change]
 
 
-def revisions(record: Any, besides: ExtraChanges | None = None) -> list[Revision]:
+def revisions(record: Any, besides: ExtraChanges | None = None) -> list[HistoryEntry]:
     """The record's history, the newest first, at most HISTORY_SHOWN lines of it.
 
     `besides`: changes of which its own rows do not tell, by their moments, each with a history row that tells who made
@@ -43,8 +43,8 @@ def revisions(record: Any, besides: ExtraChanges | None = None) -> list[Revision
         changed = changes(type(record), values(before, names), values(row, names)) if before else []
         if row.pgh_created_at in besides:  # both were saved in one transaction
             changed.append(besides.pop(row.pgh_created_at)[1])
-        lines.append(Revision(row.pgh_created_at, people.get(user_key(row)), before is None, changed))
-    lines += [Revision(at, people.get(user_key(row)), False, [change]) for at, (row, change) in besides.items()]
+        lines.append(HistoryEntry(row.pgh_created_at, people.get(user_key(row)), before is None, changed))
+    lines += [HistoryEntry(at, people.get(user_key(row)), False, [change]) for at, (row, change) in besides.items()]
     return sorted(lines, key=attrgetter("at"), reverse=True)[:HISTORY_SHOWN]
 
 

@@ -24,7 +24,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm, RecordRows, model_fields
-from cluster_portal.base.history import Revision, kept_fields, revisions
+from cluster_portal.base.history import HistoryEntry, kept_fields, revisions
 from cluster_portal.base.required import required
 from cluster_portal.desk.filters import filter_of
 from cluster_portal.desk.models import Note, SavedFilter
@@ -193,7 +193,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def get_action_choices(self, request: HttpRequest, default_choices: Any = None) -> list[tuple[str, str]]:
         return super().get_action_choices(request, [("", gettext("Choose an action"))])
 
-    def history_of(self, record: Any) -> list[Revision]:
+    def history_of(self, record: Any) -> list[HistoryEntry]:
         """What its page tells of its changes."""
         return revisions(record) if hasattr(record, "events") else []
 

@@ -23,7 +23,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.history import Revision
+from cluster_portal.base.history import HistoryEntry
 from cluster_portal.country.lt.search import array, query_words, searched
 from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from members.desk import merging
@@ -293,7 +293,7 @@ class MemberAdmin(CertificateSteps):
             done = contact_replaced(form.instance, form.initial["contact_email"], form.initial["contact_name"])
             tell_consequences(request, done)
 
-    def history_of(self, record: Member) -> list[Revision]:
+    def history_of(self, record: Member) -> list[HistoryEntry]:
         return revisions(record)
 
     def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:

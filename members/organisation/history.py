@@ -5,11 +5,11 @@ from operator import attrgetter
 
 from cluster_portal.base import history
 from cluster_portal.base.forms.changes import Change
-from cluster_portal.base.history import ExtraChanges, Revision
+from cluster_portal.base.history import ExtraChanges, HistoryEntry
 from members.models import Member, MemberAreaEvent
 
 
-def revisions(member: Member) -> list[Revision]:
+def revisions(member: Member) -> list[HistoryEntry]:
     """That of its record and that of its areas of activity together, the newest first (see `history.revisions`)."""
     rows = MemberAreaEvent.objects.filter(member=member).select_related("pgh_context").order_by("-pgh_id")
     after = set(member.areas.values_list("pk", flat=True))
