@@ -1,9 +1,12 @@
-"""What the reports tell of members: who joined and who left, how many there are; and for the European platform."""
+"""The tables and figures about members in the desk's reports.
+
+`cluster_portal/contents.py` adds `COUNTED`, `YEAR`, `READINESS` and `figures` to the reports.
+"""
 
 from collections.abc import Callable, Iterable
 from datetime import date
 from operator import itemgetter
-from typing import Any
+from typing import TYPE_CHECKING
 
 from django.db.models import F, QuerySet
 from django.urls import reverse
@@ -18,89 +21,136 @@ from cluster_portal.operations.month import Counted
 from cluster_portal.reports.tables import ReportRow, ReportTable, listed
 from members.models import Member, ReceivedMessage, User
 
-LIST = "admin:members_member_changelist"
-COMMITTED = 15  # members, as the European Cluster Collaboration Platform asks for
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+MEMBER_LIST = "admin:members_member_changelist"
+
+# The minimums that the European Cluster Collaboration Platform asks of a cluster.
+MIN_MEMBERS = 15
+MIN_KINDS_OF_MEMBERS = 2
+MIN_STAFF = 1
 
 
 def who_joined(year: int) -> list[ReportRow]:
-    return named(
-        (member, day_in(year, member)) for member in Member.objects.joined(date(year, 1, 1), date(year, 12, 31))
-    )
+    """Return a row for each member that joined in the year, in order of date."""
+    members = Member.objects.joined(date(year, 1, 1), date(year, 12, 31))
+    return _member_rows((member, _joining_date(member, year)) for member in members)
 
 
-def day_in(year: int, member: Member) -> date:
-    """When the member joined in that year; who has left and come back since has another day now."""
+def _joining_date(member: Member, year: int) -> date:
+    """Return the date on which the member joined in the given year.
+
+    If the member has since left and rejoined, `joined_on` is the later date. The earlier one is then read from the
+    step that ended the membership.
+    """
     if member.joined_on and member.joined_on.year == year:
         return member.joined_on
-    return required(member.steps.filter(kind="end", joined_on__year=year)[0].joined_on)
+    ending = member.steps.filter(kind="end", joined_on__year=year)[0]
+    return required(ending.joined_on)
 
 
 def who_left(year: int) -> list[ReportRow]:
-    members: Any = Member.objects.left(date(year, 1, 1), date(year, 12, 31)).annotate(left_on=F("steps__day"))
-    return named((member, member.left_on) for member in members)
+    """Return a row for each member that left in the year, in order of date."""
+    members = Member.objects.left(date(year, 1, 1), date(year, 12, 31)).annotate(left_on=F("steps__day"))
+    return _member_rows((member, member.left_on) for member in members)
 
 
-def named(members: Iterable[tuple[Member, date]]) -> list[ReportRow]:
-    """The members in the order of their days."""
-    return [
-        ReportRow(member.name, [short_date(day)], reverse("admin:members_member_change", args=[member.pk]))
-        for member, day in sorted(members, key=itemgetter(1))
-    ]
+def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[ReportRow]:
+    """Return one row for each member, sorted by date and linked to the member's desk page."""
+    rows = []
+    for member, day in sorted(members_and_dates, key=itemgetter(1)):
+        url = reverse("admin:members_member_change", args=[member.pk])
+        rows.append(ReportRow(member.name, [short_date(day)], url))
+    return rows
 
 
 def figures(year: int) -> list[ReportRow]:
-    """How many members there are at the end of the year, as far as it has come, and how many messages they
-    got in it.
+    """Return the rows about members for the table "In figures" of the yearly report.
+
+    Members are counted on 31 December, or today if the year is not over. Messages are counted over the whole year.
     """
     day = min(date(year, 12, 31), timezone.localdate())
+    members = Member.objects.on(day)
+    members_url = f"{reverse(MEMBER_LIST)}?on={day}"
     messages = ReceivedMessage.objects.filter(day__year=year, member__in=Member.objects.all())
     return [
-        ReportRow(_("Members"), [Member.objects.on(day).count()], f"{reverse(LIST)}?on={day}"),
+        ReportRow(_("Members"), [members.count()], members_url),
         ReportRow(_("Messages through the portal"), [messages.count()]),
     ]
 
 
-def platform(year: int) -> list[ReportRow]:
-    """What the European Cluster Collaboration Platform asks of a cluster that joins it."""
-    members = listed(Member.objects.all(), status__exact="active")
-    in_english = listed(Member.objects.all(), status__exact="active", summary_en__gt="")
-    staff = listed(User.objects.all(), is_active__exact=1, is_staff__exact=1)
-    kinds = Member.objects.public().order_by().values("kind").distinct().count()
-    rows = [
-        (_("Committed members"), *members, str(COMMITTED)),
-        (_("Kinds of members (companies, research, others)"), kinds, reverse("admin:report-year"), "2"),
-        (_("Members with a summary in English"), *in_english, str(members[0])),
-        (_("People who work for the cluster"), *staff, "1"),
-        (
-            _("The cluster’s description in English"),
-            identity().introduction_en and _("yes"),
-            reverse("about"),
-            _("yes"),
+def platform_criteria(year: int) -> list[ReportRow]:
+    """Return rows that compare the cluster with the criteria of the European Cluster Collaboration Platform.
+
+    The rows describe the cluster as it is today, whatever the year.
+    """
+    member_count, members_url = listed(Member.objects.all(), status__exact="active")
+    english_count, english_url = listed(Member.objects.all(), status__exact="active", summary_en__gt="")
+    staff_count, staff_url = listed(User.objects.all(), is_active__exact=1, is_staff__exact=1)
+    kind_count = Member.objects.public().order_by().values("kind").distinct().count()
+    has_description = _("yes") if identity().introduction_en else None
+    return [
+        _criterion_row(_("Committed members"), actual=member_count, target=MIN_MEMBERS, url=members_url),
+        _criterion_row(
+            _("Kinds of members (companies, research, others)"),
+            actual=kind_count,
+            target=MIN_KINDS_OF_MEMBERS,
+            url=reverse("admin:report-year"),
+        ),
+        _criterion_row(
+            _("Members with a summary in English"), actual=english_count, target=member_count, url=english_url
+        ),
+        _criterion_row(_("People who work for the cluster"), actual=staff_count, target=MIN_STAFF, url=staff_url),
+        _criterion_row(
+            _("The cluster’s description in English"), actual=has_description, target=_("yes"), url=reverse("about")
         ),
     ]
-    return [ReportRow(label, [found or None, asked], address) for label, found, address, asked in rows]
 
 
-def counted(title: Any, members: Callable[[date, date], QuerySet[Member]], filters: str) -> Counted:
-    """A figure of the month's email, which leads to the list of that year."""
-    return Counted(
-        title, lambda first, last: members(first, last).count(), lambda year: f"{reverse(LIST)}?{filters}{year}"
-    )
+def _criterion_row(label: str, *, actual: int | str | None, target: int | str, url: str) -> ReportRow:
+    """Return a row with the cluster's actual value and the target. A count of zero is shown as "not on record"."""
+    return ReportRow(label, [actual or None, str(target)], url)
 
 
+def _counted_members(
+    title: "StrOrPromise", members_between: Callable[[date, date], QuerySet[Member]], list_query: str
+) -> Counted:
+    """Define a count of members that appears in both the monthly email and the yearly report.
+
+    `members_between` receives the first and last day of the period. `list_query` is the query string that filters the
+    desk's member list to the same members, with a `{year}` placeholder.
+    """
+
+    def count(first: date, last: date) -> int:
+        return members_between(first, last).count()
+
+    def list_url(year: int) -> str:
+        return f"{reverse(MEMBER_LIST)}?{list_query.format(year=year)}"
+
+    return Counted(title, count, list_url)
+
+
+# Counts for both the monthly email and the yearly report.
 COUNTED = [
-    counted(gettext_lazy("Members admitted"), Member.objects.joined, "joined_on__year="),
-    counted(gettext_lazy("Members that left"), Member.objects.left, "steps__kind=end&steps__day__year="),
+    _counted_members(gettext_lazy("Members admitted"), Member.objects.joined, "joined_on__year={year}"),
+    _counted_members(gettext_lazy("Members that left"), Member.objects.left, "steps__kind=end&steps__day__year={year}"),
 ]
+
+# Tables of the yearly report.
 YEAR = [
-    ReportTable("joined", gettext_lazy("Joined the cluster"), [gettext_lazy("Day")], who_joined),
-    ReportTable("left", gettext_lazy("Left the cluster"), [gettext_lazy("Day")], who_left),
+    ReportTable(
+        name="joined", title=gettext_lazy("Joined the cluster"), columns=[gettext_lazy("Day")], rows=who_joined
+    ),
+    ReportTable(name="left", title=gettext_lazy("Left the cluster"), columns=[gettext_lazy("Day")], rows=who_left),
 ]
+
+# Tables of the report "Readiness for a label".
 READINESS = [
     ReportTable(
-        "platform",
-        gettext_lazy("European Cluster Collaboration Platform"),
-        [gettext_lazy("On record"), gettext_lazy("Asked for")],
-        platform,
+        name="platform",
+        title=gettext_lazy("European Cluster Collaboration Platform"),
+        columns=[gettext_lazy("On record"), gettext_lazy("Asked for")],
+        rows=platform_criteria,
     ),
 ]
