@@ -1,6 +1,7 @@
 """The public API of the news: GET /api/v1/news and /api/v1/events."""
 
 from datetime import date, datetime
+from typing import Any
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse, QueryDict
@@ -9,6 +10,7 @@ from ninja import Query, Router, Schema
 
 from cluster_portal.base.text.bilingual import text_language
 from members.directory.api import Language, answer_language, page_of
+from members.models import Member
 from news.models import Post
 
 PAGE_SIZE = 12
@@ -16,7 +18,8 @@ router = Router(tags=["news"])
 
 
 class CallOut(Schema):
-    last_day: date  # to answer
+    # The last day to answer.
+    last_day: date
     is_open: bool
 
 
@@ -24,11 +27,14 @@ class PostOut(Schema):
     slug: str
     title: str
     summary: str
-    language: Language  # of the title: the other language where a translation is missing
+    # The language of the title. It differs from the requested language if a translation is missing.
+    language: Language
     published_at: datetime
     updated_at: datetime
-    member: str | None  # slug of the member that the post is about
-    call: CallOut | None  # where the post is a call for partners
+    # The slug of the active member that the post is about.
+    member: str | None
+    # Null unless the post is a call for partners.
+    call: CallOut | None
     url: str
 
 
@@ -39,44 +45,54 @@ class PostList(Schema):
     results: list[PostOut]
 
 
+def post_fields(post: Post) -> dict[str, Any]:
+    """Return the values of `PostOut` for a post, in the current language."""
+    member_slug = None
+    if post.member and post.member.status == Member.Status.ACTIVE:
+        member_slug = post.member.slug
+    return {
+        "slug": post.slug,
+        "title": post.title,
+        "summary": post.summary,
+        "language": text_language(post, "title"),
+        "published_at": post.published_at,
+        "updated_at": post.updated_at,
+        "member": member_slug,
+        "call": None,
+        "url": settings.SITE_URL + post.get_absolute_url(),
+        **post.kind.api_fields(),
+    }
+
+
 @router.get("/news", response=PostList, summary="Published news, newest first", operation_id="news_api_list_posts")
 def list_posts(
     request: HttpRequest, response: HttpResponse, lang: Language | None = None, page: int = Query(1, ge=1, le=100_000)
 ) -> dict:
     """Twelve posts a page in `lang`, else as Accept-Language says; a page past the end is empty."""
     with answer_language(request, response, lang):
-        posts = Post.objects.published().select_related("member")
-        found = page_of(request, posts, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))
-        results = [
-            {
-                "slug": post.slug,
-                "title": post.title,
-                "summary": post.summary,
-                "language": text_language(post, "title"),
-                "published_at": post.published_at,
-                "updated_at": post.updated_at,
-                "member": post.member.slug if post.member and post.member.status == "active" else None,
-                "call": {"last_day": post.answer_by, "is_open": post.takes_answers} if post.is_call else None,
-                "url": settings.SITE_URL + post.get_absolute_url(),
-            }
-            for post in found["results"]
-        ]
-        return {**found, "results": results}
+        posts = Post.objects.published().in_news().select_related("member")
+        result_page = page_of(request, posts, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))
+        return {**result_page, "results": [post_fields(post) for post in result_page["results"]]}
 
 
 class EventOut(Schema):
     slug: str
     title: str
     summary: str
-    language: Language  # of the title
+    # The language of the title.
+    language: Language
     starts_at: datetime
     ends_at: datetime
-    venue: str  # empty where it is online only
+    # Empty if the event is online only.
+    venue: str
     is_online: bool
-    places: int | None  # null: no limit
-    last_day: date | None  # to register; null: until it starts
+    # Null if there is no limit.
+    places: int | None
+    # The last day to register. Null if registration is open until the event starts.
+    last_day: date | None
     admits_guests: bool
-    is_open: bool  # for registration
+    # Whether people can register at present.
+    is_open: bool
     is_cancelled: bool
     url: str
 
@@ -86,6 +102,26 @@ class EventList(Schema):
     next: str | None
     previous: str | None
     results: list[EventOut]
+
+
+def event_fields(post: Post) -> dict[str, Any]:
+    """Return the values of `EventOut` for an event, in the current language."""
+    return {
+        "slug": post.slug,
+        "title": post.title,
+        "summary": post.summary,
+        "starts_at": post.starts_at,
+        "ends_at": post.ends_at,
+        "venue": post.venue,
+        "places": post.places,
+        "last_day": post.last_day,
+        "admits_guests": post.admits_guests,
+        "is_open": post.is_open,
+        "language": text_language(post, "title"),
+        "is_online": post.is_online,
+        "is_cancelled": bool(post.cancelled_at),
+        "url": settings.SITE_URL + post.get_absolute_url(),
+    }
 
 
 @router.get(
@@ -99,26 +135,6 @@ def list_events(
 ) -> dict:
     """Twelve events a page in `lang`, else as Accept-Language says; a page past the end is empty."""
     with answer_language(request, response, lang):
-        found = page_of(
-            request, Post.objects.published().agenda(), PAGE_SIZE, page, QueryDict(f"lang={get_language()}")
-        )
-        results = [
-            {
-                "slug": post.slug,
-                "title": post.title,
-                "summary": post.summary,
-                "starts_at": post.starts_at,
-                "ends_at": post.ends_at,
-                "venue": post.venue,
-                "places": post.places,
-                "last_day": post.last_day,
-                "admits_guests": post.admits_guests,
-                "is_open": post.is_open,
-                "language": text_language(post, "title"),
-                "is_online": post.is_online,
-                "is_cancelled": bool(post.cancelled_at),
-                "url": settings.SITE_URL + post.get_absolute_url(),
-            }
-            for post in found["results"]
-        ]
-        return {**found, "results": results}
+        events = Post.objects.published().agenda()
+        result_page = page_of(request, events, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))
+        return {**result_page, "results": [event_fields(post) for post in result_page["results"]]}

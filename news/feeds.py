@@ -1,4 +1,4 @@
-"""The feed of the news."""
+"""The Atom feed of the news."""
 
 import re
 from urllib.parse import urlsplit
@@ -8,7 +8,6 @@ from django.contrib.auth.decorators import login_not_required
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import render_to_string
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.feedgenerator import Atom1Feed
 from django.utils.http import http_date
 from django.utils.translation import get_language, gettext
@@ -17,12 +16,18 @@ from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
 from news.models import Post
 
+POSTS_IN_FEED = 20
+# The start of a link or a picture whose URL is a path on this site.
+LOCAL_URL = re.compile(r'(href|src)="/(?!/)')
+
 
 @login_not_required
 @public_page()
 def feed(request: HttpRequest) -> HttpResponse:
-    """The twenty newest published posts. Every address starts with SITE_URL, whatever host was asked."""
-    cluster, language, site = identity(), get_language(), settings.SITE_URL
+    """Serve the newest public posts as an Atom feed. All URLs start with SITE_URL, whichever host was requested."""
+    cluster = identity()
+    language = get_language()
+    site = settings.SITE_URL
     licence = cluster.get_licence()
     news = Atom1Feed(
         title=gettext("News of the %(cluster)s") % {"cluster": cluster.genitive},
@@ -34,18 +39,17 @@ def feed(request: HttpRequest) -> HttpResponse:
         feed_url=site + reverse("news:feed"),
         feed_copyright=f"{licence.label}, {licence.url}",
     )
-    for post in Post.objects.published()[:20]:
+    for post in Post.objects.published().in_news()[:POSTS_IN_FEED]:
         facts = render_to_string("news/facts.html", {"post": post}).strip()
-        closed = [post.closes_at] if post.is_call and post.closes_at <= timezone.now() else []  # readers fetch it again
+        html_with_absolute_urls = LOCAL_URL.sub(rf'\1="{site}/', post.html)
         news.add_item(
             title=post.title,
             link=site + post.get_absolute_url(),
-            # The whole text, its links to the portal's own pages and pictures made absolute
-            description=facts + re.sub(r'(href|src)="/(?!/)', rf'\1="{site}/', post.html),
-            # A tag URI (RFC 4151) that outlives a changed slug, title or scheme
+            description=facts + html_with_absolute_urls,
+            # A tag URI (RFC 4151) stays the same when the slug, the title or the URL scheme changes.
             unique_id=f"tag:{urlsplit(site).hostname},2026:news/{language}/{post.pk}",
             pubdate=post.published_at,
-            updateddate=max(post.published_at, post.updated_at, *closed),
+            updateddate=post.kind.feed_updated_at(),
         )
     changed = http_date(news.latest_post_date().timestamp())
     return HttpResponse(news.writeString("utf-8"), news.content_type, headers={"Last-Modified": changed})

@@ -1,12 +1,13 @@
-"""What is filled in at the desk for a post: its texts, its picture and its files."""
+"""The desk's form for a post: its texts, its picture, its files and the fields of each kind."""
 
 import re
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
+from django.http import QueryDict
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -16,22 +17,28 @@ from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.uploads.attachments import size_limit
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.organisation.forms import TagsField
-from news.calls.checks import call_faults, is_closed_early
 from news.documents import DocumentsField, as_choice, refuse_too_many
-from news.events.checks import event_faults, stays_closed
+from news.kinds import registered_kinds
 from news.models import Document, Post
 from news.pictures import keep_picture, put_into, refuse_missing, resize_upload
 from news.text import refuse_foreign_pictures
 
-EVENT_FIELDS = ("is_event", "starts_at", "ends_at", "venue", "online_url", "places", "last_day", "admits_guests")
-CALL_FIELDS = ("is_call", "answer_by", "offers", "shares_answers")
-LATER_FIELDS = ("is_closed_early", "outcome")  # of a call that has appeared
 DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
-DATED = re.compile(r"\d{4}-\d\d-\d\d: ")
+STARTS_WITH_DATE = re.compile(r"\d{4}-\d\d-\d\d: ")
+
+
+class RemovedFilesField(forms.TypedMultipleChoiceField):
+    """A choice of files to remove that accepts any primary key, since a colleague may have removed a file already."""
+
+    def valid_value(self, value: str) -> bool:
+        return value.isdecimal()
 
 
 class PostForm(EditForm):
-    """A post's texts, a picture that is put into them, and its files; its address may be left to the portal."""
+    """Edits a post, inserts an uploaded picture into its texts, and adds or removes its files.
+
+    An empty slug is generated from the Lithuanian title.
+    """
 
     picture = forms.FileField(
         label=_("Picture"),
@@ -47,7 +54,7 @@ class PostForm(EditForm):
     )
     picture_alt_en = forms.CharField(label=_("What the picture shows (English)"), max_length=200, required=False)
     new_files = DocumentsField(label=_("Add files"), required=False)
-    removed_files = forms.TypedMultipleChoiceField(
+    removed_files = RemovedFilesField(
         label=_("Remove files"),
         help_text=_("Tick a file to remove it when you save."),
         required=False,
@@ -72,11 +79,10 @@ class PostForm(EditForm):
             "corrections_lt",
             "corrections_en",
             "members_only",
-            *EVENT_FIELDS,
-            *CALL_FIELDS,
-            *LATER_FIELDS,
+            *(name for kind in registered_kinds() for name in kind.form_fields + kind.later_form_fields),
             "member",
-            "slug",  # last, for it locks the table
+            # The slug is cleaned last, because cleaning it locks the table.
+            "slug",
         )
         labels = {
             "title_lt": _("Title"),
@@ -133,27 +139,31 @@ class PostForm(EditForm):
         self.fields["new_files"].help_text = gettext(
             "PDF, documents, workbooks or slides, up to %(size)s each. Whoever sees the post can open them."
         ) % {"size": size_limit()}
-        self.fields["new_files"].widget.attrs |= {  # see `post.js`
+        # `post.js` reads these attributes to refuse an upload that is too large before it is sent.
+        too_large = gettext(
+            "At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after saving."
+        )
+        self.fields["new_files"].widget.attrs |= {
             "data-bytes-max": settings.PICTURE_MAX_BYTES,
-            "data-too-much": gettext(
-                "At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after saving."
-            )
-            % {"max": settings.PICTURE_MAX_BYTES // 1024**2},
+            "data-too-much": too_large % {"max": settings.PICTURE_MAX_BYTES // 1024**2},
         }
         self.documents = self.instance.files()
-        removed: Any = self.fields["removed_files"]
-        removed.choices = [(one.pk, as_choice(one)) for one in self.documents]
-        removed.valid_value = str.isdecimal  # what a colleague has removed meanwhile is no fault
-        if not self.documents:
+        if self.documents:
+            removed_files = cast(RemovedFilesField, self.fields["removed_files"])
+            removed_files.choices = [(document.pk, as_choice(document)) for document in self.documents]
+        else:
             del self.fields["removed_files"]
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
-        """Saving a stale page again replaces the texts, but does not open what a colleague has closed meanwhile."""
-        is_closed_meanwhile = stored["members_only"] and "members_only" in self.changed_meanwhile()
+        """Prepare a stale form for a second submit, and tick "members only" if a colleague has set it meanwhile.
+
+        The second submit then replaces the colleague's texts, but does not make the post public by accident.
+        """
+        became_members_only = stored["members_only"] and "members_only" in self.changed_meanwhile()
         super().show_as_seen(stored)
-        if is_closed_meanwhile:
-            data: Any = self.data
-            data["members_only"] = "on"
+        if became_members_only:
+            # The base class has replaced the data with a mutable copy.
+            cast(QueryDict, self.data)["members_only"] = "on"
 
     def clean_picture(self) -> ContentFile | None:
         if not self.cleaned_data["picture"]:
@@ -165,17 +175,19 @@ class PostForm(EditForm):
     def clean_slug(self) -> str:
         slug = self.cleaned_data["slug"]
         if slug and slug != self.instance.slug:
-            lock_table(Post)  # two who choose it at once come one after the other
+            # The lock serialises two requests that choose the same slug at once.
+            lock_table(Post)
         return slug
 
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean()
         self.check_picture(cleaned)
-        self.check_kind(dict(cleaned))  # a fault takes its field out
+        # The kinds get a copy, because `add_error` removes a field from the cleaned data.
+        self.check_kind(dict(cleaned))
         self.check_files(cleaned)
-        if "is_closed_early" in cleaned:
-            cleaned["is_closed_early"] = is_closed_early(cleaned, self.instance)
-        cleaned |= {name: dated(cleaned[name]) for name in ("corrections_lt", "corrections_en") if name in cleaned}
+        for name in ("corrections_lt", "corrections_en"):
+            if name in cleaned:
+                cleaned[name] = with_dates(cleaned[name])
         if not cleaned.get("slug") and "slug" not in self.errors:
             lock_table(Post)
             cleaned["slug"] = Post.free_slug(cleaned.get("title_lt", ""))
@@ -183,82 +195,89 @@ class PostForm(EditForm):
             self.add_error("corrections_en", gettext("Write it in English as well: the post has an English text."))
         if self.instance.status == Post.Status.FOR_MEMBERS and not (cleaned["members_only"] or self.errors):
             self.ask_before_opening()
-        if not self.errors and stays_closed(cleaned, self.instance):
-            self.ask_about_last_day()
+        for kind in registered_kinds():
+            kind.finish_cleaning(self)
         return cleaned
 
-    def check_kind(self, typed: dict[str, Any]) -> None:
-        """What it says of its event or its call."""
-        if typed["is_event"] and typed["is_call"]:
-            return self.add_error("is_call", gettext("A post is either an event or a call. Untick one of the two."))
-        for names, faults in ((EVENT_FIELDS, event_faults), (CALL_FIELDS, call_faults)):
-            if self.errors.keys().isdisjoint(names):
-                for name, fault in faults(typed, self.instance).items():
-                    self.add_error(name, fault)
+    def check_kind(self, data: dict[str, Any]) -> None:
+        """Check that at most one kind is ticked, and let each kind validate its fields."""
+        ticked = [kind for kind in registered_kinds() if data[kind.flag]]
+        if len(ticked) > 1:
+            self.add_error(ticked[-1].flag, gettext("A post is either an event or a call. Untick one of the two."))
+            return
+        for kind in registered_kinds():
+            if self.errors.keys().isdisjoint(kind.form_fields):
+                for name, message in kind.validate(data, self.instance).items():
+                    self.add_error(name, message)
 
     def ask_before_opening(self) -> None:
-        """What was public for a minute may have been copied, so the form comes back once."""
-        words = gettext(
+        """Ask for a confirmation before a members-only post becomes public, since copies cannot be recalled."""
+        message = gettext(
             "Not saved yet: “For members only” is unticked, so everyone would see this post and its files. If that is"
             " what you want, save again."
         )
-        self.ask_once("asked", None, words)
+        self.ask_once("asked", None, message)
 
-    def ask_about_last_day(self) -> None:
-        words = gettext(
-            "This day has passed, so registration for the postponed event would stay closed. Choose a later day or "
-            "clear the field. To keep registration closed, save again."
-        )
-        self.ask_once("asked_last_day", "last_day", words)
+    def ask_once(self, question: str, field: str | None, message: str) -> None:
+        """Reject the form with `message` on the first submit only, so that submitting again confirms it.
 
-    def ask_once(self, question: str, field: str | None, words: str) -> None:
-        """Refuse the form the first time only. The hidden field `seen` remembers which questions were asked."""
+        The hidden field `seen` records which questions were asked. The name of a `question` must start with "asked".
+        """
         asked = {name: True for name in self.fingerprints() if name.startswith("asked")}
         if question not in asked and "_preview" not in self.data:
             self.show_as_seen({**self.stored, **asked, question: True})
-            self.add_error(field, words)
+            self.add_error(field, message)
 
-    def check_files(self, typed: dict[str, Any]) -> None:
-        kept = [one for one in self.documents if one.pk not in typed.get("removed_files", [])]
+    def check_files(self, data: dict[str, Any]) -> None:
+        """Add an error if the post would have too many files after this edit."""
+        remaining = [document for document in self.documents if document.pk not in data.get("removed_files", [])]
         try:
-            refuse_too_many(len(kept) + len(typed.get("new_files", [])))
-        except ValidationError as refusal:
-            self.add_error("new_files", refusal)
+            refuse_too_many(len(remaining) + len(data.get("new_files", [])))
+        except ValidationError as error:
+            self.add_error("new_files", error)
 
     def save_files(self) -> bool:
-        """Once the post is saved; returns whether any came or went."""
-        post, typed = self.instance, self.cleaned_data
-        removed = [one for one in self.documents if one.pk in typed.get("removed_files", [])]
-        for one in removed:
-            one.delete()
-        for file in typed["new_files"]:
-            Document(post=post).keep(*file)
-        return bool(removed or typed["new_files"])
+        """Add and remove the post's files, and return whether there were any. The post must be saved first."""
+        data = self.cleaned_data
+        removed = [document for document in self.documents if document.pk in data.get("removed_files", [])]
+        for document in removed:
+            document.delete()
+        for file in data["new_files"]:
+            Document(post=self.instance).keep(*file)
+        return bool(removed or data["new_files"])
 
-    def check_picture(self, typed: dict[str, Any]) -> None:
-        """A picture needs its description in each language of the post, and a description its picture."""
-        if not typed.get("picture"):
-            if typed.get("picture_alt_lt") and "picture" not in self.errors:
+    def check_picture(self, data: dict[str, Any]) -> None:
+        """Check that a picture has a description in each language of the post, and that a description has a picture."""
+        if not data.get("picture"):
+            if data.get("picture_alt_lt") and "picture" not in self.errors:
                 self.add_error("picture", gettext("Choose a picture. If you need none, delete its description."))
             return
-        if not typed.get("picture_alt_lt"):
+        if not data.get("picture_alt_lt"):
             self.add_error("picture_alt_lt", gettext("Describe the picture."))
-        if typed.get("body_en") and not typed.get("picture_alt_en"):
+        if data.get("body_en") and not data.get("picture_alt_en"):
             self.add_error("picture_alt_en", gettext("Write it in English as well: the post has an English text."))
 
     def save(self, commit: bool = True) -> Post:
-        """With the picture in its texts."""
-        typed, post = self.cleaned_data, self.instance
-        if typed.get("picture"):
-            picture = keep_picture(typed["picture"], typed["picture_alt_lt"], typed["picture_alt_en"])
+        """Store an uploaded picture and insert it into the texts, then save the post."""
+        data = self.cleaned_data
+        post = self.instance
+        if data.get("picture"):
+            picture = keep_picture(data["picture"], data["picture_alt_lt"], data["picture_alt_en"])
             post.body_lt = put_into(post.body_lt, picture, picture.alt_lt)
-            post.body_en = post.body_en and put_into(post.body_en, picture, picture.alt_en)
+            if post.body_en:
+                post.body_en = put_into(post.body_en, picture, picture.alt_en)
         saved: Post = super().save(commit)
         return saved
 
 
-def dated(text: str) -> str:
-    """Each line of the text with a day before it: today's, unless it has one."""
+def with_dates(corrections: str) -> str:
+    """Put today's date before each line that does not start with a date, and drop blank lines."""
     today = f"{timezone.localdate():%Y-%m-%d}: "
-    lines = (line.strip() for line in text.splitlines())
-    return "\n".join(line if DATED.match(line) else today + line for line in lines if line)
+    lines = []
+    for raw_line in corrections.splitlines():
+        line = raw_line.strip()
+        if STARTS_WITH_DATE.match(line):
+            lines.append(line)
+        elif line:
+            lines.append(today + line)
+    return "\n".join(lines)

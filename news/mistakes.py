@@ -1,4 +1,4 @@
-"""What becomes of posts, registrations and answers when their member turns out to have been entered by mistake."""
+"""What happens to posts, registrations and answers when their member is removed as entered by mistake."""
 
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -7,6 +7,7 @@ from members.models import Member
 
 
 def effects(member: Member) -> list[str]:
+    """Return the sentences that tell the coordinator what `detach` will do."""
     sentences = []
     for post in member.posts.all():
         words = _("The post “%(title)s” stays, without its link to the organisation. Check whether it is still true.")
@@ -19,8 +20,9 @@ def effects(member: Member) -> list[str]:
 
 
 def detach(member: Member) -> None:
+    """Unlink the member from its posts, turn its participants into guests where allowed, and withdraw its answers."""
     now = timezone.now()
     member.posts.update(member=None, updated_at=now)
-    # At other events the registrations keep their member: that is how its people are known to be out.
+    # At events without guests the registrations keep their member, which is how its people are recognised as excluded.
     member.registrations.filter(post__admits_guests=True).update(member=None, organisation=member.name)
     member.call_answers.standing().update(is_withdrawn=True, changed_at=now)

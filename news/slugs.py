@@ -1,4 +1,4 @@
-"""Finding a post by a slug that it had before, since emails and calendars keep their links for good.
+"""Finding a post by its current or a former slug, since links in emails and calendars cannot be updated.
 
 The history of posts records every slug, so nothing else needs to be stored.
 """
@@ -9,9 +9,9 @@ from news.models import Post, PostQuerySet
 
 
 def find_post(posts: PostQuerySet, slug: str) -> Post:
-    """The one of `posts` that has the slug, or else the one that had it last. Raises Http404.
+    """Return the post among `posts` that has the slug, or else the one that had it last. Raises Http404.
 
-    `posts` are those that the visitor may read, so an old link never tells anybody else the new slug.
+    Pass only posts that the visitor may read, so that an old link does not reveal the new slug to anybody else.
     """
     post = posts.filter(slug=slug).first() or posts.formerly_at(slug).first()
     if post is None:

@@ -1,3 +1,5 @@
+"""The Celery tasks of the news."""
+
 from datetime import timedelta
 
 from celery import shared_task
@@ -8,18 +10,22 @@ from django.utils import timezone
 from news import emails
 from news.calls import emails as call_emails
 from news.events import freeing, registering
+from news.kinds import registered_kinds
 from news.models import Post
 
-FRESH = timedelta(days=7)  # an older post, dated back or imported, is no news
+# A post with an older publication time was backdated or imported, and is not emailed.
+FRESH = timedelta(days=7)
 
 
 @shared_task
 def mail_new_posts() -> int:
-    """Email every post that has appeared, once, to those who were chosen; returns how many posts."""
-    is_wanted = Q(is_mailed=True) | Q(to_members_by__isnull=False) | Q(is_call=True)
-    fresh = Post.objects.live().filter(
-        is_wanted, mailed_at=None, cancelled_at=None, published_at__gt=timezone.now() - FRESH
-    )
+    """Email each newly appeared post once to its chosen recipients, and return the number of posts."""
+    has_recipients = Q(is_mailed=True) | Q(to_members_by__isnull=False)
+    for kind in registered_kinds():
+        if kind.emails_matching_members:
+            has_recipients |= Q(**{kind.flag: True})
+    recent = Post.objects.live().in_news().filter(published_at__gt=timezone.now() - FRESH)
+    fresh = recent.filter(has_recipients, mailed_at=None, cancelled_at=None)
     mailed = 0
     for pk in fresh.values_list("pk", flat=True):
         with transaction.atomic():
@@ -37,23 +43,23 @@ def mail_new_posts() -> int:
 
 @shared_task
 def remind_of_events() -> None:
-    """Remind those who have a place at tomorrow's events."""
+    """Email a reminder to the people who have a place at tomorrow's events."""
     registering.remind()
 
 
 @shared_task
 def free_places_left_over() -> None:
-    """Free the places that people who are out still hold."""
+    """Free the places at events that are still held by people who no longer belong to a member."""
     freeing.free_places_left_over()
 
 
 @shared_task
 def remind_of_calls() -> None:
-    """Tell the coordinator of the calls that close in a week."""
+    """Remind the staff who work on the news of the calls that close in a week."""
     call_emails.remind()
 
 
 @shared_task
 def forget_unconfirmed() -> int:
-    """Forget the addresses that asked for the news or a registration and never confirmed it."""
+    """Erase the email addresses that asked for the news or a registration and never confirmed it."""
     return emails.forget_unconfirmed()

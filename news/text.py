@@ -1,4 +1,4 @@
-"""The texts of posts: Markdown as people write it, and the clean HTML that is made of it."""
+"""Converts the Markdown of posts to sanitised HTML, and validates the pictures in it."""
 
 import re
 from collections.abc import Iterable
@@ -11,77 +11,90 @@ from markdown_it import MarkdownIt
 from cluster_portal.base.text import rendering
 from cluster_portal.base.text.cleaning import clean_text
 
-LENGTH_MAX = 30_000  # some fifteen pages; whatever signs they are, they are shown within a second
+# About fifteen pages. A text of this length is rendered within a second, whichever characters it contains.
+LENGTH_MAX = 30_000
 MARKDOWN = rendering.with_addresses(MarkdownIt("commonmark").enable("table"))
-LINKED = {"http", "https", "mailto", "tel"}
+URL_SCHEMES = {"http", "https", "mailto", "tel"}
 
-# Uploaded pictures say their size by their names, so that a text is laid out without asking for them.
+# The file name of an uploaded picture contains its width and height, so a page is laid out without opening the file.
 PICTURE = re.compile(r"news/[0-9a-f]{16}-(\d+)x(\d+)\.webp")
-SMALL_SIDE = 720  # pixels; what is larger has a small copy as well
-SHOWN = re.compile(rf'src="(/media/{PICTURE.pattern})"')
-WIDTHS = "(min-width: 48rem) 44rem, 100vw"  # of the text on the page
+# A picture whose longer side has more pixels than this also gets a small copy.
+SMALL_SIDE = 720
+PICTURE_SRC = re.compile(rf'src="(/media/{PICTURE.pattern})"')
+# The width of the text column, as the `sizes` attribute of a picture.
+TEXT_WIDTHS = "(min-width: 48rem) 44rem, 100vw"
 TABLE = re.compile(r"<table>.*?</table>", re.DOTALL)
-HEADING = re.compile(r"(</?)h1>")
-# How Markdown begins a picture: what it shows, and from where it comes.
+MAIN_HEADING = re.compile(r"(</?)h1>")
+# The start of a picture in Markdown. The groups are its description and the first two characters of its URL.
+MARKDOWN_PICTURE = re.compile(r"!\[([^\[\]]*)\]\(\s*<?(\S?\S?)")
 WRITTEN_PICTURE = re.compile(r"!\[([^\[\]]*)\]\(\s*<?(\S?\S?)")
 
 
-def own_pictures(element: str, attribute: str, value: str) -> str | None:
-    """nh3's filter: a page fetches no picture from another host. "//host" is one, and so is "/", a tab and "/host", for
-    browsers pass over the tab.
+def drop_foreign_pictures(element: str, attribute: str, value: str) -> str | None:
+    """Remove the `src` of a picture that is not a path on this site. This is an attribute filter for nh3.
+
+    "//host" is another host. So is "/" followed by a tab and "/host", because browsers ignore the tab.
     """
-    foreign = element == "img" and attribute == "src" and not re.fullmatch(r"/(?![/\\])\S*", value)
-    return None if foreign else value
+    if element == "img" and attribute == "src" and not re.fullmatch(r"/(?![/\\])\S*", value):
+        return None
+    return value
 
 
 def clean_html(html: str) -> str:
-    """Only harmless elements, with no invisible characters ("&#12;" breaks the feed's XML). These go before the
-    addresses are judged: "java&#8203;script:" is harmless only as long as the character in it stays.
+    """Remove unsafe elements and URLs, and invisible characters such as "&#12;", which would break the feed's XML.
+
+    The characters are removed before the URLs are checked. Otherwise "java&#8203;script:" would pass the check and
+    then turn into "javascript:".
     """
-    return nh3.clean(clean_text(nh3.clean(html)), attribute_filter=own_pictures, url_schemes=LINKED)
+    return nh3.clean(clean_text(nh3.clean(html)), attribute_filter=drop_foreign_pictures, url_schemes=URL_SCHEMES)
 
 
 def as_html(text: str) -> str:
-    """Markdown as clean HTML. The page has its one main heading already."""
-    # Columns of figures: no page has inline styles.
+    """Render Markdown as sanitised HTML. Each `h1` becomes an `h2`, because the page has its own main heading."""
+    # The portal's pages have no inline styles, so table columns are aligned by an attribute.
     html = rendering.render(text, MARKDOWN).replace(' style="text-align:', ' align="')
-    return HEADING.sub(r"\1h2>", clean_html(html).strip())
+    return MAIN_HEADING.sub(r"\1h2>", clean_html(html).strip())
 
 
 def for_page(html: str) -> str:
-    """Clean HTML for a page: pictures in the size of the screen, tables that scroll by themselves."""
-    return TABLE.sub(r'<div class="table-scroll" tabindex="0">\g<0></div>', SHOWN.sub(sized, html))
+    """Prepare sanitised HTML for a web page: make its pictures responsive and its tables scrollable."""
+    with_sizes = PICTURE_SRC.sub(responsive_attributes, html)
+    return TABLE.sub(r'<div class="table-scroll" tabindex="0">\g<0></div>', with_sizes)
 
 
-def sized(match: re.Match[str]) -> str:
-    address, width, height = match[1], int(match[2]), int(match[3])
-    copies = ""
-    if (side := max(width, height)) > SMALL_SIDE:
-        small = f"{small_copy(address)} {width * SMALL_SIDE // side}w"
-        copies = f' srcset="{small}, {address} {width}w" sizes="{WIDTHS}"'
-    return f'src="{address}"{copies} width="{width}" height="{height}" loading="lazy"'
+def responsive_attributes(match: re.Match[str]) -> str:
+    """Return the `src` attribute that `PICTURE_SRC` matched, followed by the picture's size and its `srcset`."""
+    url = match[1]
+    width = int(match[2])
+    height = int(match[3])
+    longer_side = max(width, height)
+    srcset = ""
+    if longer_side > SMALL_SIDE:
+        small_width = width * SMALL_SIDE // longer_side
+        srcset = f' srcset="{small_copy(url)} {small_width}w, {url} {width}w" sizes="{TEXT_WIDTHS}"'
+    return f'src="{url}"{srcset} width="{width}" height="{height}" loading="lazy"'
 
 
 def small_copy(name: str) -> str:
-    """The name of a large picture's small copy."""
+    """Return the file name or URL of a large picture's small copy."""
     return name.replace(".webp", "-small.webp")
 
 
 def pictures_in(texts: Iterable[str]) -> set[str]:
-    """The names of the uploaded pictures that the texts show."""
+    """Return the file names of the uploaded pictures that the texts refer to."""
     return {match[0] for text in texts for match in PICTURE.finditer(text)}
 
 
 def refuse_foreign_pictures(text: str) -> None:
-    """Raises ValidationError for a picture that nobody would see, or that says nothing to who cannot see it."""
-    for words, address in WRITTEN_PICTURE.findall(text):
-        if not words.strip():
+    """Raise ValidationError if the Markdown has a picture from another site, or one without a description."""
+    for description, url_start in MARKDOWN_PICTURE.findall(text):
+        if not description.strip():
             raise ValidationError(
-                _("Describe the picture between its square brackets: ![what it shows](address)."), "undescribed"
+                _("Describe the picture between its square brackets: ![what it shows](address)."), code="undescribed"
             )
-        if address[:1] != "/" or address == "//":
+        if not url_start.startswith("/") or url_start == "//":
             raise ValidationError(
                 _("“%(words)s”: pictures of other sites are not shown. Upload the picture below."),
-                "foreign",
-                {"words": words},
+                code="foreign",
+                params={"words": description},
             )

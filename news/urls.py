@@ -1,4 +1,4 @@
-"""Addresses of the news; the feed comes before the pattern that takes every other word for a post."""
+"""The URLs of the news. The pattern for a post comes last, because its slug would also match the other paths."""
 
 from django.urls import path
 from django.utils.translation import pgettext_lazy

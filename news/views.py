@@ -14,16 +14,15 @@ from django.utils.cache import add_never_cache_headers
 from django.utils.translation import gettext
 from django.views.decorators.http import require_safe
 
+from cluster_portal.base.required import required
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.entrance import asks_staff
 from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
 from members.models import Member, User
-from news.calls import answering as calls
-from news.events import answering
-from news.events import views as events
-from news.models import Document, Post
+from news.models import Post
+from news.permissions import downloadable_files, readable_posts
 from news.respondents import logged_in
 from news.slugs import find_post
 from news.text import PICTURE
@@ -35,10 +34,8 @@ PAGE_SIZE = 12
 @require_safe
 @public_page("page")
 def post_list(request: HttpRequest) -> HttpResponse:
-    """The posts that the visitor may read, newest first, twelve a page; a page number out of range shows the nearest
-    page.
-    """
-    posts = Post.objects.visible_to(request.user)
+    """List the posts that the visitor may read, newest first. A page number out of range shows the nearest page."""
+    posts = readable_posts(request.user).in_news()
     page = Paginator(posts, PAGE_SIZE).get_page(request.GET.get("page"))
     return render(request, "news/list.html", {"page_obj": page})
 
@@ -47,11 +44,13 @@ def post_list(request: HttpRequest) -> HttpResponse:
 @require_safe
 @public_page()
 def post_detail(request: HttpRequest, slug: str) -> HttpResponse:
-    """One post with its neighbours in time; what the visitor may not read answers 404, as if it were not there."""
-    post = find_post(Post.objects.visible_to(request.user).select_related("member__municipality"), slug)
-    if post.slug != slug:
-        response = redirect(reverse("news:detail", args=[post.slug], query=request.GET), permanent=True)
-        add_never_cache_headers(response)  # The old slug may come back, and the next visitor may not read the post.
+    """Show a post, or redirect to it from a former slug. A post that the visitor may not read answers 404."""
+    post = find_post(readable_posts(request.user).select_related("member__municipality"), slug)
+    url_name = post.kind.url_name
+    if post.slug != slug or required(request.resolver_match).view_name != url_name:
+        response = redirect(reverse(url_name, args=[post.slug], query=request.GET), permanent=True)
+        # The old slug may be used again, and the next visitor may not be allowed to read the post.
+        add_never_cache_headers(response)
         return response
     return render(request, "news/detail.html", post_context(post, request.user))
 
@@ -60,37 +59,53 @@ def post_detail(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @asks_staff
 def post_file(request: HttpRequest, pk: int) -> HttpResponseBase:
-    file = get_object_or_404(Document, pk=pk, post__in=Post.objects.with_files_for(request.user))
+    """Serve a file that is attached to a post."""
+    file = get_object_or_404(downloadable_files(request.user), pk=pk)
     return attachment_response(request, file)
 
 
 def post_context(post: Post, user: User | AnonymousUser) -> dict[str, Any]:
-    """What the page of a post shows this person, in the current language."""
-    posts, person = Post.objects.visible_to(user), logged_in(user)
-    member = post.member if post.member and post.member.status == Member.Status.ACTIVE else None
-    time, key = post.published_at, post.pk or 0  # none yet: the preview of a new post
-    newer = Q(published_at__gt=time) | Q(published_at=time, pk__gt=key)
-    older = Q(published_at__lt=time) | Q(published_at=time, pk__lt=key)
-    pictures = PICTURE.search(post.body)
-    return {
-        **({"shared_picture": (f"/media/{pictures[0]}", *pictures.groups())} if pictures else {}),
-        **(answering.panel(post, person) if post.is_event else {}),
-        **(calls.panel(post, user, person) if post.is_call else {}),
+    """Return the template context of a post's page for this user. The post may be an unsaved preview."""
+    member = None
+    if post.member and post.member.status == Member.Status.ACTIVE:
+        member = post.member
+    context = {
+        **post.kind.panel_context(user, logged_in(user)),
+        **neighbours(post, user),
         "post": post,
         "linked_data": linked_data(post, member),
         "member": member,
-        "newer": posts.filter(newer).order_by("published_at", "pk").first(),
-        "older": posts.filter(older).first(),
+    }
+    first_picture = PICTURE.search(post.body)
+    if first_picture:
+        width, height = first_picture.groups()
+        context["shared_picture"] = (f"/media/{first_picture[0]}", width, height)
+    return context
+
+
+def neighbours(post: Post, user: User | AnonymousUser) -> dict[str, Post | None]:
+    """Return the next newer and the next older post in the user's list of news."""
+    if not post.kind.is_news:
+        return {"newer": None, "older": None}
+    posts = readable_posts(user).in_news()
+    time = post.published_at
+    # The preview of a new post has no primary key.
+    pk = post.pk or 0
+    is_newer = Q(published_at__gt=time) | Q(published_at=time, pk__gt=pk)
+    is_older = Q(published_at__lt=time) | Q(published_at=time, pk__lt=pk)
+    return {
+        "newer": posts.filter(is_newer).order_by("published_at", "pk").first(),
+        "older": posts.filter(is_older).first(),
     }
 
 
 def linked_data(post: Post, member: Member | None) -> list[dict[str, Any]]:
-    """The post and its place in the portal in schema.org's words, in the language in which it is shown."""
-    page = settings.SITE_URL + post.get_absolute_url()
-    article = {
+    """Return the schema.org objects of a post's page: the article, those of its kind, and the breadcrumbs."""
+    page_url = settings.SITE_URL + post.get_absolute_url()
+    properties = {
         "@type": "NewsArticle",
-        "@id": page,
-        "mainEntityOfPage": page,
+        "@id": page_url,
+        "mainEntityOfPage": page_url,
         "headline": post.title,
         "description": post.summary,
         "inLanguage": text_language(post, "title"),
@@ -98,10 +113,10 @@ def linked_data(post: Post, member: Member | None) -> list[dict[str, Any]]:
         "dateModified": max(post.published_at, post.updated_at).isoformat(),
         "author": schema_org.cluster(),
         "publisher": schema_org.cluster(),
-        "about": {"@type": "Organization", "@id": settings.SITE_URL + member.get_absolute_url(), "name": member.name}
-        if member
-        else "",
     }
-    crumbs = schema_org.breadcrumbs((gettext("News"), reverse("news:list")), (post.title, ""))
-    event = [events.linked_data(post)] if post.is_event else []
-    return [{name: value for name, value in article.items() if value}, *event, crumbs]
+    if member:
+        member_url = settings.SITE_URL + member.get_absolute_url()
+        properties["about"] = {"@type": "Organization", "@id": member_url, "name": member.name}
+    article = {name: value for name, value in properties.items() if value}
+    breadcrumbs = schema_org.breadcrumbs((gettext("News"), reverse("news:list")), (post.title, ""))
+    return [article, *post.kind.linked_data(), breadcrumbs]

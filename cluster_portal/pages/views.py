@@ -42,11 +42,8 @@ def home(request: HttpRequest) -> HttpResponse:
         "members": members,
         "has_more": has_more,
         "offers": shown_tags(commonest(*(public.values_list(side, flat=True) for side in SIDES))[:OFFERS_SHOWN]),
-        "posts": posts[:POSTS_SHOWN],
-        **{
-            "call" if post.is_call else "event": post
-            for post in posts.upcoming()[:1].union(posts.open_calls()[:1], all=True)
-        },
+        "posts": posts.in_news()[:POSTS_SHOWN],
+        **{post.kind.name: post for post in posts.upcoming()[:1].union(posts.open_calls()[:1], all=True)},
     }
     return render(request, "pages/home.html", context)
 

@@ -16,11 +16,11 @@ from cluster_portal.base.database import lock_for_share
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.editing import SeenForm, digests
 from cluster_portal.base.required import required
-from cluster_portal.desk.permissions import is_coordinator
 from members.models import Member
 from members.people.represented import represented_by
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
+from news.permissions import may_read_call_results, readable_posts
 from news.respondents import Respondent, logged_in
 from news.slugs import find_post
 
@@ -61,7 +61,7 @@ def panel(post: Post, user: Any, person: Respondent | None, sent: CallAnswerForm
     link can be forwarded, so the others' answers take a log-in.
     """
     members = list(represented_by(person.email)) if person and post.pk else []
-    is_inside = post.pk and user.is_authenticated and (is_coordinator(user) or represented_by(user.email))
+    is_inside = post.pk and may_read_call_results(user)
     others: Any = []
     if is_inside and post.shares_answers:
         shared = post.answers.standing().filter(is_shared=True, member__status=Member.Status.ACTIVE)
@@ -78,7 +78,7 @@ def panel(post: Post, user: Any, person: Respondent | None, sent: CallAnswerForm
 @unsent.keeps_typed
 def from_page(request: HttpRequest, slug: str) -> HttpResponseBase:
     """Where the form of the post's page is sent."""
-    post = find_post(Post.objects.visible_to(request.user).filter(is_call=True), slug)
+    post = find_post(readable_posts(request.user).filter(is_call=True), slug)
     return answer(request, post, required(logged_in(request.user)), redirect(post), unsent.typed(request))
 
 

@@ -11,13 +11,13 @@ from django.utils.http import content_disposition_header
 from django.utils.text import Truncator
 from django.utils.translation import gettext, pgettext
 
+from cluster_portal.base.required import required
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
 from members.models import Member
 from news import emails
-from news.calls.steps import STEPS
 from news.models import CallAnswer, Post
 
 TERMS = ("answer_by", "offers", "shares_answers")  # what its email says
@@ -39,7 +39,7 @@ def as_called(post: Post) -> list[str]:
     """For a last look before it is published."""
     if not post.takes_answers:
         return [gettext("The call is closed, so nobody can answer. Check its last day.")]
-    day = gettext("Members can answer until %(day)s.") % {"day": date_format(post.answer_by, "DATE_FORMAT")}
+    day = gettext("Members can answer until %(day)s.") % {"day": date_format(required(post.answer_by), "DATE_FORMAT")}
     matching = post.matching_members()
     offered = {name for member in matching for name in member.offers}
     lacking = ", ".join(str(tag) for tag in post.tags() if tag.name_lt not in offered)
@@ -83,10 +83,6 @@ class CallPages(DeskAdmin):
     def get_urls(self) -> list[URLPattern]:
         wrap = self.admin_site.admin_view
         return [
-            *(
-                path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, f"news_post_{name}")
-                for name, step in STEPS.items()
-            ),
             path("<int:pk>/answers.xlsx", wrap(self.answers_view), name="news_post_answers"),
             *super().get_urls(),
         ]

@@ -27,6 +27,7 @@ from news.events.outsiders import addresses_of_outsiders
 from news.events.registering import RegistrationRefused
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH
+from news.permissions import readable_posts
 from news.respondents import Respondent, logged_in
 from news.slugs import find_post
 
@@ -120,7 +121,7 @@ def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, 
 @csrf_exempt  # the post's page sets no cookie, and a stranger's form only sends an email
 def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
     """Where the form of the post's page is sent."""
-    post = find_post(Post.objects.visible_to(request.user).filter(is_event=True), slug)
+    post = find_post(readable_posts(request.user).filter(is_event=True), slug)
     if person := logged_in(request.user):
         return csrf_protect(answer)(request, post, person, redirect(post))
     typed = request.POST.get("names", "")  # where the log-in has ended while the page was open

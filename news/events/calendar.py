@@ -10,6 +10,7 @@ import icalendar
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.required import required
 from cluster_portal.base.text.cleaning import ascii_address
 from cluster_portal.identity.current import identity
 from news.models import Post
@@ -28,9 +29,8 @@ def for_attendee(post: Post, status: str) -> bytes:
 
 
 def for_everybody(posts: Sequence[Post]) -> bytes:
-    events = [
-        last_day(post) if post.is_call else entry(post, CANCELLED if post.cancelled_at else CONFIRMED) for post in posts
-    ]
+    entries = [post.kind.calendar_entry() for post in posts]
+    events = [event for event in entries if event is not None]
     return calendar_of(events, **{"name": identity().name, "x-wr-calname": identity().name})
 
 
@@ -39,8 +39,8 @@ def entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
     return about(
         post,
         online_url,
-        dtstart=post.starts_at.astimezone(UTC),
-        dtend=post.ends_at.astimezone(UTC),
+        dtstart=required(post.starts_at).astimezone(UTC),
+        dtend=required(post.ends_at).astimezone(UTC),
         status=status,
         summary=_title(post, status),
         location=post.address or online_url or post.where,
@@ -60,7 +60,7 @@ def _title(post: Post, status: str) -> str:
 def last_day(post: Post) -> icalendar.Event:
     """Of a call: a whole day, on which nobody is busy because of it."""
     words = _("Last day to answer: %(title)s") if post.takes_answers else _("The partner search is closed: %(title)s")
-    day = post.answer_by
+    day = required(post.answer_by)
     return about(
         post, dtstart=day, dtend=day + timedelta(days=1), summary=words % {"title": post.title}, transp="TRANSPARENT"
     )

@@ -7,6 +7,7 @@ from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.required import required
 from news.models import Post, Registration
 from news.models.event import day_and_hour
 
@@ -80,7 +81,7 @@ def warnings_after_change(post: Post, before: Post) -> list[str]:
     day = {"day": date_format(post.last_day, "DATE_FORMAT")}
     if not post.is_open:
         return [_("Registration is closed: its last day was %(day)s.") % day]
-    if post.last_day == before.last_day and post.starts_at - before.starts_at > HALF_A_DAY:
+    if post.last_day == before.last_day and required(post.starts_at) - required(before.starts_at) > HALF_A_DAY:
         return [_("The event was postponed, but the last day to register is still %(day)s.") % day]
     return []
 

@@ -18,7 +18,7 @@ from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
 from news.events import registering
 from news.events.checks import warnings_after_change
-from news.events.steps import STEPS, recipients, unreachable
+from news.events.steps import recipients, unreachable
 from news.models import Post, Registration
 from news.models.registration import RegistrationQuerySet
 
@@ -96,6 +96,28 @@ def _keys(values: list[str]) -> set[int]:
     return {key for key in keys if key is not None}
 
 
+def notify_of_change(request: HttpRequest, post: Post, before: Post) -> None:
+    """Email the registered people whom a saved edit affects, and report the result to the coordinator."""
+    concerned, moved_up = registering.changed(post, before)
+    if count := len(recipients(concerned)):
+        messages.success(request, gettext("Emails about the change being sent: %(count)d.") % {"count": count})
+    if moved_up:
+        messages.success(request, gettext("Given a place: %(names)s.") % {"names": ", ".join(map(str, moved_up))})
+    for sentence in unreachable(concerned or moved_up):
+        messages.warning(request, sentence)
+    if before.is_event:
+        for sentence in warnings_after_change(post, before):
+            messages.warning(request, sentence)
+
+
+def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:
+    """Warn the coordinator that guests stay registered for a coming event that has become members-only."""
+    guests = post.registrations.active().filter(member=None)
+    if post.is_ahead and guests:
+        message = gettext("These guests stay registered, and are still emailed about the event: %(names)s.")
+        messages.warning(request, message % {"names": ", ".join(map(str, guests))})
+
+
 class EventPages(DeskAdmin):
     """The part of the posts' pages that is about those who come."""
 
@@ -103,29 +125,12 @@ class EventPages(DeskAdmin):
         wrap = self.admin_site.admin_view
         return [
             *(
-                path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, f"news_post_{name}")
-                for name, step in STEPS.items()
-            ),
-            *(
                 path(f"<int:pk>/participants.{kind}", wrap(self.file_view), {"kind": kind}, f"news_post_{kind}")
                 for kind in FILES
             ),
             path("<int:pk>/attendance/", wrap(self.attendance_view), name="news_post_attendance"),
             *super().get_urls(),
         ]
-
-    def tell_of_change(self, request: HttpRequest, post: Post, before: Post) -> None:
-        """Email those whom the saved change concerns, and say so."""
-        concerned, moved_up = registering.changed(post, before)
-        if count := len(recipients(concerned)):
-            messages.success(request, gettext("Emails about the change being sent: %(count)d.") % {"count": count})
-        if moved_up:
-            messages.success(request, gettext("Given a place: %(names)s.") % {"names": ", ".join(map(str, moved_up))})
-        for sentence in unreachable(concerned or moved_up):
-            messages.warning(request, sentence)
-        if before.is_event:
-            for sentence in warnings_after_change(post, before):
-                messages.warning(request, sentence)
 
     def event(self, request: HttpRequest, pk: int) -> Post:
         post: Post = self.get_editable_or_404(request, pk)

@@ -1,12 +1,13 @@
-"""Posts and their files; the events and calls that some of them announce, and who answers."""
+"""The models of the news: posts with their files, registrations for events, and answers to calls."""
 
-from typing import Any
+from django.db.models import Model
 
 from news.models.answer import CallAnswer
 from news.models.document import Document
 from news.models.post import TEXTS, Picture, Post, PostQuerySet
 from news.models.registration import Registration
 
-PostEvent: Any  # the history of posts, made by pghistory
+# pghistory creates the model of the posts' history and adds it to this module.
+PostEvent: type[Model]
 
 __all__ = ["TEXTS", "CallAnswer", "Document", "Picture", "Post", "PostQuerySet", "Registration"]

@@ -1,4 +1,4 @@
-"""Which members are interested in a call."""
+"""The answers of members to calls for partners."""
 
 from django.db import models
 from django.db.models import UniqueConstraint
@@ -13,18 +13,22 @@ ANSWER_LENGTH = 500
 
 class CallAnswerQuerySet(models.QuerySet["CallAnswer"]):
     def standing(self) -> "CallAnswerQuerySet":
+        """Return the answers that have not been withdrawn."""
         return self.filter(is_withdrawn=False)
 
 
 class CallAnswer(models.Model):
-    """A member's one answer; `name` and `email` are of whoever wrote it last, and empty where the coordinator did."""
+    """A member's answer to a call. Each member has at most one for each call.
+
+    `name` and `email` identify the person who last wrote it. They are empty if the coordinator entered it.
+    """
 
     post = models.ForeignKey("news.Post", models.CASCADE, related_name="answers", verbose_name=_("call for partners"))
     member = models.ForeignKey(Member, models.CASCADE, related_name="call_answers", verbose_name=_("member"))
     name = LineField(_("first and last name"), max_length=320, blank=True)
-    email = AddressField(_("email address"), blank=True)  # in lower case
+    email = AddressField(_("email address"), blank=True)  # Stored in lower case.
     text = LongTextField(_("answer"), blank=True)
-    # Whether the call said so when this was written: changing the call later gives no earlier answer away.
+    # Whether the call shared its answers when this one was written. Changing the call later does not reveal it.
     is_shared = models.BooleanField(_("other members may see it"), default=False)
     is_withdrawn = models.BooleanField(_("answer withdrawn"), default=False)
     changed_at = models.DateTimeField(_("changed"), default=timezone.now)

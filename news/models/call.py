@@ -1,7 +1,6 @@
-"""What a post has where it asks who is interested: in a bid, a project, a joint stand."""
+"""The fields and properties that a post has as a call for partners, for example in a bid or a joint stand."""
 
 from datetime import datetime, time, timedelta
-from typing import Any
 
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
@@ -16,11 +15,16 @@ from members.models.organisation import TAG_LENGTH
 
 
 class CallDetails(models.Model):
-    """Whom it asks and until when, and what came of it. None of it counts unless the post `is_call`."""
+    """The offers that a call concerns, its last day and its outcome.
+
+    The fields have no effect unless `is_call` is set. The properties can be read on a post of any kind.
+    """
 
     is_call = models.BooleanField(_("call for partners"), default=False, db_default=False)
-    answer_by: Any = models.DateField(_("last day to answer"), null=True, blank=True)  # empty only where it is no call
-    # Names and not keys: those of a tag that was renamed or merged still mean it, and the history keeps them.
+    # A constraint requires the last day on a call.
+    answer_by = models.DateField(_("last day to answer"), null=True, blank=True)
+    # Tags are stored by name instead of by primary key. A name still finds its tag after a renaming or a merge, and
+    # the post's history records it.
     offers = ArrayField(
         LineField(max_length=TAG_LENGTH),
         verbose_name=_("offers that it concerns"),
@@ -43,25 +47,31 @@ class CallDetails(models.Model):
 
     @property
     def takes_answers(self) -> bool:
-        return self.is_call and not self.is_closed_early and timezone.localdate() <= self.answer_by
+        """Return whether this is a call that members can answer at present."""
+        if not self.is_call or self.is_closed_early or self.answer_by is None:
+            return False
+        return timezone.localdate() <= self.answer_by
 
     @property
-    def closes_at(self) -> datetime:
-        """The end of its last day."""
+    def closes_at(self) -> datetime | None:
+        """Return the end of the last day to answer, or None if the post has no such day."""
+        if self.answer_by is None:
+            return None
         return datetime.combine(self.answer_by + timedelta(days=1), time(), timezone.get_default_timezone())
 
     @property
     def who_reads(self) -> str:
-        """What a member is told before it answers."""
+        """Return the sentence that tells a member who will see its answer."""
         if self.shares_answers:
             return gettext("The coordinator and the other members will see your answer.")
         return gettext("Only the coordinator and your organisation’s representatives will see your answer.")
 
     def tags(self) -> list[Tag]:
-        """Its offers, as they are called now; one that the directory does not know as it was typed."""
+        """Return the call's offers as tags under their current names. An unknown name becomes an unsaved tag."""
         known = Tag.meant_by(self.offers)
         tags = (known.get(name, Tag(name_lt=name)) for name in self.offers)
         return list({tag.name_lt: tag for tag in tags}.values())
 
     def matching_members(self) -> models.QuerySet[Member]:
+        """Return the public members that offer at least one of the things that the call concerns."""
         return Member.objects.public().filter(offers__overlap=[tag.name_lt for tag in self.tags()])

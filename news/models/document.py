@@ -1,4 +1,4 @@
-"""The files of posts: minutes, slides, the terms of a bid."""
+"""The files attached to posts, such as minutes, slides or the terms of a bid."""
 
 from django.db import models
 from django.urls import reverse
@@ -8,10 +8,11 @@ from cluster_portal.base.uploads.kept import KeptFile
 
 
 class Document(KeptFile):
-    """Whoever sees its post may have it."""
+    """A file attached to a post. Everybody who may read the post may download it."""
 
     post = models.ForeignKey("news.Post", models.CASCADE, related_name="documents", verbose_name=_("news post"))
-    content_type = models.CharField(_("kind"), max_length=100)  # those of office documents are long
+    # The media types of office documents need this length.
+    content_type = models.CharField(_("kind"), max_length=100)
 
     class Meta:
         verbose_name = _("file")

@@ -1,8 +1,7 @@
-"""What a post has where it announces a training, a visit or a fair."""
+"""The fields and properties that a post has as an event, such as a training, a visit or a fair."""
 
 import re
 from datetime import datetime
-from typing import Any
 
 from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import models
@@ -16,7 +15,7 @@ from cluster_portal.base.text.cleaning import LineField, WebsiteField
 
 PLACES_MAX = 1000
 ONLINE_URL_LENGTH = 2000  # Outlook wraps a Teams link into one of 700 characters or more.
-# A venue that consists of nothing but these words says that the event is online. PostgreSQL reads the pattern too.
+# A venue that consists only of these words means that the event is online. PostgreSQL evaluates this pattern too.
 ONLINE_VENUE = (
     r"^\W*((nuotoliu|nuotolinis|nuotoliniu būdu|internetu|virtualiai|online|teams|zoom|google meet|webex"
     r"|ms|microsoft|per|via|platforma|platformoje|renginys)\W*)+$"
@@ -24,14 +23,17 @@ ONLINE_VENUE = (
 
 
 class EventDetails(models.Model):
-    """When and where, and who may come. None of it counts unless the post `is_event`."""
+    """The time, the venue and the terms of registration of an event.
+
+    The fields have no effect unless `is_event` is set. The properties can be read on a post of any kind.
+    """
 
     is_event = models.BooleanField(_("event"), default=False, db_default=False)
-    # Empty only where the post is no event.
-    starts_at: Any = models.DateTimeField(_("starts"), null=True, blank=True)
-    ends_at: Any = models.DateTimeField(_("ends"), null=True, blank=True)
+    # A constraint requires both times on an event.
+    starts_at = models.DateTimeField(_("starts"), null=True, blank=True)
+    ends_at = models.DateTimeField(_("ends"), null=True, blank=True)
     venue = LineField(_("venue"), max_length=200, blank=True, default="", db_default="")
-    # Not public: with it anybody could come.
+    # This link is never shown publicly, because anybody who has it could join.
     online_url = WebsiteField(
         _("link to join online"), max_length=ONLINE_URL_LENGTH, blank=True, default="", db_default=""
     )
@@ -41,7 +43,7 @@ class EventDetails(models.Model):
     last_day = models.DateField(_("last day to register"), null=True, blank=True)
     admits_guests = models.BooleanField(_("guests may come"), default=False, db_default=False)
     cancelled_at = models.DateTimeField(_("event cancelled"), null=True, blank=True)
-    # A calendar replaces its entry only by one with a higher number (RFC 5545, SEQUENCE).
+    # The version of the calendar entry. Calendars replace an entry only with a higher number (RFC 5545, SEQUENCE).
     sequence = models.PositiveIntegerField(default=0, db_default=0, editable=False)
 
     class Meta:
@@ -57,41 +59,55 @@ class EventDetails(models.Model):
 
     @property
     def has_begun(self) -> bool:
-        return bool(self.starts_at <= timezone.now())
+        return self.starts_at is not None and self.starts_at <= timezone.now()
 
     @property
     def is_over(self) -> bool:
-        return bool(self.ends_at <= timezone.now())
+        return self.ends_at is not None and self.ends_at <= timezone.now()
 
     @property
     def is_ahead(self) -> bool:
-        """Whether places are still given, and given up."""
+        """Return whether this is an event that has neither started nor been cancelled, so places can still change."""
         return self.is_event and not (self.cancelled_at or self.has_begun)
 
     @property
     def is_open(self) -> bool:
-        """Whether people may register now."""
+        """Return whether people can register at present."""
         return self.is_ahead and (self.last_day is None or timezone.localdate() <= self.last_day)
 
     @property
     def when(self) -> str:
-        """Day and hours in the current language; readers of English are told whose time it is."""
-        start, end = (timezone.localtime(moment) for moment in (self.starts_at, self.ends_at))
-        until = f"–{end:%H:%M}" if start.date() == end.date() else f" – {day_and_hour(end)}"
-        return gettext("%(time)s (Lithuanian time)") % {"time": day_and_hour(start) + until}
+        """Return the event's day and hours in the current language, or an empty string if the post has no times.
+
+        The English text also names the time zone.
+        """
+        if self.starts_at is None or self.ends_at is None:
+            return ""
+        start = timezone.localtime(self.starts_at)
+        end = timezone.localtime(self.ends_at)
+        if start.date() == end.date():
+            period = f"{day_and_hour(start)}–{end:%H:%M}"
+        else:
+            period = f"{day_and_hour(start)} – {day_and_hour(end)}"
+        return gettext("%(time)s (Lithuanian time)") % {"time": period}
 
     @property
     def address(self) -> str:
-        """The venue, unless it only says something like “Online” or “MS Teams”."""
-        return "" if re.match(ONLINE_VENUE, self.venue, re.IGNORECASE) else self.venue
+        """Return the venue as a street address, or an empty string if it only says "Online", "MS Teams" or the like."""
+        if re.match(ONLINE_VENUE, self.venue, re.IGNORECASE):
+            return ""
+        return self.venue
 
     @property
     def is_online(self) -> bool:
-        """Whether people can join online. An event without an address is online, even before its link is known."""
+        """Return whether people can join online. An event with no street address is online even without a link."""
         return bool(self.online_url) or not self.address
 
     @property
     def where(self) -> str:
+        """Return the venue for display, with a note if people can also join online or the link is still missing."""
+        if not self.venue and self.starts_at is None:
+            return ""
         place = self.venue or gettext("Online")
         if self.is_online and not self.online_url and not (self.cancelled_at or self.is_over):
             return gettext("%(venue)s (link to follow)") % {"venue": place}
@@ -102,15 +118,17 @@ class EventDetails(models.Model):
 
     @property
     def terms(self) -> str:
-        """Who may register, until when, and how many; empty where nothing is limited."""
-        day = {"day": self.last_day and date_format(self.last_day, "DATE_FORMAT")}
-        sentences = [
-            not self.admits_guests and gettext("Only members’ representatives can register, with their colleagues."),
-            self.places and gettext("Number of places: %(count)d.") % {"count": self.places},
-            self.last_day and gettext("Register by %(day)s.") % day,
-        ]
-        return " ".join(sentence for sentence in sentences if sentence)
+        """Return sentences on who may register, how many and until when, or an empty string if nothing is limited."""
+        sentences = []
+        if not self.admits_guests:
+            sentences.append(gettext("Only members’ representatives can register, with their colleagues."))
+        if self.places:
+            sentences.append(gettext("Number of places: %(count)d.") % {"count": self.places})
+        if self.last_day:
+            sentences.append(gettext("Register by %(day)s.") % {"day": date_format(self.last_day, "DATE_FORMAT")})
+        return " ".join(sentences)
 
 
 def day_and_hour(moment: datetime) -> str:
+    """Format a local time as a date in the current language, followed by hours and minutes."""
     return f"{date_format(moment, 'DATE_FORMAT')}, {moment:%H:%M}"

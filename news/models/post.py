@@ -1,4 +1,4 @@
-"""News posts in both languages."""
+"""Posts in Lithuanian and English, and the pictures in their texts."""
 
 from datetime import datetime
 from typing import Any
@@ -28,14 +28,17 @@ from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
 from members.models import Member, User
 from members.people.represented import represented_by
 from news import text
+from news.kinds import PostKind, kind_of, registered_kinds
 from news.models.call import CallDetails
+from news.models.document import Document
 from news.models.event import EventDetails
 
 TEXTS = [f"{part}_{language}" for part in ("title", "summary", "body") for language in ("lt", "en")]
+POSTS_ON_MEMBER_PAGE = 5
 
 
-def _published_editions() -> models.QuerySet:
-    """The rows of the posts' history in which a post was no draft, so that links to it may have gone out."""
+def _published_revisions() -> models.QuerySet:
+    """Return the history rows in which a post was not a draft. Links with their slugs may have been shared."""
     return apps.get_model("news.PostEvent").objects.exclude(status=Post.Status.DRAFT)
 
 
@@ -44,15 +47,19 @@ class PostQuerySet(SearchQuerySet):
     title_field = "search_title"
 
     def published(self) -> "PostQuerySet":
-        """Posts that the public sees now: published, and their time has come."""
+        """Return the posts that the public sees: published for everybody, with a time that has come."""
         return self.filter(status=Post.Status.PUBLISHED, published_at__lte=timezone.now())
 
     def live(self) -> "PostQuerySet":
-        """Posts that have appeared, those for members only as well: never for a visitor."""
+        """Return the posts that have appeared, including members-only posts, which visitors must not see."""
         return self.exclude(status=Post.Status.DRAFT).filter(published_at__lte=timezone.now())
 
     def visible_to(self, user: User | AnonymousUser) -> "PostQuerySet":
-        """The public ones; to the people of active members and the coordinator's staff all that have appeared."""
+        """Return the posts that the user may read.
+
+        Everybody may read the public posts. The coordinator's staff and the people of active members may also read
+        members-only posts.
+        """
         if not user.is_authenticated:
             return self.published()
         if is_coordinator(user):
@@ -60,38 +67,43 @@ class PostQuerySet(SearchQuerySet):
         return self.live().filter(models.Q(members_only=False) | Exists(represented_by(user.email)))
 
     def with_files_for(self, user: User | AnonymousUser) -> "PostQuerySet":
-        """Those whose pictures and files the person may have: whoever writes posts needs those of drafts too."""
+        """Return the posts whose pictures and files the user may open, including drafts for their editors."""
         return self.all() if works_on(user, DeskArea.NEWS) else self.visible_to(user)
 
+    def in_news(self) -> "PostQuerySet":
+        """Leave out the kinds of post that do not belong in lists of news, the feed or emails."""
+        return self.filter(**{kind.flag: False for kind in registered_kinds() if not kind.is_news})
+
     def formerly_at(self, slug: str) -> "PostQuerySet":
-        """The posts that were once published under this slug and have another now. The latest holder comes first."""
-        held = _published_editions().filter(slug=slug)
-        last_held = held.filter(pgh_obj=OuterRef("pk")).order_by("-pgh_id").values("pgh_id")[:1]
-        return self.filter(pk__in=held.values("pgh_obj")).exclude(slug=slug).order_by(Subquery(last_held).desc())
+        """Return the posts that were once published under this slug but have another, its latest user first."""
+        revisions = _published_revisions().filter(slug=slug)
+        latest_revision = revisions.filter(pgh_obj=OuterRef("pk")).order_by("-pgh_id").values("pgh_id")[:1]
+        renamed = self.filter(pk__in=revisions.values("pgh_obj")).exclude(slug=slug)
+        return renamed.order_by(Subquery(latest_revision).desc())
 
     def newest_about(self, member: Member) -> "PostQuerySet":
-        shown = (
+        """Return the newest public posts about the member, with only the fields that the member's page shows."""
+        fields = (
             "slug",
             "title_lt",
             "title_en",
             "published_at",
             "members_only",
-            "is_call",
             "answer_by",
             "is_closed_early",
-            "is_event",
             "starts_at",
             "cancelled_at",
         )
-        return self.published().filter(member=member).only(*shown)[:5]
+        flags = [kind.flag for kind in registered_kinds()]
+        return self.published().in_news().filter(member=member).only(*fields, *flags)[:POSTS_ON_MEMBER_PAGE]
 
     def open_calls(self) -> "PostQuerySet":
-        """The one that closes first comes first."""
+        """Return the calls that still take answers, ordered by their last day."""
         calls = self.filter(is_call=True, is_closed_early=False, answer_by__gte=timezone.localdate())
         return calls.order_by("answer_by", "pk")
 
     def closed_calls(self) -> "PostQuerySet":
-        """The latest first."""
+        """Return the calls that take no more answers, the one with the latest last day first."""
         is_closed = models.Q(is_closed_early=True) | models.Q(answer_by__lt=timezone.localdate())
         return self.filter(is_closed, is_call=True).order_by("-answer_by", "-pk")
 
@@ -99,46 +111,54 @@ class PostQuerySet(SearchQuerySet):
         return self.filter(models.Q(is_event=True) | models.Q(is_call=True))
 
     def joint_projects(self) -> "PostQuerySet":
-        """The calls of which something came."""
+        """Return the calls that have appeared and have a recorded outcome."""
         return self.live().filter(is_call=True).exclude(outcome="")
 
     def hidden(self) -> "PostQuerySet":
-        """Drafts, and posts whose time has not come."""
+        """Return the drafts and the posts whose publication time is still in the future."""
         return self.filter(models.Q(status=Post.Status.DRAFT) | models.Q(published_at__gt=timezone.now()))
 
     def scheduled(self) -> "PostQuerySet":
         return self.hidden().exclude(status=Post.Status.DRAFT)
 
     def agenda(self) -> "PostQuerySet":
-        """The events: those that are not over, the nearest first; then the others, the latest first."""
+        """Return all events: first those that have not ended, soonest first, then past ones, latest first."""
         to_come = Case(When(ends_at__gt=timezone.now(), then="starts_at"))
         return self.filter(is_event=True).order_by(to_come.asc(nulls_last=True), "-starts_at", "-pk")
 
     def upcoming(self) -> "PostQuerySet":
-        """The events that are neither over nor cancelled, the nearest first."""
+        """Return the events that have neither ended nor been cancelled, soonest first."""
         return self.filter(is_event=True, cancelled_at=None, ends_at__gt=timezone.now()).order_by("starts_at", "pk")
 
     def held(self) -> "PostQuerySet":
-        """The published events that have taken place, or begun to."""
+        """Return the published events that have started and were not cancelled."""
         return self.live().filter(is_event=True, cancelled_at=None, starts_at__lte=timezone.now())
 
     def misnamed(self) -> "PostQuerySet":
-        """Posts with a former name of their member, or of one merged into it; `renamed_at`: since when."""
-        history: Any = Member._meta.get_field("events").related_model
-        texts = Concat(*TEXTS, output_field=TextField())
-        plain = Replace(texts, Value("\\"))  # without Markdown's escapes
-        name: Any = F("member__name")
-        others = Replace(plain, name, Value(" "))  # the new name may have the old one in it
-        editions = history.objects.filter(pgh_obj=OuterRef("member")).order_by("pgh_id")
-        former = editions.exclude(name=OuterRef("member__name"))
-        found = former.annotate(place=StrIndex(OuterRef("other_words"), "name")).filter(place__gt=0)
-        renamed = editions.filter(name=OuterRef("member__name")).values("pgh_created_at")[:1]
+        """Return the posts whose text has a former name of their member, or the name of a member merged into it.
+
+        Each post is annotated with `renamed_at`, the time of the renaming or the merge.
+        """
+        all_texts = Concat(*TEXTS, output_field=TextField())
+        without_escapes = Replace(all_texts, Value("\\"))
+        # The current name is removed before the search, because it may contain a former name.
+        other_words = Func(without_escapes, F("member__name"), Value(" "), function="REPLACE", output_field=TextField())
+        position_of_name = StrIndex(OuterRef("other_words"), "name")
+
+        member_history = apps.get_model("members.MemberEvent")
+        revisions = member_history.objects.filter(pgh_obj=OuterRef("member")).order_by("pgh_id")
+        former_names = revisions.exclude(name=OuterRef("member__name"))
+        former_names_in_text = former_names.annotate(place=position_of_name).filter(place__gt=0)
+        renamed_at = revisions.filter(name=OuterRef("member__name")).values("pgh_created_at")[:1]
+
         merged = Member.objects.filter(merged_into=OuterRef("member")).order_by("-updated_at")
-        found_merged = merged.annotate(place=StrIndex(OuterRef("other_words"), "name")).filter(place__gt=0)
+        merged_names_in_text = merged.annotate(place=position_of_name).filter(place__gt=0)
+        merged_at = merged.values("updated_at")[:1]
+
         return (
-            self.alias(other_words=others)
-            .filter(Exists(found) | Exists(found_merged))
-            .annotate(renamed_at=Greatest(Subquery(renamed), Subquery(merged.values("updated_at")[:1])))
+            self.alias(other_words=other_words)
+            .filter(Exists(former_names_in_text) | Exists(merged_names_in_text))
+            .annotate(renamed_at=Greatest(Subquery(renamed_at), Subquery(merged_at)))
         )
 
 
@@ -150,13 +170,17 @@ class PostQuerySet(SearchQuerySet):
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
 class Post(EventDetails, CallDetails):
-    """One news post; its texts are Markdown, cleaned when shown."""
+    """A post of any kind: news, an event or a call for partners.
+
+    The texts are stored as Markdown and sanitised when they are rendered. `kind` supplies the behaviour that differs
+    between the kinds.
+    """
 
     class Status(models.TextChoices):
         DRAFT = "draft", _("draft")
         PUBLISHED = "published", _("published")
-        # `save` makes it of PUBLISHED and `members_only`. So nothing that asks for published posts is given these: no
-        # query that was forgotten, nor version 1.0.0 after a rollback.
+        # `save()` sets this status on a published post that is `members_only`. A filter on PUBLISHED can therefore
+        # never leak such a post, not even in version 1.0.0 after a rollback.
         FOR_MEMBERS = "members", _("published for members")
 
     slug = PageSlugField(_("address"), max_length=120, unique=True)
@@ -173,20 +197,20 @@ class Post(EventDetails, CallDetails):
     published_at = models.DateTimeField(_("published at"), default=timezone.now, validators=[day_or_moment_to_come])
     is_mailed = models.BooleanField(_("emailed when it appears"), default=True, db_default=True)
     mailed_at = models.DateTimeField(_("emailed to subscribers"), null=True, blank=True, editable=False)
-    # Who emails it to the members, until that has been done.
+    # The user in whose name the post will be emailed to all members. It is cleared once the emails are queued.
     to_members_by = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, related_name="+")
     member = models.ForeignKey(
         Member, models.SET_NULL, null=True, blank=True, related_name="posts", verbose_name=_("about the member")
     )
     created_at = models.DateTimeField(_("created"), auto_now_add=True)
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
-    # The words of titles (A), summaries (B) and texts (D)
+    # The full-text index of the titles (weight A), the summaries (B) and the texts (D).
     search_vector = models.GeneratedField(
         expression=Func(*map(F, TEXTS), function="post_search_vector", output_field=SearchVectorField()),
         output_field=SearchVectorField(),
         db_persist=True,
     )
-    # Titles and summaries in the shape in which words are compared; the Lithuanian title first
+    # The titles and summaries, normalised for comparison. The Lithuanian title comes first.
     search_title = models.GeneratedField(
         expression=Func(
             Func(*map(F, TEXTS[:4]), function="f_join", output_field=TextField()),
@@ -202,7 +226,8 @@ class Post(EventDetails, CallDetails):
     summary = Bilingual()
     body = Bilingual()
     corrections = Bilingual()
-    events: Any  # its history, made by pghistory
+    # pghistory adds this manager of the post's history rows. They have nothing to do with the event kind.
+    events: models.Manager
 
     class Meta:
         verbose_name = _("news post")
@@ -236,51 +261,62 @@ class Post(EventDetails, CallDetails):
         super().save(*args, **kwargs)
 
     def get_absolute_url(self) -> str:
-        return reverse("news:detail", args=[self.slug])
+        return reverse(self.kind.url_name, args=[self.slug])
+
+    @property
+    def kind(self) -> PostKind:
+        """Return the object that supplies the behaviour of this kind of post (see `news.kinds`)."""
+        return kind_of(self)
 
     @property
     def url_by_log_in(self) -> str:
-        """Its page by way of the log-in, which lets through whoever is logged in."""
+        """Return the URL of the log-in page that redirects to the post. A logged-in user passes straight through."""
         return f"{reverse('account_login')}?next={self.get_absolute_url()}"
 
     @property
     def url_for_readers(self) -> str:
-        """To a stranger the page of a post for members is not there at all, so links from outside lead to
-        the log-in.
+        """Return the URL for links from outside the portal, such as emails.
+
+        A members-only post answers 404 to an anonymous visitor, so its links go through the log-in page.
         """
         return self.url_by_log_in if self.members_only else self.get_absolute_url()
 
     def emailed_link(self) -> str:
+        """Return `url_for_readers` as an absolute URL."""
         return settings.SITE_URL + self.url_for_readers
 
     @property
     def topic(self) -> str:
-        """The name under which its emails are filed in the outbox, and by which each person gets one."""
+        """Return the outbox topic of the post's emails. It is also the key that limits each person to one email."""
         return f"post:{self.pk}"
 
     @property
     def html(self) -> SafeString:
-        """The text in the current language as clean HTML."""
+        """Return the text in the current language as sanitised HTML."""
         return mark_safe(text.as_html(self.body))
 
     @property
     def page_html(self) -> SafeString:
-        """The same as the post's page shows it."""
+        """Return `html` with the additions that the post's own page needs."""
         return mark_safe(text.for_page(self.html))
 
     @property
     def beginning(self) -> str:
+        """Return the first words of the text as plain text, for use as a description."""
         return rendering.beginning(self.html)
 
     @property
     def lead(self) -> str:
-        """The summary to show above the text, unless the text already has it, as that of an admission does."""
+        """Return the summary to show above the text, or an empty string if the text already contains it.
+
+        The text of a post that announces an admission does contain it.
+        """
         words = " ".join(bare_words(self.summary))
         return "" if words in " ".join(bare_words(self.body)) else self.summary
 
     @property
     def is_hidden(self) -> bool:
-        """Whether nobody sees it outside the desk: a draft, or its time has not come."""
+        """Return whether the post is visible only at the desk, because it is a draft or is scheduled."""
         return self.status == self.Status.DRAFT or self.published_at > timezone.now()
 
     @property
@@ -289,50 +325,56 @@ class Post(EventDetails, CallDetails):
 
     @property
     def listed_at(self) -> datetime:
-        """The date that lists show beside the title: readers take it for an event's own date."""
-        return self.starts_at if self.is_event else self.published_at
+        """Return the date that lists show beside the title: an event's start, or else the publication time."""
+        return self.kind.listed_at()
 
     @property
     def untranslated(self) -> list[str]:
-        """What the post has in Lithuanian alone, in words."""
-        parts = {"title": _("title"), "summary": _("summary"), "body": _("text")}
+        """Return the labels of the parts (title, summary, text) that exist in Lithuanian but not in English."""
+        labels = {"title": _("title"), "summary": _("summary"), "body": _("text")}
         return [
-            str(words)
-            for name, words in parts.items()
+            str(label)
+            for name, label in labels.items()
             if getattr(self, f"{name}_lt") and not getattr(self, f"{name}_en")
         ]
 
     @property
     def state(self) -> str:
-        """What the status means now: a published post whose time has not come is planned."""
+        """Return the status for display. A published post whose time is still in the future reads "scheduled"."""
         if self.is_scheduled:
             return str(_("scheduled"))
         return self.get_status_display()
 
-    def files(self) -> list[Any]:
-        """A post that is only previewed has none yet."""
-        return list(self.documents.all()) if self.pk else []
+    def files(self) -> list[Document]:
+        """Return the attached files. An unsaved post, as in a preview, has none."""
+        if not self.pk:
+            return []
+        return list(self.documents.all())
 
     def free_places(self) -> int | None:
-        """Of its event; None where there is no limit."""
-        in_use = self.registrations.coming().count() if self.places and self.pk else 0
-        return self.places and max(self.places - in_use, 0)
+        """Return the number of free places at the event, or None if there is no limit."""
+        if not self.places or not self.pk:
+            return self.places
+        return max(self.places - self.registrations.coming().count(), 0)
 
     def raise_sequence(self) -> None:
-        """The caller holds the post."""
+        """Increase the version number of the post's calendar entry. The caller must hold the post's row lock."""
         self.sequence += 1
         Post.objects.filter(pk=self.pk).update(sequence=self.sequence)
 
     @staticmethod
     def free_slug(title: str) -> str:
-        """A slug for `title` that no post has, and that no old link to another post uses."""
-        former = _published_editions().filter(pgh_obj__in=Post.objects.all()).values_list("slug", flat=True)
+        """Return a slug for `title` that no existing post has, or has ever been published under."""
+        former = _published_revisions().filter(pgh_obj__in=Post.objects.all()).values_list("slug", flat=True)
         used = {*Post.objects.values_list("slug", flat=True), *former}
         return free_slug(Post, title, "naujiena", used)
 
 
 class Picture(models.Model):
-    """An uploaded picture for the texts of posts, which name its file; each says for itself what it shows."""
+    """An uploaded picture that the texts of posts refer to by its file name.
+
+    Each text carries its own alternative text for the picture.
+    """
 
     file = RowFileField(_("picture"), upload_to="news/", unique=True)
     small = RowFileField(upload_to="news/", blank=True)
@@ -350,5 +392,5 @@ class Picture(models.Model):
 
     @property
     def name(self) -> str:
-        """Of its file, by which texts know it."""
+        """Return the name of the file, by which texts refer to the picture."""
         return str(self.file.name)

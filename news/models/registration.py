@@ -1,4 +1,4 @@
-"""Who comes to an event."""
+"""Registrations for events."""
 
 import pgtrigger
 from django.conf import settings
@@ -16,27 +16,30 @@ NAME_LENGTH = 100
 
 class RegistrationQuerySet(models.QuerySet["Registration"]):
     def active(self) -> "RegistrationQuerySet":
-        """Those who have a place, or are waiting for one."""
+        """Return the registrations that have a confirmed place or are on the waiting list."""
         return self.filter(status__in=[Registration.State.COMING, Registration.State.WAITING])
 
     def coming(self) -> "RegistrationQuerySet":
+        """Return the registrations that have a confirmed place."""
         return self.filter(status=Registration.State.COMING)
 
     def waiting(self) -> "RegistrationQuerySet":
         return self.filter(status=Registration.State.WAITING)
 
     def participants(self) -> "RegistrationQuerySet":
-        """Those who have a place, and those who came without one."""
+        """Return the people who have a place, and those who attended without one."""
         return self.listed().exclude(status=Registration.State.WAITING, attended=False)
 
     def listed(self) -> "RegistrationQuerySet":
-        """All but the cancelled ones."""
+        """Return all registrations that have not been cancelled."""
         return self.exclude(status=Registration.State.CANCELLED)
 
 
 class Registration(models.Model):
-    """One person at one event; colleagues share the address of whoever named them. `events/registering.py` alone
-    changes the status. The waiting list is in the order of the keys, so whoever cancels and comes back gets a new row.
+    """One person's registration for one event.
+
+    Colleagues share the email address of the person who registered them. Only `news/events/registering.py` changes the
+    status. The waiting list is ordered by primary key, so a person who cancels and registers again gets a new row.
     """
 
     class State(models.TextChoices):
@@ -46,17 +49,21 @@ class Registration(models.Model):
         WALK_IN = "walk_in", _("came without registering")
 
     post = models.ForeignKey("news.Post", models.CASCADE, related_name="registrations", verbose_name=_("event"))
-    name = LineField(_("first and last name"), max_length=NAME_LENGTH, blank=True)  # empty once it is erased
-    email = AddressField(_("email address"), blank=True)  # in lower case; the coordinator need not know one
+    # The name is empty once the personal data have been erased.
+    name = LineField(_("first and last name"), max_length=NAME_LENGTH, blank=True)
+    # Stored in lower case. It is optional because the coordinator may register somebody without knowing it.
+    email = AddressField(_("email address"), blank=True)
     language = models.CharField(_("language"), max_length=2, choices=settings.LANGUAGES)
     member = models.ForeignKey(
         Member, models.SET_NULL, null=True, blank=True, related_name="registrations", verbose_name=_("member")
     )
-    organisation = LineField(_("organisation"), max_length=200, blank=True)  # of a guest
+    # The organisation that a guest has entered.
+    organisation = LineField(_("organisation"), max_length=200, blank=True)
     status = models.CharField(_("status"), max_length=10, choices=State, default=State.WAITING)
     attended = models.BooleanField(_("attended"), default=False)
     created_at = models.DateTimeField(_("registered"), default=timezone.now)
-    changed_at = models.DateTimeField(_("changed"), default=timezone.now)  # its status
+    # When the status last changed.
+    changed_at = models.DateTimeField(_("changed"), default=timezone.now)
 
     objects = RegistrationQuerySet.as_manager()
 
@@ -101,5 +108,5 @@ class Registration(models.Model):
 
     @property
     def comes_from(self) -> str:
-        """The member's name, or what a guest has typed."""
+        """Return the person's organisation: the member's name, or the name that a guest entered."""
         return self.member.name if self.member else self.organisation

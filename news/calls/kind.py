@@ -1,0 +1,138 @@
+"""The call for partners as a kind of post: what the shared code of `news` needs to know about calls."""
+
+from collections.abc import Iterable
+from datetime import datetime
+from typing import TYPE_CHECKING, Any
+
+import icalendar
+from django.contrib.auth.models import AnonymousUser
+from django.db.models import QuerySet
+from django.http import HttpRequest, HttpResponseBase
+from django.utils import timezone
+from django.utils.text import Truncator
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.dates import short_date
+from cluster_portal.base.required import required
+from members.models import Member, User
+from news.calls import answering, checks, desk
+from news.calls.steps import STEPS
+from news.events import calendar
+from news.kinds import PostKind
+from news.models import Post
+from news.respondents import Respondent
+
+if TYPE_CHECKING:
+    from news.forms import PostForm
+
+OUTCOME_LENGTH_IN_LIST = 80
+
+
+class CallKind(PostKind):
+    """A post that asks which members are interested in a joint bid, project or stand."""
+
+    name = "call"
+    flag = "is_call"
+
+    # The form at the desk
+
+    form_fields = ("is_call", "answer_by", "offers", "shares_answers")
+    later_form_fields = ("is_closed_early", "outcome")
+
+    @classmethod
+    def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
+        return checks.call_faults(data, stored)
+
+    @classmethod
+    def finish_cleaning(cls, form: "PostForm") -> None:
+        """Close the call when its outcome is written, and reopen it when its last day is moved."""
+        if "is_closed_early" in form.cleaned_data:
+            form.cleaned_data["is_closed_early"] = checks.is_closed_early(form.cleaned_data, form.instance)
+
+    @classmethod
+    def after_edit(cls, request: HttpRequest, post: Post, before: Post, *, has_changed: bool) -> None:
+        """Bring the calendar entry and the unsent emails of an edited call up to date."""
+        if before.is_call:
+            post.raise_sequence()
+            desk.keep_emails_true(post, before)
+
+    # The rest of the desk
+
+    desk_filter = ("calls", _("calls for partners"))
+    steps = STEPS
+    desk_section_template = "admin/news/post/answers.html"
+
+    def desk_context(self) -> dict[str, Any]:
+        return {"call": self.post, "answers": desk.answers(self.post)}
+
+    def desk_summary(self) -> str:
+        if self.post.takes_answers:
+            return gettext("Answers until %(day)s") % {"day": short_date(required(self.post.answer_by))}
+        if self.post.outcome:
+            return Truncator(self.post.outcome).chars(OUTCOME_LENGTH_IN_LIST)
+        return gettext("The partner search is closed")
+
+    # Publishing
+
+    def publishing_notes(self) -> list[str]:
+        return desk.as_called(self.post)
+
+    def why_too_late(self, at: datetime) -> str:
+        if at < required(self.post.closes_at):
+            return ""
+        message = gettext(
+            "The call “%(title)s” would be closed by then. Choose an earlier time, or change its last day."
+        )
+        return message % {"title": self.post.title}
+
+    # Public pages
+
+    list_url_name = "events:list"
+    list_title = _("Partner searches")
+    badge_template = "news/calls/badge.html"
+    panel_template = "news/calls/post_panel.html"
+
+    def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
+        return answering.panel(self.post, user, person)
+
+    def feed_updated_at(self) -> datetime:
+        """Count the end of the last day as a change, so that feed readers fetch the closed call again."""
+        edited_at = super().feed_updated_at()
+        closes_at = required(self.post.closes_at)
+        if closes_at <= timezone.now():
+            return max(edited_at, closes_at)
+        return edited_at
+
+    def api_fields(self) -> dict[str, Any]:
+        return {"call": {"last_day": self.post.answer_by, "is_open": self.post.takes_answers}}
+
+    def calendar_entry(self) -> icalendar.Event:
+        return calendar.last_day(self.post)
+
+    # The invitation
+
+    invitation_template = "news/emails/call"
+    emails_matching_members = True
+
+    @property
+    def is_inviting(self) -> bool:
+        return self.post.takes_answers
+
+    @property
+    def invitation_key(self) -> str:
+        """Return a key of its own, so that people who got the post as plain news can still be invited."""
+        return f"{self.post.topic}:call"
+
+    def matching_members(self) -> QuerySet[Member] | None:
+        if not self.post.takes_answers:
+            return None
+        return self.post.matching_members()
+
+    def responded_member_ids(self) -> Iterable[int]:
+        if not self.post.takes_answers:
+            return []
+        return self.post.answers.values_list("member", flat=True)
+
+    def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
+        return answering.answer(request, self.post, person, afterwards)

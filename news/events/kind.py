@@ -1,0 +1,137 @@
+"""The event as a kind of post: what the shared code of `news` needs to know about events."""
+
+from datetime import datetime
+from typing import TYPE_CHECKING, Any
+
+import icalendar
+from django.contrib.auth.models import AnonymousUser
+from django.http import HttpRequest, HttpResponseBase
+from django.utils import timezone
+from django.utils.translation import gettext, pgettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.required import required
+from members.models import User
+from news.events import answering, calendar, checks, desk, views
+from news.events.outsiders import addresses_of_outsiders
+from news.events.steps import STEPS
+from news.kinds import PostKind
+from news.models import Post
+from news.respondents import Respondent
+
+if TYPE_CHECKING:
+    from news.forms import PostForm
+
+
+class EventKind(PostKind):
+    """A post that announces an event for which people register."""
+
+    name = "event"
+    flag = "is_event"
+
+    # The form at the desk
+
+    form_fields = ("is_event", "starts_at", "ends_at", "venue", "online_url", "places", "last_day", "admits_guests")
+
+    @classmethod
+    def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
+        return checks.event_faults(data, stored)
+
+    @classmethod
+    def finish_cleaning(cls, form: "PostForm") -> None:
+        """Ask for a confirmation if the event is postponed but its registration would stay closed."""
+        if not form.errors and checks.stays_closed(form.cleaned_data, form.instance):
+            message = gettext(
+                "This day has passed, so registration for the postponed event would stay closed. Choose a later day or "
+                "clear the field. To keep registration closed, save again."
+            )
+            form.ask_once("asked_last_day", "last_day", message)
+
+    @classmethod
+    def after_edit(cls, request: HttpRequest, post: Post, before: Post, *, has_changed: bool) -> None:
+        """Email the registered people whom the edit affects, and warn the coordinator of its side effects."""
+        if not post.is_event:
+            return
+        if post.members_only and not before.members_only and not post.is_hidden:
+            desk.warn_of_remaining_guests(request, post)
+        if has_changed:
+            desk.notify_of_change(request, post, before)
+
+    # The rest of the desk
+
+    desk_filter = ("events", _("events"))
+    steps = STEPS
+    desk_buttons_template = "admin/news/post/event_buttons.html"
+    desk_section_template = "admin/news/post/attendees.html"
+
+    def desk_context(self) -> dict[str, Any]:
+        return {"event": self.post, "attendees": desk.attendees(self.post)}
+
+    def desk_summary(self) -> str | datetime | None:
+        if self.post.cancelled_at:
+            return pgettext("event", "Cancelled")
+        return self.post.starts_at
+
+    # Publishing
+
+    def publishing_notes(self) -> list[str]:
+        return [desk.as_announced(self.post)]
+
+    def why_too_late(self, at: datetime) -> str:
+        post = self.post
+        if at >= required(post.starts_at):
+            message = gettext(
+                "The event “%(title)s” would have started by then. Choose an earlier time, or change its dates."
+            )
+        elif post.last_day and timezone.localdate(at) > post.last_day:
+            message = gettext(
+                "Registration for “%(title)s” would be closed by then. "
+                "Choose an earlier time, or change the last day to register."
+            )
+        else:
+            return ""
+        return message % {"title": post.title}
+
+    def expects_people(self) -> bool:
+        return self.post.is_ahead and self.post.registrations.active().exists()
+
+    # Public pages
+
+    list_url_name = "events:list"
+    list_title = _("Events")
+    card_label = _("Event")
+    facts_template = "news/events/facts.html"
+    panel_template = "news/events/post_panel.html"
+
+    def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
+        return answering.panel(self.post, person)
+
+    def linked_data(self) -> list[dict[str, Any]]:
+        return [views.linked_data(self.post)]
+
+    def listed_at(self) -> datetime:
+        """Return the event's start, because readers assume that the date beside an event is the day it takes place."""
+        return required(self.post.starts_at)
+
+    def calendar_entry(self) -> icalendar.Event:
+        status = calendar.CANCELLED if self.post.cancelled_at else calendar.CONFIRMED
+        return calendar.entry(self.post, status)
+
+    # The invitation
+
+    invitation_template = "news/emails/invitation"
+
+    @property
+    def is_inviting(self) -> bool:
+        return self.post.is_open
+
+    @property
+    def invites_guests(self) -> bool:
+        return self.post.admits_guests
+
+    def expects_guest(self, email: str) -> bool:
+        is_registered = self.post.registrations.listed().filter(email=email).exists()
+        return is_registered and email not in addresses_of_outsiders(self.post)
+
+    def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
+        return answering.answer(request, self.post, person, afterwards)

@@ -1,0 +1,206 @@
+"""The kinds of post: ordinary news, events and calls for partners.
+
+All posts share one table, in which each kind but news has a boolean column, its flag. Shared code does not test the
+flags. It asks `post.kind`, an instance of one of the classes that `KINDS` lists.
+"""
+
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from django.http import Http404, HttpRequest, HttpResponseBase
+from django.utils.module_loading import import_string
+from django.utils.translation import gettext_lazy as _
+
+if TYPE_CHECKING:
+    import icalendar
+    from django.contrib.auth.models import AnonymousUser
+    from django.db.models import QuerySet
+    from django_stubs_ext import StrOrPromise
+
+    from cluster_portal.desk.steps import Step
+    from members.models import Member, User
+    from news.forms import PostForm
+    from news.models import Post
+    from news.respondents import Respondent
+
+# The kinds that have a flag, in the order of their sections in the post's form. They are listed by import path
+# because their modules import the models, and the models import this module.
+KINDS = [
+    "news.events.kind.EventKind",
+    "news.calls.kind.CallKind",
+]
+
+
+class PostKind:
+    """The base class of the kinds of post. A subclass overrides only what differs from ordinary news.
+
+    An instance wraps one post. The class methods are called on every registered kind, whichever kind the post has,
+    because an edit can change a post's kind.
+    """
+
+    name: ClassVar[str]
+    # The boolean field of `Post` that marks a post as this kind.
+    flag: ClassVar[str]
+
+    def __init__(self, post: "Post") -> None:
+        self.post = post
+
+    # The form at the desk
+
+    # The fields of the kind's section of the form, beginning with its flag.
+    form_fields: ClassVar[tuple[str, ...]] = ()
+    # Further fields of that section, which are shown only once the post has appeared.
+    later_form_fields: ClassVar[tuple[str, ...]] = ()
+
+    @classmethod
+    def validate(cls, data: dict[str, Any], stored: "Post") -> dict[str, str]:
+        """Return error messages by field name for the form's cleaned `data`.
+
+        `stored` is the post before the edit, and its row is locked. The method is not called if one of `form_fields`
+        already has an error.
+        """
+        return {}
+
+    @classmethod
+    def finish_cleaning(cls, form: "PostForm") -> None:
+        """Adjust the form's cleaned data or ask for a confirmation, after all other validation has run."""
+
+    @classmethod
+    def after_edit(cls, request: HttpRequest, post: "Post", before: "Post", *, has_changed: bool) -> None:
+        """React to the saving of an existing post at the desk. `before` is the post as it was stored until then."""
+
+    # The rest of the desk
+
+    # The value and the label of the kind's entry in the filter of the list of posts.
+    desk_filter: ClassVar["tuple[str, StrOrPromise] | None"] = None
+    # The kind's steps by name. Each gets the URL `<pk>/<name>/` and the URL name `admin:news_post_<name>`.
+    steps: ClassVar["Mapping[str, type[Step]]"] = {}
+    # Templates for the post's page at the desk: buttons beside "Unpublish", and a section above the form.
+    desk_buttons_template: ClassVar[str] = ""
+    desk_section_template: ClassVar[str] = ""
+
+    def desk_context(self) -> dict[str, Any]:
+        """Return the context that the kind's desk templates need."""
+        return {}
+
+    def desk_summary(self) -> str | datetime | None:
+        """Return the value of the kind's column in the desk's list of posts."""
+        return None
+
+    # Publishing
+
+    def publishing_notes(self) -> list[str]:
+        """Return the sentences that the coordinator should read before publishing the post."""
+        return []
+
+    def why_too_late(self, at: datetime) -> str:
+        """Return why the post cannot be scheduled for the time `at`, or an empty string if it can."""
+        return ""
+
+    def expects_people(self) -> bool:
+        """Return whether people rely on the post, so that it must not be unpublished."""
+        return False
+
+    # Public pages
+
+    # Whether posts of this kind appear in the lists of news, the feed and the news API, and are emailed.
+    is_news: ClassVar[bool] = True
+    # The name of the URL of the post's page. Its only argument is the slug.
+    url_name: ClassVar[str] = "news:detail"
+    # The list that the post's page links to above its title, and that the menu highlights.
+    list_url_name: ClassVar[str] = "news:list"
+    list_title: ClassVar["StrOrPromise"] = _("News")
+    # Whether the post's page shows the publication date above its title.
+    shows_date: ClassVar[bool] = False
+    # The text that replaces the publication date on the post's card in a list.
+    card_label: ClassVar["StrOrPromise"] = ""
+    # Templates for a status badge and a line of facts below the title, and for the panel beside the text.
+    badge_template: ClassVar[str] = ""
+    facts_template: ClassVar[str] = ""
+    panel_template: ClassVar[str] = ""
+
+    def panel_context(self, user: "User | AnonymousUser", person: "Respondent | None") -> dict[str, Any]:
+        """Return the context that `panel_template` needs. `person` is the logged-in user as a respondent."""
+        return {}
+
+    def linked_data(self) -> list[dict[str, Any]]:
+        """Return the schema.org objects that the post's page embeds in addition to the article."""
+        return []
+
+    def listed_at(self) -> datetime:
+        """Return the date that lists show beside the post's title."""
+        return self.post.published_at
+
+    def feed_updated_at(self) -> datetime:
+        """Return when the post's entry in the Atom feed last changed."""
+        return max(self.post.published_at, self.post.updated_at)
+
+    def api_fields(self) -> dict[str, Any]:
+        """Return the kind's values for the post in `/api/v1/news`. `news.api.PostOut` must declare them."""
+        return {}
+
+    def calendar_entry(self) -> "icalendar.Event | None":
+        """Return the post's entry in the public calendar, or None if it has none."""
+        return None
+
+    # The invitation: an email with a personal link by which its recipient responds without logging in
+
+    # The invitation's email template. It is empty for a kind that invites nobody.
+    invitation_template: ClassVar[str] = ""
+    # Whether `matching_members()` are emailed when the post appears, even if the coordinator chose no recipients.
+    emails_matching_members: ClassVar[bool] = False
+
+    @property
+    def is_inviting(self) -> bool:
+        """Return whether people can respond at present, so that they get the invitation instead of the news email."""
+        return False
+
+    @property
+    def invitation_key(self) -> str:
+        """Return the outbox key of the invitation. Each email address gets at most one email with a given key."""
+        return self.post.topic
+
+    @property
+    def invites_guests(self) -> bool:
+        """Return whether people who represent no member may be invited too."""
+        return False
+
+    def matching_members(self) -> "QuerySet[Member] | None":
+        """Return the members that the post singles out for an invitation at present, or None if it does not do so."""
+        return None
+
+    def responded_member_ids(self) -> Iterable[int]:
+        """Return the primary keys of the members that get no invitation because they have already responded."""
+        return []
+
+    def expects_guest(self, email: str) -> bool:
+        """Return whether this person, who represents no member, may still use their link to a members-only post."""
+        return False
+
+    def respond(self, request: HttpRequest, person: "Respondent", afterwards: HttpResponseBase) -> HttpResponseBase:
+        """Serve the page behind the invitation's link. Return `afterwards` once a response has been saved."""
+        raise Http404
+
+
+class NewsKind(PostKind):
+    """Ordinary news: a post on which no flag is set."""
+
+    name = "news"
+    shows_date = True
+
+
+def registered_kinds() -> list[type[PostKind]]:
+    """Return the classes that `KINDS` lists. `NewsKind` is not among them."""
+    return [import_string(path) for path in KINDS]
+
+
+def kind_of(post: "Post") -> PostKind:
+    """Return the kind whose flag is set on the post, or `NewsKind` if no flag is.
+
+    A saved post has at most one flag: both the form and a database constraint refuse an event that is also a call.
+    """
+    for kind in registered_kinds():
+        if getattr(post, kind.flag):
+            return kind(post)
+    return NewsKind(post)

@@ -1,0 +1,54 @@
+"""Who may do what with posts. Access is denied by default: each view uses one of these functions.
+
+Where a function returns a queryset, a view answers 404 for every record outside it. A visitor therefore cannot find
+out that a members-only post exists.
+"""
+
+from django.contrib.auth.models import AnonymousUser
+from django.db.models import QuerySet
+
+from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
+from members.models import User
+from members.people.represented import represented_by
+from news.models import Document, Post, PostQuerySet
+from news.respondents import Respondent
+
+
+def readable_posts(user: User | AnonymousUser) -> PostQuerySet:
+    """Return the posts that the user may read. Members-only posts are for members' people and the desk's staff."""
+    return Post.objects.visible_to(user)
+
+
+def downloadable_files(user: User | AnonymousUser) -> QuerySet[Document]:
+    """Return the files of the posts that the user may read. Staff who write posts also get the files of drafts."""
+    return Document.objects.filter(post__in=Post.objects.with_files_for(user))
+
+
+def may_use_link(person: Respondent, post: Post) -> bool:
+    """Return whether the person may open the post through the personal link in their email.
+
+    The link to a members-only post works only for a member's people, and for a guest who is still registered.
+    """
+    if not post.members_only or person.member():
+        return True
+    return post.kind.expects_guest(person.email)
+
+
+def may_read_call_results(user: User | AnonymousUser) -> bool:
+    """Return whether the user may read the shared answers and the outcome of a call.
+
+    This needs a log-in. An emailed link is not enough, because it can be forwarded.
+    """
+    if not user.is_authenticated:
+        return False
+    return is_coordinator(user) or represented_by(user.email).exists()
+
+
+def may_choose_member(user: User | AnonymousUser) -> bool:
+    """Return whether the user may choose the member that a post is about. That field searches the register."""
+    return works_on(user, DeskArea.MEMBERS)
+
+
+def may_email_all_members(user: User | AnonymousUser) -> bool:
+    """Return whether the user may have a post emailed to all members when publishing it."""
+    return works_on(user, DeskArea.MEMBERS)
