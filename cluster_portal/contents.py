@@ -1,9 +1,10 @@
-"""What the portal is made of, as `urls.py` says where it is: for each shared page and service what the apps bring to
-it, in the order in which it is shown.
+"""Registers what each app contributes to the pages and services that the apps share.
 
-Each list is defined, explained and read in the module before its dot; it is filled here once, when all models are
-there.
+A lower package cannot import the apps above it. So it defines an empty list or dictionary, explains it there, and this
+module fills it. The order of the entries here is the order in which they are shown or run.
 """
+
+from functools import cache
 
 from django.utils.translation import gettext_lazy as _
 
@@ -68,6 +69,7 @@ import news.events.reports
 import news.mail_kinds
 import news.mistakes
 import news.recalling
+import news.scheduled_changes
 import news.start_page
 from applications.models import Application, DecisionRule
 from cluster_portal.desk import entrance, log, navigation, rows, site, start_page
@@ -85,208 +87,239 @@ from cluster_portal.reports import tables
 from members.models import Area, Mailing, Member, Tag, User
 from news.models import Post
 
-# The desk's start page, `templates/admin/desk.html`: below its buttons and a warning where no email leaves, what waits
 
-start_page.WAITING += [
-    *applications.desk.start_page.WAITING,
-    *news.start_page.WAITING,
-    *members.desk.start_page.WAITING,
-    *cluster_portal.mail.start_page.WAITING,
-    *cluster_portal.operations.start_page.WAITING,
-    *cluster_portal.desk.notes.WAITING,
-]
-start_page.CHECKLIST += [
-    *cluster_portal.identity.start_page.CHECKLIST,
-    *members.desk.start_page.FOUNDERS_CHECKLIST,
-    *applications.desk.start_page.CHECKLIST,
-    *cluster_portal.mail.start_page.CHECKLIST,
-    *cluster_portal.operations.start_page.CHECKLIST,
-    *members.desk.start_page.LOG_IN_CHECKLIST,
-]
-# Beside them: the nearest dates of all these, then the parts
-start_page.DATES += [
-    *applications.desk.start_page.DATES,
-    *news.start_page.DATES,
-    *members.desk.start_page.DATES,
-    *cluster_portal.desk.notes.DATES,
-]
-start_page.PARTS += [applications.desk.start_page.VOTES]
+@cache
+def register_all() -> None:
+    """Fill all the shared lists. `PagesConfig.ready()` calls this once the models are loaded.
 
-# The desk's other pages
+    Django can call `ready()` more than once, as it does in tests. `@cache` makes the later calls do nothing.
+    """
+    register_start_page()
+    register_desk_navigation()
+    register_desk_urls()
+    register_desk_search_and_log()
+    register_member_hooks()
+    register_reports()
+    register_emails()
+    register_public_pages()
+    register_account_hooks()
+    register_personal_data()
+    register_operations()
 
-navigation.MENU |= {
-    "applications": [Application],
-    "members": [Member, User],
-    "news": [Post],
-    "mail": [Mailing, OutgoingMail],
-    "reports": [
-        Page(_("Yearly report"), "admin:report-year", cluster_portal.reports.pages.may_see),
-        Page(_("Log"), "admin:log"),
-    ],
-    "settings": [
-        Identity,
-        Page(_("Colleagues"), "admin:colleagues", purpose=_("Who works at this desk, on what and until when")),
-        DecisionRule,
-        Wording,
-        Area,
-        Tag,
-        Subscription,
-        Page(
-            _("Test email"),
-            "admin:mail_outgoingmail_test",
-            lambda request: works_on(request.user, DeskArea.SETTINGS),
-            _("Whether emails leave the portal"),
-        ),
-        Backup,
-        Page(
-            _("How long data are kept"),
-            "admin:retention",
-            cluster_portal.operations.retention_page.may_see,
-            _("When the portal erases what is old"),
-        ),
-    ],
-}
-navigation.SECTION_OF_PAGE |= {"admin:members_transfer_import": "members", "admin:report-readiness": "reports"}
-navigation.HELP |= {
-    "applications": "applications/desk/help.html",
-    "members": "members/desk/help.html",
-    "news": "news/help.html",
-    "mail": "admin/mail/help.html",
-    "reports": "reports/help.html",
-    "settings": "identity/help.html",
-}
-site.PAGES += [
-    members.desk.colleagues.urls,
-    cluster_portal.operations.retention_page.urls,
-    cluster_portal.reports.pages.urls,
-]
-site.REDIRECTS |= {
-    "tour/": "admin:index",
-    r"applications/application/(?P<pk>\d+)/admit/mail/": "admin:applications_application_admit",
-    "logout/": "account_logout",
-    "password_change/": "account_change_password",
-    "members/login/": "admin:members_user_changelist",
-    "members/representative/": "admin:members_user_changelist",
-    "members/certificate/": "admin:members_member_changelist",
-    "mail/badaddress/": "admin:mail_outgoingmail_changelist",
-}
-entrance.CHECKS += [members.accounts.second_factor.before_the_desk]
-# What the desk's search looks in
-rows.SEARCHED += [
-    *applications.desk.start_page.SEARCHED,
-    *news.start_page.SEARCHED,
-    *members.desk.start_page.SEARCHED,
-    news.start_page.REGISTRATIONS,
-    *cluster_portal.mail.start_page.SEARCHED,
-]
-log.TRAILS += [
-    *applications.desk.dossier.TRAILS,
-    log.history_of(Post),
-    *members.desk.log.TRAILS,
-    log.history_of(Wording),
-    log.history_of(Identity),
-]
-members.desk.renaming.TITLED += news.start_page.SEARCHED
-members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
-members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer]
-members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
-members.desk.mistakes.EFFECTS += [news.mistakes.effects]
-members.desk.mistakes.DETACHERS += [news.mistakes.detach]
 
-# Reports, and the month's email
-
-month.COUNTED += [*applications.desk.reports.COUNTED, *members.desk.reports.COUNTED]
-tables.YEAR += [
-    *members.desk.reports.YEAR,
-    tables.IN_FIGURES,
-    *news.calls.reports.YEAR,
-    *applications.desk.reports.YEAR,
-]
-tables.FIGURES += [members.desk.reports.figures, news.events.reports.figures, news.calls.reports.figures]
-tables.READINESS += [*members.desk.reports.READINESS, *applications.desk.reports.READINESS]
-
-# Emails: their kinds in the order in which the coordinator sees them, and what they can be about
-
-kinds.KINDS |= {
-    kind.template: kind
-    for kind in [
-        *members.mail_kinds.KINDS,
-        *applications.mail_kinds.KINDS,
-        *news.mail_kinds.KINDS,
-        *news.events.mail_kinds.KINDS,
-        *news.calls.mail_kinds.KINDS,
-        *cluster_portal.mail.mail_kinds.KINDS,
-        *cluster_portal.operations.mail_kinds.KINDS,
+def register_start_page() -> None:
+    """Fill the desk's start page: the to-do list, the set-up checklist, the coming dates and further sections."""
+    start_page.WAITING += [
+        *applications.desk.start_page.WAITING,
+        *news.start_page.WAITING,
+        *members.desk.start_page.WAITING,
+        *cluster_portal.mail.start_page.WAITING,
+        *cluster_portal.operations.start_page.WAITING,
+        *cluster_portal.desk.notes.WAITING,
     ]
-}
-topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE
-topics.TOPICS |= {
-    **members.mail_kinds.TOPICS,
-    **applications.mail_kinds.TOPICS,
-    **news.mail_kinds.TOPICS,
-    **cluster_portal.mail.mail_kinds.TOPICS,
-    **cluster_portal.operations.mail_kinds.TOPICS,
-}
-
-# Public pages
-
-current.READ_ALONG["events_are_for_members"] = cluster_portal.pages.context.events_are_for_members
-members.directory.member_page.FACTS |= {
-    "decision": applications.member_facts.decision,
-    "posts": Post.objects.newest_about,
-}
-generation.SCHEDULED_CHANGES += [
-    "(SELECT max(published_at) FROM news_post WHERE status = 'published' AND published_at <= %s)",
-    # An event's registration closes, it begins, it ends
-    (
-        "(SELECT max(moment) FROM news_post, unnest(ARRAY[starts_at, ends_at,"
-        " (last_day + 1)::timestamp AT TIME ZONE 'Europe/Vilnius']) moment WHERE is_event AND moment <= %s)"
-    ),
-    # A call closes
-    (
-        "(SELECT max(answer_by) FROM news_post WHERE is_call AND answer_by < (%s::timestamptz AT TIME ZONE"
-        " 'Europe/Vilnius')::date)"
-    ),
-]
-
-# People: where a log-in leads, and what is kept of them, for the download and the erasing
-
-members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
-    "is_coordinator": "admin:index",
-    "is_voter": "ballots:list",
-    "is_representative": "my-organisation",
-}
-members.people.addresses.MOVED_ALONG += [
-    Subscription.objects.move,
-    news.events.registering.change_address,
-    news.calls.upkeep.change_address,
-]
-members.people.shutting_out.PREVIEWS += [news.events.freeing.preview]
-members.people.shutting_out.CONSEQUENCES += [news.events.freeing.free_places, news.recalling.recall_mails_for_members]
-members.privacy.erasure.HOOKS += applications.erasure.HOOKS
-members.privacy.tables.TABLES += [*applications.erasure.TABLES, *news.erasure.TABLES]
-members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER, news.erasure.OF_MEMBER]
-members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
-    **applications.erasure.WITHOUT_PERSONAL_DATA,
-    **news.erasure.WITHOUT_PERSONAL_DATA,
-}
-retention.RULES |= {
-    rule.name: rule for rule in [*applications.retention.RULES, *members.retention.RULES, *news.erasure.RULES]
-}
-retention.FORGET_ADDRESS += [news.erasure.forget]
-
-# Operations: what a cluster's file holds, what the doctor checks, what is watched
-
-cluster_file.TABLES |= {
-    table.name: table
-    for table in [
-        members.cluster_file.AreasTable(),
-        members.cluster_file.FoundersTable(),
-        members.cluster_file.MembersTable(),
-        news.cluster_file.PostsTable(),
+    start_page.CHECKLIST += [
+        *cluster_portal.identity.start_page.CHECKLIST,
+        *members.desk.start_page.FOUNDERS_CHECKLIST,
+        *applications.desk.start_page.CHECKLIST,
+        *cluster_portal.mail.start_page.CHECKLIST,
+        *cluster_portal.operations.start_page.CHECKLIST,
+        *members.desk.start_page.LOG_IN_CHECKLIST,
     ]
-}
-checks.OF_DATABASE += [applications.tasks.ballots, members.checks.founders_voters, members.checks.demo_accounts]
-checks.WATCHED += [applications.tasks.ballots]
-metrics.FIGURES += [applications.tasks.OVERDUE]
-resuming.OVERDUE += [applications.tasks.WHILE_QUIET]
+    start_page.DATES += [
+        *applications.desk.start_page.DATES,
+        *news.start_page.DATES,
+        *members.desk.start_page.DATES,
+        *cluster_portal.desk.notes.DATES,
+    ]
+    start_page.PARTS += [applications.desk.start_page.VOTES]
+
+
+def register_desk_navigation() -> None:
+    """Fill the desk's menu, and name the help page of each of its sections."""
+    navigation.MENU |= {
+        "applications": [Application],
+        "members": [Member, User],
+        "news": [Post],
+        "mail": [Mailing, OutgoingMail],
+        "reports": [
+            Page(_("Yearly report"), "admin:report-year", cluster_portal.reports.pages.may_see),
+            Page(_("Log"), "admin:log"),
+        ],
+        "settings": [
+            Identity,
+            Page(_("Colleagues"), "admin:colleagues", purpose=_("Who works at this desk, on what and until when")),
+            DecisionRule,
+            Wording,
+            Area,
+            Tag,
+            Subscription,
+            Page(
+                _("Test email"),
+                "admin:mail_outgoingmail_test",
+                lambda request: works_on(request.user, DeskArea.SETTINGS),
+                _("Whether emails leave the portal"),
+            ),
+            Backup,
+            Page(
+                _("How long data are kept"),
+                "admin:retention",
+                cluster_portal.operations.retention_page.may_see,
+                _("When the portal erases what is old"),
+            ),
+        ],
+    }
+    navigation.SECTION_OF_PAGE |= {"admin:members_transfer_import": "members", "admin:report-readiness": "reports"}
+    navigation.HELP |= {
+        "applications": "applications/desk/help.html",
+        "members": "members/desk/help.html",
+        "news": "news/help.html",
+        "mail": "admin/mail/help.html",
+        "reports": "reports/help.html",
+        "settings": "identity/help.html",
+    }
+
+
+def register_desk_urls() -> None:
+    """Add the desk's pages that belong to no model, its redirects from former URLs, and its entry checks."""
+    site.PAGES += [
+        members.desk.colleagues.urls,
+        cluster_portal.operations.retention_page.urls,
+        cluster_portal.reports.pages.urls,
+    ]
+    site.REDIRECTS |= {
+        "tour/": "admin:index",
+        r"applications/application/(?P<pk>\d+)/admit/mail/": "admin:applications_application_admit",
+        "logout/": "account_logout",
+        "password_change/": "account_change_password",
+        "members/login/": "admin:members_user_changelist",
+        "members/representative/": "admin:members_user_changelist",
+        "members/certificate/": "admin:members_member_changelist",
+        "mail/badaddress/": "admin:mail_outgoingmail_changelist",
+    }
+    entrance.CHECKS += [members.accounts.second_factor.before_the_desk]
+
+
+def register_desk_search_and_log() -> None:
+    """List the records that the desk's search looks in, and the histories that its log shows."""
+    rows.SEARCHED += [
+        *applications.desk.start_page.SEARCHED,
+        *news.start_page.SEARCHED,
+        *members.desk.start_page.SEARCHED,
+        news.start_page.REGISTRATIONS,
+        *cluster_portal.mail.start_page.SEARCHED,
+    ]
+    log.TRAILS += [
+        *applications.desk.dossier.TRAILS,
+        log.history_of(Post),
+        *members.desk.log.TRAILS,
+        log.history_of(Wording),
+        log.history_of(Identity),
+    ]
+
+
+def register_member_hooks() -> None:
+    """Let the other apps take part when a member is renamed, merged, or removed as a mistake."""
+    members.desk.renaming.TITLED += news.start_page.SEARCHED
+    members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
+    members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer]
+    members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
+    members.desk.mistakes.EFFECTS += [news.mistakes.effects]
+    members.desk.mistakes.DETACHERS += [news.mistakes.detach]
+
+
+def register_reports() -> None:
+    """Fill the yearly report, the readiness report and the figures of the monthly email."""
+    month.COUNTED += [*applications.desk.reports.COUNTED, *members.desk.reports.COUNTED]
+    tables.YEAR += [
+        *members.desk.reports.YEAR,
+        tables.IN_FIGURES,
+        *news.calls.reports.YEAR,
+        *applications.desk.reports.YEAR,
+    ]
+    tables.FIGURES += [members.desk.reports.figures, news.events.reports.figures, news.calls.reports.figures]
+    tables.READINESS += [*members.desk.reports.READINESS, *applications.desk.reports.READINESS]
+
+
+def register_emails() -> None:
+    """List the kinds of email, in the order in which the coordinator sees them, and their topics."""
+    kinds.KINDS |= {
+        kind.template: kind
+        for kind in [
+            *members.mail_kinds.KINDS,
+            *applications.mail_kinds.KINDS,
+            *news.mail_kinds.KINDS,
+            *news.events.mail_kinds.KINDS,
+            *news.calls.mail_kinds.KINDS,
+            *cluster_portal.mail.mail_kinds.KINDS,
+            *cluster_portal.operations.mail_kinds.KINDS,
+        ]
+    }
+    topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE
+    topics.TOPICS |= {
+        **members.mail_kinds.TOPICS,
+        **applications.mail_kinds.TOPICS,
+        **news.mail_kinds.TOPICS,
+        **cluster_portal.mail.mail_kinds.TOPICS,
+        **cluster_portal.operations.mail_kinds.TOPICS,
+    }
+
+
+def register_public_pages() -> None:
+    """Add what the apps show on public pages, and the scheduled changes that invalidate the page cache."""
+    current.READ_ALONG["events_are_for_members"] = cluster_portal.pages.context.events_are_for_members
+    members.directory.member_page.FACTS |= {
+        "decision": applications.member_facts.decision,
+        "posts": Post.objects.newest_about,
+    }
+    generation.SCHEDULED_CHANGES += news.scheduled_changes.SUBQUERIES
+
+
+def register_account_hooks() -> None:
+    """Set each role's page after logging in, and what happens when a person changes email address or loses access."""
+    members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
+        "is_coordinator": "admin:index",
+        "is_voter": "ballots:list",
+        "is_representative": "my-organisation",
+    }
+    members.people.addresses.MOVED_ALONG += [
+        Subscription.objects.move,
+        news.events.registering.change_address,
+        news.calls.upkeep.change_address,
+    ]
+    members.people.shutting_out.PREVIEWS += [news.events.freeing.preview]
+    members.people.shutting_out.CONSEQUENCES += [
+        news.events.freeing.free_places,
+        news.recalling.recall_mails_for_members,
+    ]
+
+
+def register_personal_data() -> None:
+    """List the tables with personal data for download and erasure, and the retention rules."""
+    members.privacy.erasure.HOOKS += applications.erasure.HOOKS
+    members.privacy.tables.TABLES += [*applications.erasure.TABLES, *news.erasure.TABLES]
+    members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER, news.erasure.OF_MEMBER]
+    members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
+        **applications.erasure.WITHOUT_PERSONAL_DATA,
+        **news.erasure.WITHOUT_PERSONAL_DATA,
+    }
+    retention.RULES |= {
+        rule.name: rule for rule in [*applications.retention.RULES, *members.retention.RULES, *news.erasure.RULES]
+    }
+    retention.FORGET_ADDRESS += [news.erasure.forget]
+
+
+def register_operations() -> None:
+    """List the tables of a cluster's data file, the health checks and the metrics."""
+    cluster_file.TABLES |= {
+        table.name: table
+        for table in [
+            members.cluster_file.AreasTable(),
+            members.cluster_file.FoundersTable(),
+            members.cluster_file.MembersTable(),
+            news.cluster_file.PostsTable(),
+        ]
+    }
+    checks.OF_DATABASE += [applications.tasks.ballots, members.checks.founders_voters, members.checks.demo_accounts]
+    checks.WATCHED += [applications.tasks.ballots]
+    metrics.FIGURES += [applications.tasks.OVERDUE]
+    resuming.OVERDUE += [applications.tasks.WHILE_QUIET]

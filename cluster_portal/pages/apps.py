@@ -7,6 +7,9 @@ class PagesConfig(AppConfig):
     name = "cluster_portal.pages"
 
     def ready(self) -> None:
-        """All models are there: what the portal is made of is put together, and its own Celery takes the tasks."""
+        """Set up the portal's Celery app, and register what the apps contribute to the shared pages."""
+        # These modules need the models, which are not loaded yet when this file is imported.
         import cluster_portal.celery
-        import cluster_portal.contents  # noqa: F401
+        import cluster_portal.contents
+
+        cluster_portal.contents.register_all()

@@ -1,0 +1,22 @@
+"""SQL that tells the page cache when the passing of time last changed a public page of the news.
+
+Each subquery takes the current time as its only parameter. When its result changes, the cached pages are discarded
+(see `cluster_portal.page_cache.generation`).
+"""
+
+# A scheduled post appears.
+LAST_PUBLICATION = "(SELECT max(published_at) FROM news_post WHERE status = 'published' AND published_at <= %s)"
+
+# An event starts, it ends, or its last day to register ends.
+LAST_EVENT_CHANGE = (
+    "(SELECT max(moment) FROM news_post, unnest(ARRAY[starts_at, ends_at,"
+    " (last_day + 1)::timestamp AT TIME ZONE 'Europe/Vilnius']) moment WHERE is_event AND moment <= %s)"
+)
+
+# A call's last day to answer ends.
+LAST_CALL_CLOSING = (
+    "(SELECT max(answer_by) FROM news_post WHERE is_call AND answer_by < (%s::timestamptz AT TIME ZONE"
+    " 'Europe/Vilnius')::date)"
+)
+
+SUBQUERIES = [LAST_PUBLICATION, LAST_EVENT_CHANGE, LAST_CALL_CLOSING]
