@@ -1,4 +1,4 @@
-"""A copy of what was submitted, as it was then: in words, and as PDF."""
+"""A readable copy of a submitted application, for a web page or as a PDF."""
 
 from typing import Any, NamedTuple
 
@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from applications.models import Application, Revision, Section
 from applications.models.application import SECTION_FIELDS
-from applications.models.revision import read_choices
+from applications.models.revision import load_related_objects
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.base.forms.changes import in_words, own_field
 from cluster_portal.mail.outbox import AttachedFile
@@ -16,42 +16,56 @@ from cluster_portal.reports import documents
 
 
 class Answer(NamedTuple):
-    """What was filled in, as people read it again."""
+    """One field of an application, formatted for display."""
 
     label: str
     text: str
-    language: str = ""  # that of a text in one language
+    language: str = ""  # This is set only for fields that have one version per language.
 
 
-def copied(revision: Revision) -> list[tuple[str, list[Answer]]]:
-    """Title and answers of each section in which there are any; a clarification comes first."""
-    read_choices([revision])
-    given = revision.answers
-    sections = [
-        (str(section.label), [answer(Application, name, given[name]) for name in names if name in given])
-        for section, names in SECTION_FIELDS.items()
-    ]
+def sections_of(revision: Revision) -> list[tuple[str, list[Answer]]]:
+    """Return the title and the non-empty answers of each section of the revision.
+
+    Sections without answers are left out. The coordinator's question and its answer, if any, come first.
+    """
+    load_related_objects([revision])
+    sections = []
+    if revision.question:
+        clarification = [
+            format_answer(Revision, "question", revision.question),
+            format_answer(Revision, "answer", revision.answer),
+        ]
+        sections.append((_("Clarification"), clarification))
+    values = revision.answers
+    for section, names in SECTION_FIELDS.items():
+        answers = [format_answer(Application, name, values[name]) for name in names if name in values]
+        sections.append((str(section.label), answers))
     files = ", ".join(localize_stored_date(file) for file in revision.files)
     sections.append((str(Section.ATTACHMENTS.label), [Answer(_("Files"), files)]))
-    if revision.question:
-        said = [answer(Revision, name, getattr(revision, name)) for name in ("question", "answer")]
-        sections.insert(0, (_("Clarification"), said))
-    return [(title, given) for title, rows in sections if (given := [row for row in rows if row.text])]
+
+    filled_sections = []
+    for title, answers in sections:
+        filled = [answer for answer in answers if answer.text]
+        if filled:
+            filled_sections.append((title, filled))
+    return filled_sections
 
 
-def answer(model: type[Application | Revision], name: str, value: Any) -> Answer:
-    """The value of one field."""
+def format_answer(model: type[Application | Revision], name: str, value: Any) -> Answer:
+    """Format the value of the model field `name` for display, together with the field's label."""
     field = own_field(model, name)
     return Answer(str(capfirst(field.verbose_name)), in_words(field, value), language_of(name))
 
 
 def language_of(name: str) -> str:
-    """The language of a field for a text in one language."""
-    return name[-2:] if name.endswith(("_lt", "_en")) else ""
+    """Return "lt" or "en" for a field name with that suffix, such as `summary_lt`, or else an empty string."""
+    if name.endswith(("_lt", "_en")):
+        return name[-2:]
+    return ""
 
 
 def pdf(revision: Revision, language: str) -> AttachedFile:
-    """The PDF in one language."""
+    """Render the revision as a PDF in the given language."""
     application = revision.application
     with translation.override(language):
         moment = formats.date_format(timezone.localtime(revision.submitted_at), "DATETIME_FORMAT")
@@ -61,7 +75,7 @@ def pdf(revision: Revision, language: str) -> AttachedFile:
                 "rows": [[{"label": row.label, "text": row.text, "long": True}] for row in rows],
                 "left": "",
             }
-            for title, rows in copied(revision)
+            for title, rows in sections_of(revision)
         ]
         content = documents.record(
             _("Application to become a member"),

@@ -1,10 +1,11 @@
-"""Counting the founders' votes. Pure: everything goes in as arguments, nothing is read or written.
+"""Count the founders' votes. These are pure functions that do not use the database.
 
-What was recorded from paper or a meeting, a vote or a recusal, counts, but its founder may still object to it; so, for
-the question whether a missing vote can change the outcome, it is as open as one. What founders have said themselves is
-taken as it stands.
+A vote or recusal that the coordinator recorded from paper or a meeting is counted, but the founder may still object to
+it. When deciding whether the outcome can still change, it is therefore treated like a missing vote. Votes and recusals
+that founders submitted themselves are treated as final.
 """
 
+import math
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -34,8 +35,10 @@ ALL = Fraction(1)
 
 @dataclass(frozen=True)
 class Tally:
-    """The state of a ballot, in numbers of founders; `outcome` is OPEN while the missing votes could still
-    change it.
+    """The state of a ballot, in numbers of founders.
+
+    `needed` is the number of votes required for a quorum. `outcome` is OPEN while the missing votes could still change
+    it. `if_closed_now` is the result of the votes counted so far.
     """
 
     founders: int
@@ -49,48 +52,53 @@ class Tally:
 
     @property
     def entitled(self) -> int:
+        """Return the number of founders that have not recused themselves."""
         return self.founders - self.recused
 
     @property
     def voted(self) -> int:
+        """Return the number of votes counted, including abstentions."""
         return self.for_ + self.against + self.abstain
 
     @property
     def missing(self) -> int:
+        """Return the number of entitled founders that have not voted."""
         return self.entitled - self.voted
 
     @property
     def can_change(self) -> bool:
+        """Return whether the missing votes could still change the outcome."""
         return self.outcome == Result.OPEN
 
     @property
     def all_recused(self) -> bool:
-        """Whether every founder recused itself, so that the decision must be taken outside the portal."""
+        """Return whether every founder has recused itself, so the decision must be taken outside the portal."""
         return self.founders > 0 and self.entitled == 0
 
 
 def votes_needed(entitled: int, share: Fraction) -> int:
-    """How many votes a share of the entitled founders is, that of the quorum or of the threshold: rounded up, and at
-    least one.
-    """
-    return max(1, -(-entitled * share.numerator // share.denominator))
+    """Return how many votes make up `share` of the `entitled` founders, rounded up and at least one."""
+    return max(1, math.ceil(entitled * share))
 
 
 def result(
     entitled: int, for_: int, against: int, abstain: int, quorum: Fraction, threshold: str, share: Fraction = ALL
 ) -> Result:
-    """The outcome of a ballot closed with these votes; a tie rejects. `share` is that of the threshold
-    SHARE_OF_ENTITLED.
+    """Return the outcome of a ballot that closes with these numbers of votes. A tie is a rejection.
+
+    `threshold` is a `Majority` value. `share` is used only with the threshold SHARE_OF_ENTITLED.
     """
     if for_ + against + abstain < votes_needed(entitled, quorum):
         return Result.INQUORATE
-    passed = {
+    passes_by_majority = {
         Majority.SIMPLE_MAJORITY: for_ > against,
         Majority.TWO_THIRDS: for_ > 0 and 3 * for_ >= 2 * (for_ + against),
         Majority.UNANIMITY: for_ == entitled,
         Majority.SHARE_OF_ENTITLED: for_ >= votes_needed(entitled, share),
-    }[Majority(threshold)]
-    return Result.APPROVED if passed else Result.REJECTED
+    }
+    if passes_by_majority[Majority(threshold)]:
+        return Result.APPROVED
+    return Result.REJECTED
 
 
 def count(
@@ -103,26 +111,54 @@ def count(
     recused: int = 0,
     recorded: Sequence[str] = (),
 ) -> Tally:
-    """Count the ballot of `founders`, of which `recused` stepped aside: `choices` are the votes that founders cast
-    themselves, `recorded` what the coordinator recorded for others ("recused" as well).
+    """Count a ballot and work out whether its outcome can still change.
+
+    `founders` is the number of founders on the ballot, and `recused` is how many of them recused themselves.
+    `choices` are the votes that founders cast themselves. `recorded` are the choices that the coordinator recorded
+    for other founders, which may include "recused".
     """
-    entitled, said = founders - recused, Counter(choices)
-    # Three ways to go on show every end there is: nobody votes, all that are open vote for, all vote against. Whatever
-    # else they do, abstaining and recusing themselves included: if that approves, all voting for does; if it rejects,
-    # all voting against does; and if it leaves no quorum, silence does.
-    open_ = entitled - len(choices)
-    possible = {
-        result(entitled, said["for"] + f, said["against"] + a, said["abstain"], quorum, threshold, share)
-        for f, a in ((0, 0), (open_, 0), (0, open_))
-    }
-    counted = said + Counter(recorded)
-    votes = counted["for"], counted["against"], counted["abstain"]
-    all_recused = recused + counted["recused"]
+    entitled = founders - recused
+    cast = Counter(choices)
+    undecided = entitled - len(choices)
+
+    # Three scenarios cover every possible outcome: the undecided founders stay silent, all vote for, or all vote
+    # against. If any mix of votes, abstentions and recusals approves, then all voting for approves too. If any mix
+    # rejects, then all voting against rejects too. If any mix misses the quorum, then silence misses it too.
+    possible_outcomes = set()
+    for extra_for, extra_against in ((0, 0), (undecided, 0), (0, undecided)):
+        possible_outcomes.add(
+            result(
+                entitled=entitled,
+                for_=cast["for"] + extra_for,
+                against=cast["against"] + extra_against,
+                abstain=cast["abstain"],
+                quorum=quorum,
+                threshold=threshold,
+                share=share,
+            )
+        )
+    outcome = Result.OPEN
+    if len(possible_outcomes) == 1:
+        outcome = possible_outcomes.pop()
+
+    counted = cast + Counter(recorded)
+    total_recused = recused + counted["recused"]
+    if_closed_now = result(
+        entitled=founders - total_recused,
+        for_=counted["for"],
+        against=counted["against"],
+        abstain=counted["abstain"],
+        quorum=quorum,
+        threshold=threshold,
+        share=share,
+    )
     return Tally(
-        founders,
-        all_recused,
-        *votes,
-        needed=votes_needed(founders - all_recused, quorum),
-        outcome=possible.pop() if len(possible) == 1 else Result.OPEN,
-        if_closed_now=result(founders - all_recused, *votes, quorum, threshold, share),
+        founders=founders,
+        recused=total_recused,
+        for_=counted["for"],
+        against=counted["against"],
+        abstain=counted["abstain"],
+        needed=votes_needed(founders - total_recused, quorum),
+        outcome=outcome,
+        if_closed_now=if_closed_now,
     )

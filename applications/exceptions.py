@@ -1,4 +1,4 @@
-"""Refusals of the workflow. Each carries a sentence for the person who asked, in their language."""
+"""Exceptions that the workflow raises to refuse an action. Each has a translated message for the user."""
 
 from django.utils.translation import gettext as _
 
@@ -6,7 +6,7 @@ from cluster_portal.desk.steps import StepRefused
 
 
 class Refused(StepRefused):
-    """The workflow does not do what was asked, and has changed nothing."""
+    """The workflow refused the action and changed nothing."""
 
     def __init__(self, message: str) -> None:
         super().__init__(message)
@@ -14,7 +14,7 @@ class Refused(StepRefused):
 
 
 class WrongStatus(Refused):
-    """The status of the application has changed: the step is not legal from its present status."""
+    """The action is not allowed in the application's current status, usually because the page was stale."""
 
     def __init__(self, status_label: str) -> None:
         super().__init__(
@@ -24,7 +24,7 @@ class WrongStatus(Refused):
 
 
 class Incomplete(Refused):
-    """Something that submission needs is missing; `missing` maps field names to sentences."""
+    """The application lacks required data. `missing` maps field names to error messages."""
 
     def __init__(self, missing: dict[str, str]) -> None:
         super().__init__(_("The application is not complete yet. See what is missing below."))
@@ -32,22 +32,22 @@ class Incomplete(Refused):
 
 
 class AlreadyKnown(Refused):
-    """The organisation is a member already or has an open application."""
+    """The organisation is already a member or already has an open application."""
 
 
 class NotEntitled(Refused):
-    """The person may not do this."""
+    """The user is not allowed to perform the action."""
 
 
 class VotingClosed(Refused):
-    """The vote came after the closing of the ballot."""
+    """The vote arrived after the ballot closed."""
 
     def __init__(self) -> None:
         super().__init__(_("Voting on this application is closed. Your vote was not recorded."))
 
 
 class LinkSpent(Refused):
-    """The emailed link has been used, or is somebody else's."""
+    """The emailed vote link has already been used or belongs to another person."""
 
     def __init__(self) -> None:
         super().__init__(_("This link has been used already. Log in to see or change your organisation’s vote."))

@@ -1,4 +1,4 @@
-"""What applications tell of a member: by which decision it was admitted, and whether it can be merged or removed."""
+"""Facts about a member that come from applications: its admission, and obstacles to merging or removing it."""
 
 from django.db.models import F
 from django.utils import timezone
@@ -12,12 +12,15 @@ from members.models import Member
 
 
 def decision(member: Member) -> str | SafeString:
-    """The decision in words: that taken outside the portal, or the founders' vote with its minutes; else empty."""
+    """Describe the decision that admitted the member, or return an empty string if there is none.
+
+    The text names either a decision taken outside the portal, or the founders' vote and its minutes.
+    """
     admitted = Application.objects.filter(member=member, status=Status.ADMITTED)
     decided = admitted.exclude(decided_at=None, outside_decision="").values_list(
         "outside_decision", "decided_at", "minutes__year", "minutes__sequence"
     )
-    # The newest edition of the minutes is that of the admission.
+    # The newest edition of the minutes is the one issued for the admission.
     found = decided.order_by(F("minutes__issued_at").desc(nulls_last=True), "-pk").first()
     if found is None:
         return ""
@@ -31,10 +34,10 @@ def decision(member: Member) -> str | SafeString:
 
 
 def obstacle(kept: Member, other: Member) -> str:
-    """Why `other` cannot become a part of `kept`; empty where nothing is in the way."""
-    # The applications under way with a code of either
-    mine, theirs = ({*Application.objects.open().with_code_of(one)} for one in (kept, other))
-    if mine and theirs and mine != theirs:
+    """Return why `other` cannot be merged into `kept`, or an empty string if it can."""
+    open_of_kept = set(Application.objects.open().with_code_of(kept))
+    open_of_other = set(Application.objects.open().with_code_of(other))
+    if open_of_kept and open_of_other and open_of_kept != open_of_other:
         return _("Both organisations have an application under way: end one of the two first.")
     if not Ballot.objects.filter(entitled=other):
         return ""
@@ -44,9 +47,9 @@ def obstacle(kept: Member, other: Member) -> str:
 
 
 def why_no_mistake(member: Member) -> str:
-    """Return why the member cannot have been entered by mistake, or an empty string.
+    """Return why the member cannot be marked as entered by mistake, or an empty string.
 
-    A merge moves the applications to the record that stays, so this holds for that record too.
+    A merge moves the applications to the remaining member, so the check also covers that member.
     """
     if Application.objects.filter(member=member, status=Status.ADMITTED).exists():
         return _("It was admitted by its application, so it is no mistake. If it has left, end its membership instead.")

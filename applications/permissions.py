@@ -1,4 +1,4 @@
-"""Who may do what with applications. Deny by default: a view names one of these."""
+"""Permission checks for applications and ballots. Access is denied by default, and views call these checks."""
 
 from django.contrib.auth.models import AnonymousUser
 
@@ -10,19 +10,19 @@ from members.permissions import founder_of
 
 
 def may_edit(user: User | AnonymousUser, application: Application) -> bool:
-    """The applicant and the colleagues who fill it in, while the application is a draft or was asked to be
-    clarified.
+    """Return whether the user may edit the application now.
+
+    The applicant and colleagues with the editor role may edit a draft, or an application that needs clarification.
     """
-    return application.is_editable and (
-        is_applicant(user, application)
-        or Colleague.objects.editors_of(application).filter(accepted_by=user.pk).exists()
-    )
+    if not application.is_editable:
+        return False
+    if is_applicant(user, application):
+        return True
+    return Colleague.objects.editors_of(application).filter(accepted_by=user.pk).exists()
 
 
 def is_applicant(user: User | AnonymousUser, application: Application) -> bool:
-    """Who declares to represent the organisation, and answers for it: only the applicant submits, answers and
-    withdraws.
-    """
+    """Return whether the user is the applicant, the only person who may submit, answer and withdraw."""
     return application.applicant_id == user.pk
 
 
@@ -31,52 +31,58 @@ def may_withdraw(user: User | AnonymousUser, application: Application) -> bool:
 
 
 def may_see_status(user: User | AnonymousUser, application: Application) -> bool:
-    """The status page in the applicant's words is the applicant's own, and the colleagues'."""
+    """Return whether the user may see the applicant's status page. The applicant and the colleagues may."""
     return is_applicant(user, application) or Colleague.objects.of(user).filter(organisation=application).exists()
 
 
 def may_see_attachments(user: User | AnonymousUser, application: Application) -> bool:
-    """The applicant and colleagues, the coordinator, and the founders entitled to vote on it unless it was
-    withdrawn.
+    """Return whether the user may open the application's attachments.
+
+    The applicant and the colleagues always may. The coordinator may after submission. Voters of the entitled founders
+    may unless the application was withdrawn.
     """
-    return (
-        may_see_status(user, application)
-        or (may_decide(user) and application.submitted_at is not None)
-        or (may_see_ballot(user, application) and application.status != Status.WITHDRAWN)
-    )
+    if may_see_status(user, application):
+        return True
+    if may_decide(user) and application.submitted_at is not None:
+        return True
+    return may_see_ballot(user, application) and application.status != Status.WITHDRAWN
 
 
 def is_entitled(user: User | AnonymousUser, ballot: Ballot) -> bool:
-    """A voter of a founder that is entitled to vote."""
+    """Return whether the user is a voter of a founder that is entitled to vote on the ballot."""
     founder = founder_of(user)
     return founder is not None and ballot.entitled.filter(pk=founder.pk).exists()
 
 
 def may_see_ballot(user: User | AnonymousUser, application: Application) -> bool:
-    """Such a voter, from the opening of the ballot on; of a withdrawn application once there are minutes."""
-    return (
-        hasattr(application, "ballot")
-        and is_entitled(user, application.ballot)
-        and (application.status != Status.WITHDRAWN or application.minutes.exists())
-    )
+    """Return whether the application has a ballot and the user is a voter of one of its entitled founders.
+
+    The ballot of a withdrawn application is visible only if it has minutes.
+    """
+    if not hasattr(application, "ballot") or not is_entitled(user, application.ballot):
+        return False
+    return application.status != Status.WITHDRAWN or application.minutes.exists()
 
 
 def may_see_minutes(user: User | AnonymousUser, application: Application) -> bool:
-    """The coordinator, and such voters, whatever became of the application since."""
+    """Return whether the user may read the minutes: the coordinator and entitled voters may, in any status."""
     return may_decide(user) or is_entitled(user, application.ballot)
 
 
 def may_see_scan(user: User | AnonymousUser, scan: Scan) -> bool:
-    """The coordinator, and the founders that may see one another's votes: those with a vote, and all once the ballot
-    has closed.
+    """Return whether the user may open the scanned document from which votes were recorded.
+
+    The coordinator always may. The scan shows other founders' votes, so an entitled voter may open it only after that
+    voter's founder has a vote or the ballot has closed.
     """
     ballot = scan.ballot
-    return may_decide(user) or (
-        is_entitled(user, ballot)
-        and (ballot.closed_at is not None or ballot.votes.filter(founder=founder_of(user)).exists())
-    )
+    if may_decide(user):
+        return True
+    if not is_entitled(user, ballot):
+        return False
+    return ballot.closed_at is not None or ballot.votes.filter(founder=founder_of(user)).exists()
 
 
 def may_decide(user: User | AnonymousUser) -> bool:
-    """Those of the coordinator's staff who work on applications."""
+    """Return whether the user is one of the coordinator's staff who work on applications."""
     return works_on(user, DeskArea.APPLICATIONS)

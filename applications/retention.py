@@ -1,4 +1,7 @@
-"""What of applications is not kept for ever: see `operations/retention.py`."""
+"""Retention rules that erase old drafts and contact data. `cluster_portal/operations/retention.py` runs them.
+
+In this module, `kept` is the retention period.
+"""
 
 from datetime import timedelta
 
@@ -11,50 +14,57 @@ from applications import emails
 from applications.models import Application, Attachment, Revision, Status
 from cluster_portal.operations.retention import Rule
 
-NOTICE = timedelta(days=7)  # between the email about a draft and its erasure
+# The applicant is warned this long before a draft is erased.
+NOTICE = timedelta(days=7)
 
 
 def old_drafts(kept: timedelta) -> QuerySet[Application]:
-    """Drafts that nobody has touched for so long."""
+    """Return the drafts that have not been changed for longer than the period `kept`."""
     return Application.objects.filter(status=Status.DRAFT, updated_at__lt=timezone.now() - kept)
 
 
-def to_erase(kept: timedelta) -> QuerySet[Application]:
-    """Of these, those whose applicants were told a week ago, and have not come back since."""
+def drafts_to_erase(kept: timedelta) -> QuerySet[Application]:
+    """Return the expired drafts whose applicants were warned at least a week ago and have not saved them since."""
     return old_drafts(kept).filter(expiry_told_at__gte=F("updated_at"), expiry_told_at__lte=timezone.now() - NOTICE)
 
 
 @transaction.atomic
 def erase_drafts(kept: timedelta) -> int:
-    """Under a lock: a draft that its applicant saves at this moment stays."""
-    drafts = list(to_erase(kept).select_for_update().values_list("pk", flat=True))
+    """Delete the drafts that have passed the retention period `kept`, and return how many there were.
+
+    The rows are locked first, so a draft that its applicant saves at the same moment is not deleted.
+    """
+    drafts = list(drafts_to_erase(kept).select_for_update().values_list("pk", flat=True))
     Application.objects.filter(pk__in=drafts).delete()
     return len(drafts)
 
 
-def tell_of_erasure(kept: timedelta) -> None:
-    """Tell the applicants of drafts that will be erased in a week, each once."""
-    untold = Q(expiry_told_at=None) | Q(expiry_told_at__lt=F("updated_at"))
-    for draft in old_drafts(kept - NOTICE).filter(untold).select_related("applicant"):
-        key = f"{draft.topic}:draft_expires:{draft.updated_at.isoformat()}"  # once, until it is changed
+def warn_of_erasure(kept: timedelta) -> None:
+    """Email a warning to each applicant whose draft will be erased in a week. `kept` is the retention period."""
+    not_warned = Q(expiry_told_at=None) | Q(expiry_told_at__lt=F("updated_at"))
+    for draft in old_drafts(kept - NOTICE).filter(not_warned).select_related("applicant"):
+        # The key allows only one warning until the draft is changed again.
+        key = f"{draft.topic}:draft_expires:{draft.updated_at.isoformat()}"
         emails.queue(draft, "draft_expires", [emails.recipient(draft.applicant)], key=key)
-        Application.objects.filter(pk=draft.pk).update(expiry_told_at=timezone.now())  # its own time of change stays
+        # Unlike save(), update() leaves `updated_at` unchanged.
+        Application.objects.filter(pk=draft.pk).update(expiry_told_at=timezone.now())
 
 
 def old_contacts(kept: timedelta) -> QuerySet[Application]:
-    """Applications that ended so long ago and still have the contact person or files."""
-    ended = Application.objects.filter(updated_at__lt=timezone.now() - kept, submitted_at__isnull=False).exclude(
-        pk__in=Application.objects.open().values("pk")
-    )
-    has_files = Q(pk__in=Attachment.objects.values("application"))
-    return ended.filter(
-        ~Q(contact_name="", contact_email="", contact_phone="") | has_files & ~Q(status=Status.ADMITTED)
-    )
+    """Return the finished applications older than the period `kept` that still have contact data or files to erase."""
+    old = Application.objects.filter(updated_at__lt=timezone.now() - kept, submitted_at__isnull=False)
+    ended = old.exclude(pk__in=Application.objects.open().values("pk"))
+    has_contact = ~Q(contact_name="", contact_email="", contact_phone="")
+    has_files_to_erase = Q(pk__in=Attachment.objects.values("application")) & ~Q(status=Status.ADMITTED)
+    return ended.filter(has_contact | has_files_to_erase)
 
 
 @transaction.atomic
 def erase_contacts(kept: timedelta) -> int:
-    """The contact person goes, and the files of who was not admitted; the application and its history stay."""
+    """Erase the contact person from applications that ended more than `kept` ago, and return their number.
+
+    Attachments are deleted too, unless the organisation was admitted. The application and its history remain.
+    """
     ended = list(old_contacts(kept).select_for_update().values_list("pk", flat=True))
     Attachment.objects.filter(application__in=ended).exclude(application__status=Status.ADMITTED).delete()
     Revision.objects.filter(application__in=ended).forget_contact()
@@ -63,24 +73,24 @@ def erase_contacts(kept: timedelta) -> int:
 
 RULES = [
     Rule(
-        "drafts",
-        _("Drafts of applications"),
-        _("The applicant gets an email a week before and can keep the draft by opening and saving it."),
-        180,
-        60,
-        730,
-        lambda kept: to_erase(kept).count(),
-        erase_drafts,
-        tell_of_erasure,
+        name="drafts",
+        title=_("Drafts of applications"),
+        effect=_("The applicant gets an email a week before and can keep the draft by opening and saving it."),
+        days=180,
+        least=60,
+        most=730,
+        count=lambda kept: drafts_to_erase(kept).count(),
+        erase=erase_drafts,
+        warn=warn_of_erasure,
     ),
     Rule(
-        "contacts",
-        _("Contact persons and files in applications that have ended"),
-        _("What the organisation wrote, the decision and the history stay; so do the files of members."),
-        1095,
-        365,
-        3650,
-        lambda kept: old_contacts(kept).count(),
-        erase_contacts,
+        name="contacts",
+        title=_("Contact persons and files in applications that have ended"),
+        effect=_("What the organisation wrote, the decision and the history stay; so do the files of members."),
+        days=1095,
+        least=365,
+        most=3650,
+        count=lambda kept: old_contacts(kept).count(),
+        erase=erase_contacts,
     ),
 ]

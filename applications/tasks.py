@@ -1,4 +1,4 @@
-"""What the clock does with applications, and whether it did."""
+"""Scheduled Celery tasks for applications, and the health check and metric that monitor them."""
 
 import logging
 from collections.abc import Iterable
@@ -20,36 +20,39 @@ from cluster_portal.operations.checks.work import by_the_clock
 from cluster_portal.operations.metrics import Figure
 
 logger = logging.getLogger(__name__)
+# The applicant is reminded of a draft that has not been changed for this long.
 DRAFT_LEFT = timedelta(days=14)
 
 
 @shared_task
 def close_due_ballots() -> int:
-    """Close every ballot whose deadline, or early end, has come; returns how many."""
-    return take(balloting.close_voting, Application.objects.with_ballot_over_at(timezone.now()))
+    """Close every ballot whose deadline or early closing time has passed, and return how many were closed."""
+    return run_verb_on_each(balloting.close_voting, Application.objects.with_ballot_over_at(timezone.now()))
 
 
 @shared_task
 def remind_voters() -> int:
-    """Remind the founders that have not voted, where a reminder of the rule is due; returns on how many ballots."""
-    return take(balloting.remind_voters, Application.objects.filter(status=Status.VOTING))
+    """Send the due reminders to founders that have not voted, and return the number of ballots concerned."""
+    return run_verb_on_each(balloting.remind_voters, Application.objects.filter(status=Status.VOTING))
 
 
 @shared_task
 def call_new_voters() -> int:
-    """Call those who may vote by now and were appointed after the founders were called; returns on how many ballots."""
-    return take(balloting.call_new_voters, Application.objects.filter(status=Status.VOTING))
+    """Ask voters who gained their right during a ballot to vote, and return the number of ballots concerned."""
+    return run_verb_on_each(balloting.call_new_voters, Application.objects.filter(status=Status.VOTING))
 
 
 @shared_task
 def remind_applicants() -> int:
-    """Remind those whose answer to the coordinator's question is soon due; returns how many."""
-    return take(joining.remind_applicant, Application.objects.filter(status=Status.INFORMATION_REQUESTED))
+    """Remind applicants whose answer to the coordinator's question is due soon, and return how many there were."""
+    return run_verb_on_each(joining.remind_applicant, Application.objects.filter(status=Status.INFORMATION_REQUESTED))
 
 
-def take(verb: Verb[Any, [], Application], applications: Iterable[Application]) -> int:
-    """Take the step with each where it is due; returns with how many. One broken application must not hold up the
-    others.
+def run_verb_on_each(verb: Verb[Any, [], Application], applications: Iterable[Application]) -> int:
+    """Run a workflow verb on each application, without a user, and return how many times it succeeded.
+
+    A refusal means that the action is not due. Other errors are logged, so that one broken application does not block
+    the rest.
     """
     count = 0
     for application in applications:
@@ -66,7 +69,7 @@ def take(verb: Verb[Any, [], Application], applications: Iterable[Application]) 
 @shared_task
 @transaction.atomic
 def remind_of_drafts() -> int:
-    """Remind the applicants of drafts that they left two weeks ago, each once; returns how many."""
+    """Send one reminder about each draft that has been untouched for two weeks, and return how many were sent."""
     now = timezone.localtime()
     if now.time() < REMINDERS_AT:
         return 0
@@ -74,21 +77,22 @@ def remind_of_drafts() -> int:
     drafts = left.select_related("applicant").select_for_update(of=("self",), skip_locked=True)
     for draft in drafts:
         emails.queue(draft, "draft_reminder", [emails.recipient(draft.applicant)])
-    # Their own time of change stays.
+    # Unlike save(), update() leaves `updated_at` unchanged.
     return Application.objects.filter(pk__in=[draft.pk for draft in drafts]).update(reminded_at=now)
 
 
-GRACE = timedelta(minutes=10)  # the scheduled task has run several times by then
+# The task that closes ballots runs several times within this period.
+GRACE = timedelta(minutes=10)
 
 
 def overdue_ballots() -> int:
-    """How many ballots are open though their end came some runs of the scheduled task ago."""
+    """Return the number of ballots that are still open although they ended more than `GRACE` ago."""
     return Application.objects.with_ballot_over_at(timezone.now() - GRACE).count()
 
 
 @by_the_clock
 def ballots() -> Finding:
-    """Whether every ballot is closed when its end comes."""
+    """Run the health check that reports a fault if any ballot is still open well after its end."""
     if count := overdue_ballots():
         found = f"{count} should have been closed by now"
         return fault(found, "see “beat” and “worker”, and look for “close” in the log of portal-worker")
@@ -96,6 +100,7 @@ def ballots() -> Finding:
 
 
 OVERDUE = Figure("portal_ballots_overdue", "Ballots that should have been closed.", overdue_ballots)
+# A label and a counter for the work that becomes overdue while the scheduled tasks are paused.
 WHILE_QUIET = (
     "Ballots past their deadline, which close",
     lambda: Application.objects.with_ballot_over_at(timezone.now()).count(),

@@ -1,8 +1,8 @@
-"""The links in the emails of a ballot: each lets one person vote once, for one founder, without a password.
+"""Signed links in ballot emails. Each lets one person vote once for one founder without logging in.
 
-A link is signed; it opens a page, and only that page's POST votes. It is spent as soon as the founder has voted or
-recused itself after it was made, in whatever way, and stays so when the founder takes that back: a forwarded or used
-link changes nothing.
+Opening a link only shows a page, and a POST from that page casts the vote. A link is spent once the founder votes or
+recuses itself, by any means, after the link was created. It stays spent if the founder withdraws that vote or recusal,
+so a forwarded or used link cannot change anything.
 """
 
 from dataclasses import dataclass
@@ -19,13 +19,17 @@ from members.permissions import founder_of
 
 
 def signer() -> signing.Signer:
-    """Not the one that adds the time of signing: a link holds its own, and reads the same whenever it is written."""
-    return signing.Signer(salt="applications.ballot.links")  # never changes: links that were sent bear it
+    """Return the signer for vote link tokens.
+
+    It is not a `TimestampSigner`, because a link contains its own creation time and must always give the same token.
+    """
+    # Changing the salt would invalidate the links that have already been sent.
+    return signing.Signer(salt="applications.ballot.links")
 
 
 @dataclass(frozen=True)
 class VoteLink:
-    """What a link says: whom it was emailed to, for which founder, on which ballot and round, and when."""
+    """The data in a vote link: the ballot and its round, the founder, the recipient and the creation time."""
 
     ballot_id: int
     round: int
@@ -35,6 +39,7 @@ class VoteLink:
 
     @property
     def token(self) -> str:
+        """Return the signed token that goes into the link's URL."""
         return signer().sign_object(
             [self.ballot_id, self.round, self.founder_id, self.person_id, int(self.made_at.timestamp() * 1000)]
         )
@@ -45,31 +50,51 @@ class VoteLink:
 
     @classmethod
     def make(cls, ballot: Ballot, founder: Member, person: User, *, after: datetime | None = None) -> "VoteLink":
-        """A link of this moment, or one that what was done at the moment `after` does not spend."""
-        made_at = after + timedelta(milliseconds=1) if after else timezone.now()
-        return cls(ballot.pk, ballot.round, founder.pk, person.pk, made_at)
+        """Create a vote link for the person, dated now.
+
+        If `after` is given, the link is dated just after it, so that an action at that time does not spend the link.
+        """
+        if after:
+            made_at = after + timedelta(milliseconds=1)
+        else:
+            made_at = timezone.now()
+        return cls(ballot_id=ballot.pk, round=ballot.round, founder_id=founder.pk, person_id=person.pk, made_at=made_at)
 
     @classmethod
     def read(cls, token: str) -> "VoteLink | None":
-        """The link that `token` is, or None where it is none of ours."""
+        """Decode a token into a `VoteLink`, or return None if its signature is invalid."""
         try:
-            ballot, ballot_round, founder, person, made = signer().unsign_object(token)
+            ballot_id, ballot_round, founder_id, person_id, milliseconds = signer().unsign_object(token)
         except signing.BadSignature:
             return None
-        return cls(ballot, ballot_round, founder, person, datetime.fromtimestamp(made / 1000, UTC))
+        return cls(
+            ballot_id=ballot_id,
+            round=ballot_round,
+            founder_id=founder_id,
+            person_id=person_id,
+            made_at=datetime.fromtimestamp(milliseconds / 1000, UTC),
+        )
 
     def person(self) -> User | None:
-        """The person it was emailed to, if still a voter of that founder."""
+        """Return the user who was sent the link, or None if that user is no longer a voter of the founder."""
         person = User.objects.filter(pk=self.person_id, is_active=True).first()
-        founder = founder_of(person) if person else None
-        return person if founder and founder.pk == self.founder_id else None
+        if person is None:
+            return None
+        founder = founder_of(person)
+        if founder is None or founder.pk != self.founder_id:
+            return None
+        return person
 
     def is_spent(self, ballot: Ballot) -> bool:
-        """Whether the founder has voted or recused itself since, or the ballot has gone into another round."""
+        """Return whether the link can no longer be used.
+
+        That is so if the founder has voted or recused itself since the link was created, or the ballot is in another
+        round.
+        """
         if ballot.pk != self.ballot_id or ballot.round != self.round:
             return True
         of_founder = {"ballot": ballot.pk, "founder": self.founder_id}
-        # What was taken back since ends the links from before as well: else whoever holds one votes again.
+        # Withdrawing a vote or recusal also spends older links. Otherwise anyone who has such a link could vote again.
         taken_back = Q(pgh_label__in=["set_aside", "taken_back"], pgh_created_at__gte=self.made_at)
         votes = VoteHistory.objects.filter(taken_back | Q(cast_at__gte=self.made_at), **of_founder)
         recusals = RecusalHistory.objects.filter(taken_back | Q(declared_at__gte=self.made_at), **of_founder)

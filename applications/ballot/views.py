@@ -64,7 +64,7 @@ def ballot(request: HttpRequest, paper: Paper) -> HttpResponseBase:
         return show(request, paper)
     form = BallotForm(request.POST, earlier=paper.own_vote, person=paper.person)
     with refusals_shown(request):
-        paper.check(voting.founder_to_speak)
+        paper.check(voting.voting_founder)
         if form.is_valid():
             data, earlier = form.cleaned_data, paper.own_vote
             # Sent again it changes nothing, and the others' time to object does not begin again.
@@ -93,7 +93,7 @@ def recuse(request: HttpRequest, paper: Paper) -> HttpResponseBase:
     unsent.typed(request)
     form = RecusalForm(request.POST)
     with refusals_shown(request):
-        paper.check(voting.founder_to_speak)
+        paper.check(voting.voting_founder)
         if form.is_valid():
             data = form.cleaned_data
             if not data["agreed"]:

@@ -26,7 +26,7 @@ from applications.models import (
     VoteHistory,
 )
 from applications.workflow import closing
-from applications.workflow.balloting import ENDS
+from applications.workflow.balloting import OUTCOME_STATUSES
 from applications.workflow.transitions import VERBS, HistoryLine
 from cluster_portal.base.dates import localize_stored_date, short_date
 from cluster_portal.base.history import user_key
@@ -141,7 +141,7 @@ def application_words(row: Any) -> tuple[str, str] | None:
     if line:
         chosen = f": {getattr(row, f'get_{line.choice}_display')()}" if line.choice else ""
         return f"{line.words}{chosen}", localize_stored_date(getattr(row, line.text)) if line.text else ""
-    if row.status in ENDS:
+    if row.status in OUTCOME_STATUSES:
         return _("Voting closed: %(status)s") % {"status": row.get_status_display()}, ""
     return capfirst(row.get_status_display()), ""  # by hand in the database, or by a verb that is no more
 

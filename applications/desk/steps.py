@@ -133,7 +133,7 @@ class RequestInformation(ApplicationStep):
             " weeks."
         ),
         required=False,
-        validators=[joining.day_to_answer],
+        validators=[joining.validate_answer_date],
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

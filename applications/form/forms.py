@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import Application, Section
 from applications.models.application import SECTION_FIELDS
 from applications.workflow.admission import already_member
-from applications.workflow.joining import OF_REGISTERED, PROMPTS
+from applications.workflow.joining import PROMPTS, REGISTERED_ONLY_FIELDS
 from cluster_portal.base.forms.changes import comparable, own_field
 from cluster_portal.base.forms.editing import OpenedForm
 from cluster_portal.base.requests.rate_limits import count_and_allow
@@ -45,7 +45,7 @@ class SectionForm(OpenedForm):
 
     def needs(self, name: str) -> bool:
         """Whether a submission needs the field, which is one of those that have a prompt."""
-        return not (self.instance.without_code and name in OF_REGISTERED)
+        return not (self.instance.without_code and name in REGISTERED_ONLY_FIELDS)
 
     def settle(self) -> None:
         """Change what else the section says, whether or not the application can be saved."""

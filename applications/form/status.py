@@ -189,7 +189,7 @@ def copy(request: HttpRequest, pk: int, number: int, as_pdf: bool = False) -> Ht
         return HttpResponse(
             content, content_type="application/pdf", headers={"Content-Disposition": f'attachment; filename="{name}"'}
         )
-    context = {"application": application, "revision": revision, "sections": copies.copied(revision)}
+    context = {"application": application, "revision": revision, "sections": copies.sections_of(revision)}
     return render(request, "applications/copy.html", context)
 
 

@@ -1,6 +1,6 @@
-"""Joining the cluster: the application, the founders' ballot on it, and the minutes of the decision."""
+"""Models for joining the cluster: the application, the founders' ballot and the minutes of the decision."""
 
-from typing import Any
+from typing import TYPE_CHECKING
 
 from applications.models.application import (
     ONE_OPEN_APPLICATION,
@@ -19,11 +19,12 @@ from applications.models.revision import Revision
 from applications.models.rule import DecisionRule
 from applications.models.vote import HistoryContext, Recusal, Vote
 
-# Made by pghistory
-ApplicationHistory: Any
-BallotHistory: Any
-RecusalHistory: Any
-VoteHistory: Any
+if TYPE_CHECKING:
+    # At run time, pghistory creates these models and adds them to this module.
+    from applications.models.history_types import ApplicationHistory as ApplicationHistory
+    from applications.models.history_types import BallotHistory as BallotHistory
+    from applications.models.history_types import RecusalHistory as RecusalHistory
+    from applications.models.history_types import VoteHistory as VoteHistory
 
 __all__ = [
     "ONE_OPEN_APPLICATION",

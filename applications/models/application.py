@@ -1,14 +1,16 @@
-"""An organisation's application to join, and its attachments. Its state changes only through the verbs of
-`applications/workflow/`.
+"""An organisation's application to join the cluster, and its attachments.
+
+Only the verbs in `applications/workflow/` change the status of an application.
 """
 
 import re
 from collections.abc import Iterable
 from datetime import date, datetime, time, timedelta
-from typing import Any
+from typing import TYPE_CHECKING
 
 import pghistory
 from django.conf import settings
+from django.contrib.auth.models import AnonymousUser
 from django.db import models
 from django.db.models import Exists, F, FilteredRelation, OuterRef, Q
 from django.urls import reverse
@@ -21,19 +23,30 @@ from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from cluster_portal.base.uploads.kept import KeptFile
 from cluster_portal.base.uploads.kept import private_storage as private_storage  # the first migration finds it here
-from members.models import Member, Organisation
+from members.models import Member, Organisation, User
 
-REMINDERS_AT = time(9)
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+    from applications.models.history_types import ApplicationHistory
+
+# The local time of day at which reminders become due.
+REMINDERS_AT = time(hour=9)
 
 
 def end_of_day(day: date) -> datetime:
-    """The last second of that day in Vilnius: a deadline is a day, not an hour, across clock changes too."""
+    """Return 23:59:59 on `day` in the portal's time zone (Vilnius).
+
+    Deadlines are whole days, so a change to or from daylight saving time does not shift them.
+    """
     return datetime.combine(day, time(23, 59, 59), tzinfo=timezone.get_default_timezone())
 
 
 def reminder_due(last_day: date, days_before: Iterable[int], since: datetime, now: datetime) -> bool:
-    """Whether a reminder so many days before the last one falls between `since`, when people last heard of
-    it, and now.
+    """Return whether a reminder became due after `since` and no later than `now`.
+
+    Reminders are due in the morning, each of `days_before` days before `last_day`. `since` is when the recipients were
+    last notified.
     """
     zone = timezone.get_default_timezone()
     mornings = (datetime.combine(last_day - timedelta(days=days), REMINDERS_AT, tzinfo=zone) for days in days_before)
@@ -41,7 +54,7 @@ def reminder_due(last_day: date, days_before: Iterable[int], since: datetime, no
 
 
 class Status(models.TextChoices):
-    """An application's statuses, in the words of the glossary."""
+    """The statuses of an application. The labels follow the glossary."""
 
     DRAFT = "draft", pgettext_lazy("application", "draft")
     SUBMITTED = "submitted", pgettext_lazy("application", "submitted")
@@ -56,7 +69,7 @@ class Status(models.TextChoices):
 
 
 class ClosingReason(models.TextChoices):
-    """Why the coordinator closes an application on which nobody has to decide, in the coordinator's words."""
+    """The reasons for closing an application without a decision, labelled for the coordinator."""
 
     SILENT = "silent", _("no answer to the question")
     DUPLICATE = "duplicate", _("duplicate of another application")
@@ -66,8 +79,8 @@ class ClosingReason(models.TextChoices):
     SPAM = "spam", _("spam")
 
 
-# The same in sentences for the applicant
-FOR_APPLICANT: dict[str, Any] = {
+# The explanation that the applicant sees for each closing reason.
+FOR_APPLICANT: "dict[str, StrOrPromise]" = {
     ClosingReason.SILENT: _("We have received no answer to our question."),
     ClosingReason.DUPLICATE: _("We have another application of this organisation, and the founders decide on one."),
     ClosingReason.MEMBER: _("The organisation is already a member of the cluster."),
@@ -78,7 +91,7 @@ FOR_APPLICANT: dict[str, Any] = {
 
 
 class Section(models.TextChoices):
-    """The parts of an application that a question may be about, in their order."""
+    """The sections of an application, in order. The coordinator's question may refer to one of them."""
 
     CODE = "code", _("Company code")
     ORGANISATION = "organisation", _("Organisation")
@@ -88,7 +101,7 @@ class Section(models.TextChoices):
     ATTACHMENTS = "attachments", _("Attachments")
 
 
-# What is filled in in each
+# The fields that belong to each section.
 SECTION_FIELDS = {
     Section.CODE: ["company_code"],
     Section.ORGANISATION: ["name", "legal_name", "kind", "municipality", "address", "website", "vat_code"],
@@ -98,49 +111,55 @@ SECTION_FIELDS = {
 }
 
 TIME_TO_REOPEN = timedelta(days=30)
-REMINDER_DAYS = (7, 1)  # before the day by which an answer is expected
+# The applicant is reminded this many days before the answer is due.
+REMINDER_DAYS = (7, 1)
 
-# Statuses in which an application is with the founders: one for each organisation.
+# An organisation can have only one application in these statuses, in which the founders are considering it.
 WITH_FOUNDERS = [Status.VOTING, Status.APPROVED, Status.LAPSED]
-# Statuses in which the organisation counts as applying: one for each of its people. A second person is not refused, for
-# that would tell a competitor who applies; the coordinator sees both.
+# A user can have only one application per organisation in these statuses. Another user may apply for the same
+# organisation, because a refusal would reveal to a competitor who is applying. The coordinator sees both applications.
 OPEN_STATUSES = [Status.SUBMITTED, Status.INFORMATION_REQUESTED, *WITH_FOUNDERS]
 
+# Matches a reference number such as "P-2026-14". The groups are the year of submission and the primary key.
 REFERENCE = re.compile(r"(?:P-?)?(2[0-9]{3})-([0-9]{1,18})", re.IGNORECASE)
 
-# The constraints that hold the latter, by the field that breaks them
+# Maps each constraint that allows one open application per user and organisation to the field that it checks.
 ONE_OPEN_APPLICATION = {"one_open_application_a_company": "company_code", "one_open_application_a_vat_code": "vat_code"}
 
 
 class ApplicationQuerySet(models.QuerySet["Application"]):
     def open(self) -> "ApplicationQuerySet":
-        """Those under way, for the applicant too: a decision against it that was not told may still be reopened."""
+        """Return the applications that are in progress.
+
+        This includes rejections that the applicant has not been notified of, because the vote may still be reopened.
+        """
         return self.filter(Q(status__in=OPEN_STATUSES) | Q(status=Status.REJECTED, applicant_told_at=None))
 
     def with_reference(self, words: str) -> "ApplicationQuerySet":
-        """The one that people call so, whatever blanks or small letters they type."""
-        found = REFERENCE.fullmatch(words.strip())
-        return self.filter(submitted_at__year=found[1], pk=found[2]) if found else self.none()
+        """Filter by a typed reference number such as "P-2026-14", ignoring case and surrounding spaces."""
+        match = REFERENCE.fullmatch(words.strip())
+        if match is None:
+            return self.none()
+        return self.filter(submitted_at__year=match[1], pk=match[2])
 
-    def shown_to(self, person: Any) -> "ApplicationQuerySet":
-        """Those of which the person is the applicant or a colleague."""
+    def shown_to(self, person: User | AnonymousUser) -> "ApplicationQuerySet":
+        """Return the applications in which the user is the applicant or a colleague."""
         colleague = Q(colleagues__accepted_by=person.pk, colleagues__revoked_at=None)
         return self.filter(Q(applicant=person.pk) | Q(pk__in=self.model.objects.filter(colleague).values("pk")))
 
     def with_ballot_over_at(self, moment: datetime) -> "ApplicationQuerySet":
-        """Those whose ballot is open though its deadline, or early end, had come by then."""
-        come = Q(ballot__closes_at__lte=moment) | Q(ballot__closes_early_at__lte=moment)
-        return self.filter(come, status=Status.VOTING)
+        """Return the applications still in voting whose deadline or early closing time had passed at `moment`."""
+        has_ended = Q(ballot__closes_at__lte=moment) | Q(ballot__closes_early_at__lte=moment)
+        return self.filter(has_ended, status=Status.VOTING)
 
     def with_code_of(self, organisation: Organisation) -> "ApplicationQuerySet":
-        """Those with its company code or its VAT code."""
-        return self.filter(
-            Q(company_code=organisation.company_code) & ~Q(company_code="")
-            | Q(vat_code=organisation.vat_code) & ~Q(vat_code="")
-        )
+        """Return the applications that have the organisation's company code or VAT code."""
+        same_company_code = Q(company_code=organisation.company_code) & ~Q(company_code="")
+        same_vat_code = Q(vat_code=organisation.vat_code) & ~Q(vat_code="")
+        return self.filter(same_company_code | same_vat_code)
 
     def of_same_organisation(self, application: "Application") -> "ApplicationQuerySet":
-        """Other applications with one of its codes."""
+        """Return the other applications that have the same company code or VAT code as `application`."""
         return self.with_code_of(application).exclude(pk=application.pk)
 
     def with_founders(self) -> "ApplicationQuerySet":
@@ -150,7 +169,8 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
     def awaiting_vote_of(self, founder: Member) -> "ApplicationQuerySet":
         """Return the applications on which this founder may still vote and has not voted itself.
 
-        A vote that the coordinator recorded does not end the wait, because the founder may still object to it.
+        An application stays in the result when the coordinator recorded the vote, because the founder may still object
+        to it.
         """
         applications = self.model.objects
         voted = applications.filter(ballot__votes__founder=founder, ballot__votes__manner__in=["page", "mail_link"])
@@ -161,8 +181,8 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
     def with_vote_of(self, founder: Member) -> "ApplicationQuerySet":
         """Return the applications on which this founder has voted, recused itself or missed the vote.
 
-        Each has `my_choice` and `my_manner` (None without a vote that counts), `my_recusal` (None without a recusal)
-        and `has_minutes`.
+        Each is annotated with `my_choice` and `my_manner` (None if no vote counts), `my_recusal` (None if there is no
+        recusal) and `has_minutes`.
         """
         applications = self.model.objects
         vote_counts = Q(ballot__votes__founder=founder, ballot__votes__objected_at=None)
@@ -181,13 +201,13 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
         )
 
     def with_ballot(self) -> "ApplicationQuerySet":
-        """With all that counting and showing the ballots reads, in a fixed number of queries."""
+        """Prefetch everything needed to count and display the ballots, in a fixed number of queries."""
         return self.select_related("ballot__rule").prefetch_related(
             "ballot__votes__voter", "ballot__recusals__declared_by", "ballot__entitled"
         )
 
     def waiting_for_coordinator(self) -> "ApplicationQuerySet":
-        """Those on which the next step is the coordinator's."""
+        """Return the applications on which the coordinator must act next."""
         return self.filter(
             Q(status__in=[Status.SUBMITTED, Status.APPROVED, Status.LAPSED])
             | Q(status=Status.REJECTED, applicant_told_at=None)
@@ -215,7 +235,7 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
     model_name="ApplicationHistory",
 )
 class Application(Organisation):
-    """An organisation's request to join."""
+    """An organisation's request to join the cluster."""
 
     COPIED = (*Organisation.COPIED, "summary_en", "description_en")
     STATUS = Status  # Version 1.0.0 released this name.
@@ -248,7 +268,8 @@ class Application(Organisation):
     withdrawal_request = LineField(_("the applicant’s request to withdraw"), max_length=220, blank=True)
     submitted_at = models.DateTimeField(_("submitted"), null=True, blank=True)
     decided_at = models.DateTimeField(_("decided"), null=True, blank=True)
-    member = models.ForeignKey(  # several for an organisation that left and came back
+    # A member has several applications if it left and joined again.
+    member = models.ForeignKey(
         Member, models.PROTECT, null=True, blank=True, related_name="applications", verbose_name=_("member")
     )
     expiry_told_at = models.DateTimeField(_("told that the draft will be erased"), null=True, editable=False)
@@ -256,7 +277,7 @@ class Application(Organisation):
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
 
     objects = ApplicationQuerySet.as_manager()
-    history: Any  # made by pghistory
+    history: "models.Manager[ApplicationHistory]"  # pghistory adds this relation.
 
     class Meta:
         verbose_name = _("application")
@@ -330,49 +351,60 @@ class Application(Organisation):
 
     @property
     def reference(self) -> str:
-        """What people call it by, from its submission on: "P-2026-14"; of a draft nothing."""
-        return f"P-{timezone.localdate(self.submitted_at).year}-{self.pk}" if self.submitted_at else ""
+        """Return the reference number, such as "P-2026-14", or an empty string before submission."""
+        if not self.submitted_at:
+            return ""
+        return f"P-{timezone.localdate(self.submitted_at).year}-{self.pk}"
 
     @property
     def topic(self) -> str:
-        """The name under which its emails are filed in the outbox."""
+        """Return the key that groups this application's emails in the outbox."""
         return f"application:{self.pk}"
 
     @property
     def described_in(self) -> str:
-        """The language ("lt" or "en") in which the applicant describes the organisation, or would begin to now."""
-        return text_language(self, "summary" if self.summary else "description")
+        """Return the language ("lt" or "en") in which the applicant describes the organisation.
+
+        If there is no text yet, return the language in which a new text would be written.
+        """
+        if self.summary:
+            return text_language(self, "summary")
+        return text_language(self, "description")
 
     @property
     def addresses(self) -> set[str]:
-        """Where its people get emails."""
+        """Return the email addresses of the applicant and the contact person."""
         return {self.applicant.email, self.contact_email} - {""}
 
     @property
     def is_editable(self) -> bool:
-        """Whether the applicant may change it now."""
+        """Return whether the current status allows the applicant to edit the application."""
         return self.status in (Status.DRAFT, Status.INFORMATION_REQUESTED)
 
     @property
     def is_open(self) -> bool:
-        """As `ApplicationQuerySet.open` has it."""
+        """Return whether the application is in progress, by the same rule as `ApplicationQuerySet.open`."""
         return self.status in OPEN_STATUSES or (self.status == Status.REJECTED and self.applicant_told_at is None)
 
     @property
     def reopens_until(self) -> date:
-        """The last day on which it can be reopened after it was closed."""
+        """Return the last day on which this closed application can be reopened."""
         return timezone.localdate(required(self.closed_at) + TIME_TO_REOPEN)
 
     def reminder_due(self, now: datetime) -> bool:
-        """Whether the applicant is to be reminded of the question; after its day no more."""
+        """Return whether the applicant should now be reminded to answer the coordinator's question.
+
+        No reminder is due after the answer's deadline.
+        """
         if self.answer_by is None or self.reminded_at is None or timezone.localdate(now) > self.answer_by:
             return False
         return reminder_due(self.answer_by, REMINDER_DAYS, self.reminded_at, now)
 
     @property
     def public_status(self) -> str:
-        """The status as the applicant may know it: a decision against it is told by the coordinator, with
-        its reason.
+        """Return the status to show to the applicant.
+
+        A rejection appears as "voting" until the coordinator has sent the decision and its reason.
         """
         if self.status == Status.REJECTED and not self.applicant_told_at:
             return Status.VOTING
@@ -380,7 +412,7 @@ class Application(Organisation):
 
 
 class Attachment(KeptFile):
-    """A file that belongs to an application."""
+    """A file uploaded with an application."""
 
     application = models.ForeignKey(
         Application, models.CASCADE, related_name="attachments", verbose_name=_("application")

@@ -1,10 +1,11 @@
-"""The founders’ ballot: who may vote, under which rule, until when, and how each founder stands.
+"""The founders' ballot on an application, and each founder's position in it.
 
-They change only through the workflow: triggers refuse everything else, psql included, and any change of their history.
+Only the workflow may change these rows. Database triggers reject any other write, even from psql, and any change to the
+history tables.
 """
 
 from datetime import date, datetime, timedelta
-from typing import Any
+from typing import TYPE_CHECKING
 
 import pghistory
 import pghistory.models
@@ -22,40 +23,50 @@ from cluster_portal.base.text.cleaning import LongTextField
 from cluster_portal.base.uploads.kept import KeptFile
 from members.models import Member, Representative
 
+if TYPE_CHECKING:
+    from applications.models.history_types import BallotHistory
+
 
 class FoundersVote:
-    """How one founder stands on a ballot; `earlier`: with the vote that a recusal has set aside."""
+    """One founder's position on a ballot: its vote or its recusal, if any.
+
+    After a recusal `vote` is None. `earlier` always has the stored vote, even one that a recusal has set aside.
+    """
 
     def __init__(self, founder: Member, vote: Vote | None, recusal: Recusal | None) -> None:
-        self.founder, self.recusal, self.earlier = founder, recusal, vote
+        self.founder = founder
+        self.recusal = recusal
+        self.earlier = vote
         self.vote = None if recusal else vote
 
     @property
     def counts(self) -> bool:
-        """Whether there is a vote that is counted: not after a recusal, nor one to which the founder objected."""
+        """Return whether the founder has a vote that is counted. A recusal or an objection cancels the vote."""
         return self.vote is not None and self.vote.objected_at is None
 
     @property
     def has_spoken(self) -> bool:
-        """Whether the founder itself has voted or recused itself; what was recorded from paper waits for its word."""
+        """Return whether the founder voted or recused itself directly, not through the coordinator's record."""
         return self.recusal is not None or (self.vote is not None and not self.vote.is_recorded)
 
     @property
     def is_recorded(self) -> bool:
-        """Whether what counts was recorded from paper or a meeting, so that the founder may still object to it."""
+        """Return whether the counted vote was recorded by the coordinator, so the founder may still object to it."""
         return self.counts and self.vote is not None and self.vote.is_recorded
 
     @property
     def state(self) -> str:
-        """recused, for, against, abstain, objected or missing."""
+        """Return "recused", "for", "against", "abstain", "objected" or "missing"."""
         if self.recusal:
             return "recused"
         if self.vote is None:
             return "missing"
-        return "objected" if self.vote.objected_at else self.vote.choice
+        if self.vote.objected_at:
+            return "objected"
+        return self.vote.choice
 
 
-# How long a recorded vote stands before the coordinator may close a ballot on it.
+# After recording a vote, the coordinator must wait this long before closing the ballot ahead of its deadline.
 TIME_TO_OBJECT_TO_RECORDED = timedelta(days=2)
 
 
@@ -67,7 +78,7 @@ TIME_TO_OBJECT_TO_RECORDED = timedelta(days=2)
     model_name="BallotHistory",
 )
 class Ballot(models.Model):
-    """The founders' decision on one application: who may vote, under which rule, until when, with what outcome."""
+    """The founders' vote on one application: who may vote, under which rule, until when, and the outcome."""
 
     class Outcome(models.TextChoices):
         APPROVED = "approved", pgettext_lazy("ballot", "approved")
@@ -81,16 +92,17 @@ class Ballot(models.Model):
     entitled = models.ManyToManyField(Member, related_name="ballots", verbose_name=_("entitled founders"))
     opened_at = models.DateTimeField(_("opened"))
     closes_at = models.DateTimeField(_("closes"))
-    # Set while the ballot is open and no missing vote can change the outcome: the end of the time that the rule leaves
-    # founders to object.
+    # This is set while the ballot is open but no missing vote can change the outcome. It marks the end of the time that
+    # the rule gives founders to object.
     closes_early_at = models.DateTimeField(_("closes early"), null=True, blank=True)
     closed_at = models.DateTimeField(_("closed"), null=True, blank=True)
     outcome = models.CharField(_("outcome"), max_length=10, choices=Outcome, blank=True)
-    round = models.PositiveSmallIntegerField(_("round"), default=1)  # a reopened decision is voted on again
+    # Reopening a decision starts a new round of voting.
+    round = models.PositiveSmallIntegerField(_("round"), default=1)
     reason = LongTextField(_("why it was extended or reopened"), max_length=2000, blank=True)
     reminded_at = models.DateTimeField(_("reminded"), null=True, blank=True)
     called_at = models.DateTimeField(_("new voters called"), null=True, blank=True)
-    history: Any  # made by pghistory
+    history: "models.Manager[BallotHistory]"  # pghistory adds this relation.
 
     class Meta:
         verbose_name = _("ballot")
@@ -114,43 +126,48 @@ class Ballot(models.Model):
 
     @property
     def outcome_in_words(self) -> str:
-        """The outcome as people are told it; a ballot that all founders left had no quorum, but that is not
-        the reason.
-        """
+        """Return the translated outcome. If all founders recused themselves, say that instead of "no quorum"."""
         if self.outcome == self.Outcome.INQUORATE and self.tally().all_recused:
             return gettext("all founders have recused themselves")
         return self.get_outcome_display()
 
     @property
     def ends_at(self) -> datetime:
-        """When it closes if nobody says anything more."""
+        """Return when the ballot will close if no vote changes: the early closing time, or else the deadline."""
         return self.closes_early_at or self.closes_at
 
     @property
     def ends_early(self) -> bool:
-        """Whether that is before its deadline; what is decided in the last hours leaves time to object until the
-        deadline.
+        """Return whether the ballot will close before its deadline.
+
+        This can be false although `closes_early_at` is set: a result that becomes clear in the last hours leaves time
+        to object until the deadline.
         """
         return self.ends_at < self.closes_at
 
     @property
     def is_over(self) -> bool:
-        """Whether nobody can vote any more, also where the scheduled task has still to count."""
+        """Return whether voting has ended, even if the scheduled task has not closed the ballot yet."""
         return self.closed_at is not None or self.ends_at <= timezone.now()
 
     @property
     def time_left(self) -> timedelta:
-        """Until the deadline. The applicant reads it, and must not see whether a ballot has closed early."""
+        """Return the time until the deadline.
+
+        This ignores early closing, because the applicant sees the value and must not learn that the ballot closed
+        early.
+        """
         return max(self.closes_at - timezone.now(), timedelta())
 
     @property
     def last_day(self) -> date:
-        """The day at whose end voting closes, in Vilnius."""
+        """Return the date of the deadline in the portal's time zone. Voting closes at the end of that day."""
         return timezone.localtime(self.closes_at, timezone.get_default_timezone()).date()
 
     def stands(self) -> list[FoundersVote]:
-        """Every entitled founder with its vote or recusal; read again each time, but for a ballot that came by
-        `with_ballot`.
+        """Return a `FoundersVote` with the vote or recusal of each entitled founder.
+
+        Each call queries the database, unless the ballot was prefetched with `Application.objects.with_ballot()`.
         """
         votes = {vote.founder_id: vote for vote in self.votes.all()}
         recusals = {recusal.founder_id: recusal for recusal in self.recusals.all()}
@@ -159,74 +176,104 @@ class Ballot(models.Model):
         ]
 
     def stand_of(self, founder: Member) -> FoundersVote:
-        """How this entitled founder stands."""
+        """Return the `FoundersVote` (vote or recusal) of this founder, which must be entitled to vote."""
         return next(stand for stand in self.stands() if stand.founder == founder)
 
     @property
     def voting(self) -> list[Member]:
-        """The entitled founders without those that recused themselves: the denominator."""
+        """Return the entitled founders that have not recused themselves. The quorum is a share of these."""
         return [stand.founder for stand in self.stands() if not stand.recusal]
 
     @property
     def missing(self) -> list[Member]:
-        """The founders whose vote counts and is not there."""
+        """Return the founders that have no counted vote and have not recused themselves."""
         return [stand.founder for stand in self.stands() if stand.state in ("missing", "objected")]
 
     @property
     def recordable(self) -> list[Member]:
-        """The founders that could still vote themselves and have not: for them a vote from paper may be recorded."""
+        """Return the founders for which the coordinator may record a vote from paper or a meeting.
+
+        These are the active founders that have neither voted nor recused themselves directly.
+        """
         stands = [stand for stand in self.stands() if stand.founder.is_active_founder and not stand.recusal]
         return [stand.founder for stand in stands if stand.vote is None or stand.vote.is_recorded]
 
     def new_voters(self) -> list[Representative]:
-        """The voters of founders whose vote is missing who may vote only since the founders were last called."""
+        """Return the voters who gained the right to vote after the last email that asked founders to vote.
+
+        Only voters of founders whose vote is missing are returned, and none once the result is clear.
+        """
         now = timezone.now()
         if self.closes_early_at or self.is_over:
             return []
-        called = max(filter(None, [self.opened_at, self.reminded_at, self.called_at]))
+        last_asked_at = max(filter(None, [self.opened_at, self.reminded_at, self.called_at]))
         roles = Representative.objects.filter(
-            role=Representative.Role.VOTER, member__in=self.entitled.all(), votes_from__gt=called, votes_from__lte=now
-        )
-        missing = self.missing if roles else []
-        return [role for role in roles.select_related("member", "user") if role.member in missing]
+            role=Representative.Role.VOTER,
+            member__in=self.entitled.all(),
+            votes_from__gt=last_asked_at,
+            votes_from__lte=now,
+        ).select_related("member", "user")
+        if not roles:
+            return []
+        missing = self.missing
+        return [role for role in roles if role.member in missing]
 
     def reminder_due(self, now: datetime) -> bool:
-        """Whether a reminder of the rule falls between the last one (or the opening) and now."""
+        """Return whether the decision rule calls for a reminder that has not been sent yet."""
         if self.closes_early_at:
             return False
         since = max(filter(None, [self.opened_at, self.reminded_at]))
         return now < self.closes_at and reminder_due(self.last_day, self.rule.reminder_days, since, now)
 
     def tally(self, *, settled: bool = False) -> Tally:
-        """The count of what is recorded by now; `settled` takes the votes recorded from paper for final."""
+        """Count the votes cast so far.
+
+        With `settled`, votes that the coordinator recorded are treated as final instead of open to objection.
+        """
         stands = self.stands()
-        open_to_objection = [stand for stand in stands if stand.is_recorded and not settled]
-        final = [stand.state for stand in stands if stand not in open_to_objection]
+        final_states = []
+        open_to_objection = []
+        for stand in stands:
+            if stand.is_recorded and not settled:
+                open_to_objection.append(stand.state)
+            else:
+                final_states.append(stand.state)
         return count(
-            len(stands),
-            [state for state in final if state in Vote.CAST],
-            self.rule.quorum,
-            self.rule.threshold,
+            founders=len(stands),
+            choices=[state for state in final_states if state in Vote.CAST],
+            quorum=self.rule.quorum,
+            threshold=self.rule.threshold,
             share=self.rule.share,
-            recused=final.count("recused"),
-            recorded=[stand.state for stand in open_to_objection],
+            recused=final_states.count("recused"),
+            recorded=open_to_objection,
         )
 
     def objections_until(self) -> datetime | None:
-        """Until when founders have at least time to object to what was done in their name; None where that is past."""
-        to_change = self.rule.time_to_object
-        times = [self.closes_early_at] if self.closes_early_at else []
+        """Return when the founders' time to object to votes and recusals ends, or None if it is not running.
+
+        The result is never later than the ballot's deadline.
+        """
+        time_to_change = self.rule.time_to_object
+        ends = []
+        if self.closes_early_at:
+            ends.append(self.closes_early_at)
         for stand in self.stands():
             if stand.recusal:
-                times.append(stand.recusal.declared_at + to_change)
+                ends.append(stand.recusal.declared_at + time_to_change)
+            elif stand.vote and stand.is_recorded:
+                ends.append(stand.vote.cast_at + TIME_TO_OBJECT_TO_RECORDED)
             elif stand.vote and stand.counts:
-                times.append(stand.vote.cast_at + (TIME_TO_OBJECT_TO_RECORDED if stand.is_recorded else to_change))
-        until = min(max(times), self.closes_at) if times else None
-        return until if until and until > timezone.now() else None
+                ends.append(stand.vote.cast_at + time_to_change)
+        if not ends:
+            return None
+        until = min(max(ends), self.closes_at)
+        if until <= timezone.now():
+            return None
+        return until
 
 
 class Scan(KeptFile):
-    """The scanned document from which votes were recorded."""
+    """A scan of the document from which the coordinator recorded votes."""
 
     ballot = models.ForeignKey(Ballot, models.CASCADE, related_name="scans", verbose_name=_("ballot"))
 
@@ -236,11 +283,15 @@ class Scan(KeptFile):
         triggers = [only_by_workflow()]
 
 
-MadeByDjango: Any = Ballot.entitled.through
+# The type checker does not accept an automatically created model as a base class.
+if TYPE_CHECKING:
+    EntitledThrough = models.Model
+else:
+    EntitledThrough = Ballot.entitled.through
 
 
-class Entitlement(MadeByDjango):
-    """Who may vote is fixed at the opening; the guard of the ballot holds for it too."""
+class Entitlement(EntitledThrough):
+    """A proxy that adds the workflow trigger to the table of entitled founders, which is fixed when voting opens."""
 
     class Meta:
         proxy = True

@@ -1,9 +1,10 @@
-"""Who works on an application together with its applicant, and who changed what in it."""
+"""Colleagues who work on an application with its applicant, and a log of their edits."""
 
 from datetime import timedelta
-from typing import Any, Self
+from typing import TYPE_CHECKING, Self
 
 from django.conf import settings
+from django.contrib.auth.models import AnonymousUser
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.db.models import Exists, OuterRef, Q
@@ -18,6 +19,9 @@ from cluster_portal.base.text.cleaning import mailbox
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Access, AccessRequest, Invitation, User
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
 
 class ColleagueRole(models.TextChoices):
     EDITOR = "editor", gettext_lazy("can change the application")
@@ -25,7 +29,7 @@ class ColleagueRole(models.TextChoices):
 
 
 class ForApplication(Access):
-    """To work on an application: its applicant decides."""
+    """Base of invitations and requests to work on an application. The applicant decides who gets access."""
 
     AREA = DeskArea.APPLICATIONS
 
@@ -38,12 +42,15 @@ class ForApplication(Access):
         abstract = True
 
     def lock(self) -> None:
+        """Lock the application's row until the transaction ends."""
         Application.objects.select_for_update(of=("self",)).get(pk=self.organisation.pk)
 
     def hosts(self) -> models.QuerySet[User]:
+        """Return the users who decide on access: the applicant, if that account is active."""
         return User.objects.filter(pk=self.organisation.applicant_id, is_active=True)
 
     def obstacle(self, person: User) -> str:
+        """Return why the user cannot be given the role, or an empty string."""
         if self.organisation.applicant_id == person.pk:
             return _("%(person)s is the applicant.") % {"person": person}
         if not (self.organisation.is_open or self.organisation.status == Status.DRAFT):
@@ -52,11 +59,13 @@ class ForApplication(Access):
             return _("%(person)s already has this role.") % {"person": person}
         return ""
 
-    def outcome(self, person: User) -> list[tuple[User, list[Any]]]:
+    def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
+        """Return the users whose roles change if `person` is given access, each with the new role labels."""
         return [(person, [ColleagueRole(self.role).label])]
 
     @property
     def abilities(self) -> str:
+        """Return a sentence that explains to the future colleague what the role allows."""
         return {
             ColleagueRole.EDITOR.value: _(
                 "You can change the application until it is submitted, and when the coordinator asks about it."
@@ -65,29 +74,32 @@ class ForApplication(Access):
         }[self.role]
 
     @property
-    def people_page(self) -> tuple[str, Any]:
+    def people_page(self) -> tuple[str, int]:
+        """Return the URL name and argument of the page that lists the application's colleagues."""
         return "applications:colleagues", self.organisation.pk
 
     @property
-    def work_page(self) -> tuple[str, Any]:
+    def work_page(self) -> tuple[str, int]:
+        """Return the URL name and argument of the page where a new colleague starts."""
         return "applications:detail", self.organisation.pk
 
 
 class ColleagueQuerySet(models.QuerySet["Colleague"]):
     def at_work(self) -> Self:
-        """Those who have accepted and were not sent away."""
+        """Return the colleagues who accepted their invitation and whose access has not been revoked."""
         return self.filter(accepted_at__isnull=False, revoked_at=None)
 
-    def of(self, person: Any) -> Self:
+    def of(self, person: User | AnonymousUser) -> Self:
+        """Return the user's accepted, unrevoked invitations."""
         return self.at_work().filter(accepted_by=person.pk)
 
     def editors_of(self, application: Application) -> Self:
-        """Those who fill it in: the admission makes them editors of the member."""
+        """Return the colleagues who may edit the application. On admission they become editors of the member."""
         return self.at_work().filter(organisation=application, role=ColleagueRole.EDITOR)
 
 
 class Colleague(ForApplication, Invitation):
-    """An address is invited to work on an application. Once accepted it is the right itself, until it is revoked."""
+    """An emailed invitation to work on an application. Once accepted, it grants access until it is revoked."""
 
     IS_THE_RIGHT = True
 
@@ -108,21 +120,21 @@ class Colleague(ForApplication, Invitation):
         return _("Invitation to work on an application: “%(organisation)s”") % {"organisation": self.organisation}
 
     def take_in(self, person: User) -> None:
-        """Another role takes the place of the one before."""
+        """Revoke the user's earlier role in the application, because this invitation replaces it."""
         earlier = Colleague.objects.of(person).filter(organisation=self.organisation)
         earlier.update(revoked_at=timezone.now(), revoked_by=self.invited_by)
 
 
 class ApplicationAccessRequest(ForApplication, AccessRequest):
-    """A person asks to work on an application."""
+    """A user's request to work on somebody else's application."""
 
     class Meta(AccessRequest.Meta):
         verbose_name = gettext_lazy("request for access")
         verbose_name_plural = gettext_lazy("requests for access")
 
     def take_in(self, person: User) -> None:
-        """As if the person had been invited by whoever says yes."""
-        given = Colleague(
+        """Grant access by saving an accepted invitation, in the name of the user who approved the request."""
+        colleague = Colleague(
             organisation=self.organisation,
             role=self.role,
             email=person.email,
@@ -131,10 +143,11 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
             accepted_by=person,
             accepted_at=timezone.now(),
         )
-        given.take_in(person)
-        given.save()
+        colleague.take_in(person)
+        colleague.save()
 
-    def roles(self) -> list[tuple[str, Any]]:
+    def roles(self) -> "list[tuple[str, StrOrPromise]]":
+        """Return the roles that can be granted, as (value, label) pairs."""
         return ColleagueRole.choices
 
     def get_absolute_url(self) -> str:
@@ -142,15 +155,19 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
 
     @classmethod
     def waiting_for_coordinator(cls) -> "models.QuerySet[ApplicationAccessRequest]":
-        """Those that the coordinator answers: never of a draft, of which the coordinator knows nothing."""
+        """Return the requests that the coordinator must answer because the applicant is late or inactive.
+
+        Requests about drafts are excluded, because the coordinator does not see drafts.
+        """
         applicant = User.objects.filter(pk=OuterRef("organisation__applicant"), is_active=True)
         under_way = Application.objects.open().filter(submitted_at__isnull=False)
         return cls.objects.filter(cls.late(Exists(applicant)), organisation__in=under_way)
 
 
 class DraftEdit(models.Model):
-    """Which fields of an application somebody has changed, within half an hour of one another; of their values a draft
-    leaves no trace.
+    """A log entry that lists which fields of an application a user changed. The values are not stored.
+
+    Edits by the same user that are less than `TOGETHER` apart share one entry.
     """
 
     TOGETHER = timedelta(minutes=30)
@@ -164,19 +181,27 @@ class DraftEdit(models.Model):
         ordering = ["-at"]
 
     def __str__(self) -> str:
-        """The fields as people know them."""
-        return ", ".join(
-            str(_("attachments") if name == "attachments" else own_field(Application, name).verbose_name)
-            for name in self.fields
-        )
+        """Return the labels of the changed fields, separated by commas."""
+        labels = []
+        for name in self.fields:
+            if name == "attachments":
+                labels.append(_("attachments"))
+            else:
+                labels.append(str(own_field(Application, name).verbose_name))
+        return ", ".join(labels)
 
     @classmethod
     def note(cls, application: Application, person: User, fields: set[str]) -> None:
-        """The caller has locked the application."""
+        """Log that the user changed these fields, extending the user's recent entry if there is one.
+
+        The caller must hold the row lock on the application.
+        """
         if not fields:
             return
         now = timezone.now()
-        last = application.edits.filter(person=person, at__gt=now - cls.TOGETHER).first()
-        edit = last or cls(application=application, person=person, fields=[])
-        edit.fields, edit.at = sorted({*edit.fields, *fields}), now
+        edit = application.edits.filter(person=person, at__gt=now - cls.TOGETHER).first()
+        if edit is None:
+            edit = cls(application=application, person=person, fields=[])
+        edit.fields = sorted({*edit.fields, *fields})
+        edit.at = now
         edit.save()

@@ -1,4 +1,4 @@
-"""The minutes of a ballot, as they were issued."""
+"""The stored minutes of a ballot."""
 
 import pgtrigger
 from django.db import models
@@ -12,14 +12,15 @@ from applications.models.application import Application
 
 class MinutesQuerySet(models.QuerySet["Minutes"]):
     def listed(self) -> "MinutesQuerySet":
-        """For a list of links: with the sizes of the PDFs in bytes (`size_lt`, `size_en`), without the PDFs."""
+        """Defer the PDFs and the content, and annotate the PDF sizes in bytes as `size_lt` and `size_en`."""
         return self.defer("pdf_lt", "pdf_en", "content").annotate(size_lt=Length("pdf_lt"), size_en=Length("pdf_en"))
 
 
 class Minutes(models.Model):
-    """What the founders decided, as PDF in both languages, with the checksums by which each copy can be proved.
+    """The record of the founders' decision, as a PDF in each language with a checksum to verify copies.
 
-    Numbered without gaps within a year. The admission makes a second edition of the same number; none is ever changed.
+    Minutes are numbered without gaps within a year. An admission adds a second edition with the same number. A row is
+    never changed.
     """
 
     application = models.ForeignKey(Application, models.PROTECT, related_name="minutes", verbose_name=_("application"))
@@ -51,17 +52,21 @@ class Minutes(models.Model):
 
     @property
     def number(self) -> str:
-        """As it is cited: "2026-03"."""
+        """Return the number by which the minutes are cited, such as "2026-03"."""
         return f"{self.year}-{self.sequence:02}"
 
     def file_name(self, language: str) -> str:
-        """As the address names the PDF: "2026-03.lt.pdf", of the second edition "2026-03-2.lt.pdf"."""
-        edition = "" if self.edition == 1 else f"-{self.edition}"
-        return f"{self.number}{edition}.{language}.pdf"
+        """Return the PDF's file name: "2026-03.lt.pdf", or "2026-03-2.lt.pdf" for the second edition."""
+        if self.edition == 1:
+            return f"{self.number}.{language}.pdf"
+        return f"{self.number}-{self.edition}.{language}.pdf"
 
     @property
     def files(self) -> list[dict]:
-        """The two PDFs for a list of links; the sizes are there after `listed`."""
+        """Return the language, URL, size and checksum of both PDFs.
+
+        The row must have been loaded with `Minutes.objects.listed()`, which annotates the sizes.
+        """
         return [
             {
                 "language": language,

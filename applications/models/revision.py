@@ -1,4 +1,4 @@
-"""What was handed in, as it was each time."""
+"""Snapshots of an application, one for each time it was submitted."""
 
 from itertools import chain
 from typing import Any, NamedTuple
@@ -18,37 +18,43 @@ from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from members.models import Area, Municipality
 
+# An SQL template that removes the contact person's keys from the JSON expression given for `%s`.
 WITHOUT_CONTACT = f"%s - '{{{','.join(SECTION_FIELDS[Section.CONTACT])}}}'::text[]"
 
 
 class AnswersField(models.JSONField):
-    """The values of an application's fields, as `base.changes.values` gives them."""
+    """A JSON field with an application's field values, as `cluster_portal.base.forms.changes.values` returns them."""
 
     def in_words(self, value: dict[str, Any]) -> str:
-        fields = ((own_field(Application, name), one) for name, one in value.items())
-        lines = ((capfirst(field.verbose_name), in_words(field, one)) for field, one in fields)
-        return "\n".join(f"{label}: {words}" for label, words in lines if words)
+        """Format the non-empty answers as text, with one "Label: value" line each."""
+        lines = []
+        for name, answer in value.items():
+            field = own_field(Application, name)
+            text = in_words(field, answer)
+            if text:
+                lines.append(f"{capfirst(field.verbose_name)}: {text}")
+        return "\n".join(lines)
 
     def deconstruct(self) -> Any:
+        """Describe the field to migrations as a plain `JSONField`."""
         name, _path, args, kwargs = super().deconstruct()
         return name, "django.db.models.JSONField", args, kwargs
 
 
 class RevisionQuerySet(models.QuerySet["Revision"]):
     def forget_contact(self) -> None:
-        """Take out the contact person; all else stays as it was."""
-        without: Any = Func(F("answers"), template=WITHOUT_CONTACT % "%(expressions)s")
-        self.update(answers=without)
+        """Remove the contact person's data from these revisions and leave the other answers unchanged."""
+        self.update(answers=Func(F("answers"), template=WITHOUT_CONTACT % "%(expressions)s"))
 
 
 class Revision(models.Model):
-    """An application as it was each time it was handed in. Only the contact person is ever taken out of it."""
+    """A snapshot of an application as it was submitted. The only later change is erasing the contact person."""
 
     application = models.ForeignKey(Application, models.CASCADE, related_name="revisions")
     number = models.PositiveSmallIntegerField(_("number"))
     submitted_at = models.DateTimeField(_("submitted"), default=timezone.now)
     answers = AnswersField(_("what was filled in"))
-    # By name, and when each was uploaded: a file that takes another's place often has its name.
+    # Each entry has the file name and the upload time, because a replacement file often has the same name.
     files = ArrayField(LineField(max_length=220), verbose_name=_("attachments"), default=list)
     question = LongTextField(_("what was asked"), max_length=5000, blank=True)
     section = models.CharField(
@@ -86,19 +92,25 @@ class Revision(models.Model):
 
     @property
     def file_name(self) -> str:
-        """Of its PDF: "P-2026-14.pdf", of the second "P-2026-14-2.pdf"."""
-        return f"{self.application.reference}{f'-{self.number}' if self.number > 1 else ''}.pdf"
+        """Return the PDF's file name: "P-2026-14.pdf", or "P-2026-14-2.pdf" for the second revision."""
+        if self.number > 1:
+            return f"{self.application.reference}-{self.number}.pdf"
+        return f"{self.application.reference}.pdf"
 
     @classmethod
     def keep(cls, application: Application) -> "Revision":
-        """The application as it is being handed in; the caller has locked it, and it holds the answer if it
-        was asked.
+        """Save and return a snapshot of the application that is being submitted.
+
+        If the application has an answer to the coordinator's question, the snapshot includes both. The caller must
+        hold the row lock on the application.
         """
-        answered = {
-            "question": application.information_request,
-            "section": application.question_section,
-            "answer": application.answer,
-        }
+        clarification = {}
+        if application.answer:
+            clarification = {
+                "question": application.information_request,
+                "section": application.question_section,
+                "answer": application.answer,
+            }
         return cls.objects.create(
             application=application,
             number=number_after_the_last(cls, application=application),
@@ -107,40 +119,46 @@ class Revision(models.Model):
                 f"{file.name} ({timezone.localtime(file.uploaded_at):%Y-%m-%d %H:%M})"
                 for file in application.attachments.all()
             ],
-            **(answered if application.answer else {}),
+            **clarification,
         )
 
     def changes_since(self, earlier: "Revision") -> list[Change]:
-        """What was filled in or attached otherwise than in the earlier one."""
-        both = {name: value for name, value in earlier.answers.items() if name in self.answers}
-        found = changes(Application, both, self.answers)
+        """Return the differences in answers and attachments between an earlier revision and this one."""
+        answers_before = {name: value for name, value in earlier.answers.items() if name in self.answers}
+        answer_changes = changes(Application, answers_before, self.answers)
         files_before = [localize_stored_date(file) for file in earlier.files]
         files_now = [localize_stored_date(file) for file in self.files]
-        return found + changes(Revision, {"files": files_before}, {"files": files_now})
+        return answer_changes + changes(Revision, {"files": files_before}, {"files": files_now})
 
 
 class Clarification(NamedTuple):
-    """An answered question, and what was changed in the application with the answer."""
+    """A revision that answers the coordinator's question, and the changes that came with the answer."""
 
     revision: Revision
     changes: list[Change]
 
 
 def clarifications(application: Application) -> list[Clarification]:
-    """The newest first."""
+    """Return the application's answered questions, each with the changes made for it, newest first."""
     revisions = list(application.revisions.all())
     if len(revisions) > 1:
-        read_choices(revisions)
-    found = [
-        Clarification(revision, revision.changes_since(earlier) if earlier else [])
-        for earlier, revision in zip([None, *revisions], revisions, strict=False)
-        if revision.question
-    ]
-    return found[::-1]
+        load_related_objects(revisions)
+    answered = []
+    previous = None
+    for revision in revisions:
+        if revision.question:
+            changed = revision.changes_since(previous) if previous else []
+            answered.append(Clarification(revision, changed))
+        previous = revision
+    answered.reverse()
+    return answered
 
 
-def read_choices(revisions: list[Revision]) -> None:
-    """Put the municipalities and areas themselves in the place of their keys, read once for all."""
+def load_related_objects(revisions: list[Revision]) -> None:
+    """Replace the primary keys of areas and municipalities in each revision's `answers` with model instances.
+
+    This changes the revisions only in memory and takes at most two queries.
+    """
     areas = Area.objects.in_bulk({key for revision in revisions for key in revision.answers["areas"]})
     places = Municipality.objects.in_bulk({revision.answers["municipality"] for revision in revisions} - {None})
     for revision in revisions:

@@ -1,4 +1,4 @@
-"""How founders decide: the versions of the rule, and each in plain sentences."""
+"""The versioned rule by which founders decide, and its description in plain sentences."""
 
 from collections.abc import Mapping
 from datetime import timedelta
@@ -23,8 +23,9 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 
-MORE_THAN_HALF = Fraction(51, 100)  # as rules have it: right for up to fifty founders
-# The quorums that a new rule is chosen from; whatever share another rule has stays its own.
+# A rule stores "more than half" as this share, which gives the right number of votes for up to fifty founders.
+MORE_THAN_HALF = Fraction(51, 100)
+# The quorums offered for a new rule. An existing rule may have any other share.
 QUORUMS = {"1/2": _("half of the founders"), "2/3": _("two thirds of the founders"), "1": _("all founders")}
 
 
@@ -34,8 +35,9 @@ def default_reminder_days() -> list[int]:
 
 @pghistory.track(pghistory.InsertEvent(), obj_field=pghistory.ObjForeignKey(related_name="events"))
 class DecisionRule(models.Model):
-    """How founders decide. Never edited: a change makes a new version, and a ballot keeps the one it was
-    opened under.
+    """The rule by which founders decide: quorum, majority, voting period and reminders.
+
+    A rule is never edited. A change creates a new version, and each ballot keeps the version under which it was opened.
     """
 
     Threshold = Majority  # Version 1.0.0 released this name.
@@ -102,14 +104,16 @@ class DecisionRule(models.Model):
 
     @property
     def majority(self) -> str:
-        """What approves, in a few words."""
+        """Return a short translated description of the majority needed for approval."""
         other = gettext("at least %(share)s of all entitled founders in favour") % {"share": self.share}
         return str(MAJORITIES.get(self.approves_by, other))
 
     @property
     def approves_by(self) -> str:
-        """The threshold, or the share of all entitled founders where that is it ("3/4")."""
-        return str(self.share) if self.threshold == Majority.SHARE_OF_ENTITLED else self.threshold
+        """Return the required majority as a form value: a `Majority` value, or a share such as "3/4"."""
+        if self.threshold == Majority.SHARE_OF_ENTITLED:
+            return str(self.share)
+        return self.threshold
 
     @approves_by.setter
     def approves_by(self, choice: str) -> None:
@@ -121,6 +125,7 @@ class DecisionRule(models.Model):
 
     @property
     def quorum(self) -> Fraction:
+        """Return the share of entitled founders that must vote for the ballot to be valid."""
         return Fraction(self.quorum_numerator, self.quorum_denominator)
 
     @quorum.setter
@@ -129,41 +134,43 @@ class DecisionRule(models.Model):
 
     @property
     def quorum_in_words(self) -> str:
+        """Return a short translated description of the quorum, such as "half of the founders"."""
         other = gettext("%(share)s of the founders") % {"share": self.quorum}
         return str(QUORUMS.get(str(self.quorum), other))
 
     @property
     def share(self) -> Fraction:
-        """Of all entitled founders, where that is the threshold."""
+        """Return the share of entitled founders that must vote in favour under the threshold SHARE_OF_ENTITLED."""
         return Fraction(self.share_numerator, self.share_denominator)
 
     @property
     def time_to_object(self) -> timedelta:
-        """How long an early end waits for founders who change their minds, or whose vote was cast by somebody else."""
+        """Return how long a ballot stays open after its result is clear.
+
+        Founders can use this time to change their minds, or to correct a vote that somebody else cast in their name.
+        """
         return timedelta(hours=self.objection_hours)
 
     @classmethod
     def current(cls) -> "DecisionRule":
-        """The newest version; the design's defaults, not saved, until the coordinator has set another or a vote is
-        opened.
-        """
+        """Return the newest rule, or an unsaved instance with the default values if none has been saved."""
         return cls.objects.first() or cls()
 
     @classmethod
     def in_force(cls) -> "DecisionRule":
-        """The current rule as a row, for a ballot to keep."""
+        """Return the newest rule, saving the default one if there is none, so that a ballot can refer to it."""
         return cls.objects.first() or cls.objects.create()
 
     def as_data(self) -> dict[str, Any]:
-        """What the rule says, as the minutes keep it."""
+        """Return the rule's fields as a dictionary, in the form that the minutes store."""
         return model_to_dict(self, exclude=["id"])
 
     def in_words(self, entitled: int) -> list[str]:
-        """The rule as plain sentences, for so many entitled founders."""
+        """Describe the rule in translated sentences, for a ballot with `entitled` founders."""
         return rule_in_words(self.as_data(), entitled)
 
 
-# The majorities that a new rule is chosen from, as `approves_by` names them
+# The majorities offered for a new rule. The keys are values of `DecisionRule.approves_by`.
 MAJORITIES: "dict[str, StrOrPromise]" = {
     Majority.SIMPLE_MAJORITY.value: Majority.SIMPLE_MAJORITY.label,
     Majority.TWO_THIRDS.value: Majority.TWO_THIRDS.label,
@@ -173,7 +180,10 @@ MAJORITIES: "dict[str, StrOrPromise]" = {
 
 
 def rule_in_words(rule: Mapping[str, Any], entitled: int) -> list[str]:
-    """What `rule` (see `DecisionRule.as_data`) says, for so many entitled founders."""
+    """Describe a rule in translated sentences, for a ballot with `entitled` founders.
+
+    `rule` is a dictionary from `DecisionRule.as_data`.
+    """
     quorum = ngettext(
         "At least %(needed)d of %(entitled)d founder must vote.",
         "At least %(needed)d of %(entitled)d founders must vote.",
@@ -182,7 +192,7 @@ def rule_in_words(rule: Mapping[str, Any], entitled: int) -> list[str]:
     needed = votes_needed(entitled, Fraction(rule["quorum_numerator"], rule["quorum_denominator"]))
     sentences = [
         quorum % {"needed": needed, "entitled": entitled},
-        threshold(rule["threshold"], Fraction(rule["share_numerator"], rule["share_denominator"]), entitled),
+        threshold_in_words(rule["threshold"], Fraction(rule["share_numerator"], rule["share_denominator"]), entitled),
         voting_time(rule["voting_days"]),
     ]
     if hours := rule["objection_hours"]:
@@ -201,16 +211,18 @@ def rule_in_words(rule: Mapping[str, Any], entitled: int) -> list[str]:
         ]
         sentence = gettext("Those who have not voted are reminded %(days)s before the end.")
         sentences.append(sentence % {"days": get_text_list(left, gettext("and"))})
-    sentences.append(
-        gettext("Founders read one another’s comments once they have voted.")
-        if rule["comments_shown"]
-        else gettext("Only the coordinator reads the comments; they are recorded in the minutes.")
-    )
+    if rule["comments_shown"]:
+        sentences.append(gettext("Founders read one another’s comments once they have voted."))
+    else:
+        sentences.append(gettext("Only the coordinator reads the comments; they are recorded in the minutes."))
     return sentences
 
 
-def threshold(kind: str, share: Fraction, entitled: int) -> str:
-    """What approves; a share of all founders is one of them, whoever else votes."""
+def threshold_in_words(kind: str, share: Fraction, entitled: int) -> str:
+    """Return a sentence that states the majority needed for approval. `kind` is a `Majority` value.
+
+    `share` is a share of all `entitled` founders, regardless of how many of them vote.
+    """
     if kind == Majority.SIMPLE_MAJORITY:
         return gettext(
             "An application is approved when more founders vote in favour than against; a tie means rejection."
@@ -221,21 +233,22 @@ def threshold(kind: str, share: Fraction, entitled: int) -> str:
         )
     if kind == Majority.UNANIMITY:
         return gettext("An application is approved when every entitled founder votes in favour.")
-    return ngettext(
+    if share == MORE_THAN_HALF:
+        share_text = gettext("more than half")
+    else:
+        share_text = f"{share.numerator}/{share.denominator}"
+    sentence = ngettext(
         "An application is approved when at least %(needed)d of the %(entitled)d entitled founder votes in favour"
         " (%(share)s of all).",
         "An application is approved when at least %(needed)d of the %(entitled)d entitled founders vote in favour"
         " (%(share)s of all).",
         entitled,
-    ) % {
-        "needed": votes_needed(entitled, share),
-        "entitled": entitled,
-        "share": gettext("more than half") if share == MORE_THAN_HALF else f"{share.numerator}/{share.denominator}",
-    }
+    )
+    return sentence % {"needed": votes_needed(entitled, share), "entitled": entitled, "share": share_text}
 
 
 def voting_time(days: int) -> str:
-    """How long founders vote."""
+    """Return a translated sentence that says how many days voting takes."""
     return ngettext(
         "Voting takes %(days)d day, or less if the result is clear sooner.",
         "Voting takes %(days)d days, or less if the result is clear sooner.",

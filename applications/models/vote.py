@@ -1,6 +1,6 @@
-"""What a founder says on a ballot: its vote or its recusal. Only the workflow may write them."""
+"""A founder's vote or recusal on a ballot. Only the workflow may write these rows."""
 
-from typing import Any
+from typing import TYPE_CHECKING
 
 import pghistory
 import pghistory.models
@@ -15,10 +15,15 @@ from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from members.models import Member
 
+if TYPE_CHECKING:
+    from applications.models.history_types import VoteHistory
+
 
 def only_by_workflow() -> pgtrigger.Trigger:
-    """Refuses every change outside a verb, which lifts this guard by a setting of its transaction (`guard_lifted` in
-    `workflow/transitions.py`). The setting's name stands in released migrations.
+    """Return a database trigger that rejects every write made outside a workflow verb.
+
+    A verb allows writes by setting `portal.door` for its transaction (see `guard_lifted` in `workflow/transitions.py`).
+    Released migrations contain the name of that setting, so it cannot change.
     """
     return pgtrigger.Trigger(
         name="only_by_workflow",
@@ -35,8 +40,9 @@ def only_by_workflow() -> pgtrigger.Trigger:
 
 
 class HistoryContext(pghistory.models.Context):
-    """Who did what a history row tells, and by which verb. Only the transaction that made it may add to it: a record
-    that could be changed later would prove nothing.
+    """The pghistory context, which records the user and the verb behind a history row, made append-only.
+
+    Only the transaction that created a context may update it. A record that could be changed later would prove nothing.
     """
 
     class Meta:
@@ -66,7 +72,10 @@ class HistoryContext(pghistory.models.Context):
     model_name="VoteHistory",
 )
 class Vote(models.Model):
-    """A founder's vote, or its recusal in a meeting; the latest counts, all are kept as history."""
+    """A founder's current vote, or a recusal that the coordinator recorded from a meeting.
+
+    A new vote overwrites the row. The history table has all earlier versions.
+    """
 
     class Choice(models.TextChoices):
         FOR = "for", pgettext_lazy("vote", "for")
@@ -74,7 +83,7 @@ class Vote(models.Model):
         ABSTAIN = "abstain", pgettext_lazy("vote", "abstained")
         RECUSED = "recused", pgettext_lazy("founder", "recused itself")
 
-    CAST = (Choice.FOR, Choice.AGAINST, Choice.ABSTAIN)  # by a founder itself
+    CAST = (Choice.FOR, Choice.AGAINST, Choice.ABSTAIN)  # These are the choices that a founder can submit itself.
 
     class Manner(models.TextChoices):
         PAGE = "page", pgettext_lazy("manner of voting", "in the portal")
@@ -97,7 +106,7 @@ class Vote(models.Model):
     objected_at = models.DateTimeField(_("founder objected"), null=True, blank=True)
     objection = LongTextField(_("objection"), max_length=2000, blank=True)
     cast_at = models.DateTimeField(_("cast"))
-    history: Any  # made by pghistory
+    history: "models.Manager[VoteHistory]"  # pghistory adds this relation.
 
     class Meta:
         verbose_name = _("vote")
@@ -124,6 +133,7 @@ class Vote(models.Model):
 
     @property
     def is_recorded(self) -> bool:
+        """Return whether the coordinator recorded this vote from paper or a meeting."""
         return self.manner == self.Manner.RECORDED
 
 
@@ -134,8 +144,9 @@ class Vote(models.Model):
     model_name="RecusalHistory",
 )
 class Recusal(models.Model):
-    """A founder steps aside because of a declared interest; it leaves the quorum's denominator, until it takes that
-    back.
+    """A founder's declaration that it will not vote because of a conflict of interest.
+
+    The founder does not count towards the quorum until it withdraws the recusal.
     """
 
     class Interest(models.TextChoices):

@@ -1,4 +1,4 @@
-"""The verb that makes an approved applicant a member."""
+"""Admission: the verb that turns an approved applicant into a member."""
 
 from collections.abc import Mapping
 
@@ -23,27 +23,31 @@ from news.announcement import announce
     sources=(Status.APPROVED, Status.LAPSED),
     targets=(Status.ADMITTED,),
     history_line=HistoryLine(gettext_lazy("Admitted to the cluster"), text="outside_decision"),
-    # The founders approved, or none was left to vote and a decision outside the portal may stand in for theirs.
+    # Either the founders approved, or all of them recused themselves and a decision outside the portal replaces their
+    # vote.
     holds=lambda application: application.status == Status.APPROVED or application.ballot.tally().all_recused,
 )
 def admit(
     application: Application, by: User, words: Mapping[str, Words] | None = None, outside_decision: str = ""
 ) -> Application:
-    """The member, its owner and editors, the announcement and the emails, all or nothing.
+    """Make the applicant a member: create the member, its representatives, the news post and the emails.
 
-    From a lapse, and only then, `outside_decision` names the decision that admits. `words` by language are the
-    announcement's.
+    All of this happens in one transaction. `outside_decision` names the decision that admits the organisation. It is
+    required for a lapsed application and ignored otherwise. `words` maps language codes to a custom subject and text
+    for the announcement email.
     """
-    lock_table(Member)  # numbers and addresses are each given once
+    lock_table(Member)  # The lock prevents two members from getting the same number or slug.
     refuse_duplicate(application)
-    if application.status == Status.LAPSED:  # all founders had recused themselves: see `holds`
+    if application.status == Status.LAPSED:
+        # `holds` above allows this status only if all founders recused themselves.
         outside_decision = required_text(outside_decision, _("Name the decision that admits the organisation."))
     else:
         outside_decision = ""
     member = member_to_be(application)
     member.save()
     member.areas.set(application.areas.all())
-    member.representatives.all().delete()  # those of an earlier membership
+    # A returning member may still have representatives from its earlier membership.
+    member.representatives.all().delete()
     Representative.objects.create(member=member, user=application.applicant, role=Representative.Role.OWNER)
     for editor in User.objects.filter(pk__in=Colleague.objects.editors_of(application).values("accepted_by")):
         Representative.objects.create(member=member, user=editor, role=Representative.Role.EDITOR)
@@ -54,8 +58,10 @@ def admit(
 
 
 def member_to_be(application: Application) -> Member:
-    """The member with the application's data, not saved: the record of an earlier membership, or a new one. Who was a
-    founder is none by this: the founders have decided on a member.
+    """Return an unsaved `Member` filled with the application's data.
+
+    If a former member has the same company code, its record is reused. A former founder returns as an ordinary member,
+    because that is what the founders voted on.
     """
     former = Member.objects.filter(status=Member.Status.FORMER).exclude(company_code="")
     member = former.filter(company_code=application.company_code).first()
@@ -63,7 +69,8 @@ def member_to_be(application: Application) -> Member:
         member = Member(slug=Member.free_slug(application.name), number=number_after_the_last(Member))
     for name in Application.COPIED:
         value = getattr(application, name)
-        if value or not name.endswith(("_lt", "_en")):  # a text of before stays where the application has none
+        # A returning member keeps its old text in a language that the application leaves empty.
+        if value or not name.endswith(("_lt", "_en")):
             setattr(member, name, value)
     member.joined_on = member.confirmed_on = timezone.localdate()
     member.is_example = application.is_example
@@ -73,15 +80,15 @@ def member_to_be(application: Application) -> Member:
 
 
 def refuse_duplicate(application: Application) -> None:
-    """Raises AlreadyKnown where the organisation is a member, or its applicant has another open application for it."""
-    if words := already_member(application):
-        raise AlreadyKnown(words)
+    """Raise AlreadyKnown if the organisation is a member or the applicant has another open application for it."""
+    if message := already_member(application):
+        raise AlreadyKnown(message)
     if Application.objects.open().of_same_organisation(application).filter(applicant=application.applicant_id).exists():
         raise AlreadyKnown(_("This organisation already has an open application."))
 
 
 def already_member(application: Application) -> str:
-    """That the organisation is a member, by its company or its VAT code; empty where it is none."""
+    """Return an error message if a current member has the same company or VAT code, or else an empty string."""
     members = Member.objects.exclude(status=Member.Status.FORMER)
     if application.company_code and members.filter(company_code=application.company_code).exists():
         return _("An organisation with this company code is already a member of the cluster.")

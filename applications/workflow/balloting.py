@@ -1,4 +1,4 @@
-"""The verbs of the ballot, and its outcome: opening, reminding, extending, closing, reopening."""
+"""Verbs that run a ballot: opening, reminding, extending, reopening and closing it."""
 
 from datetime import date, timedelta
 
@@ -14,18 +14,26 @@ from applications.models import Application, Ballot, DecisionRule, Status
 from applications.models.application import end_of_day
 from applications.workflow.admission import already_member
 from applications.workflow.joining import is_not_told_of_a_rejection
-from applications.workflow.transitions import Actor, HistoryLine, required_text, set_status, tell_moment, update, verb
+from applications.workflow.transitions import (
+    Actor,
+    HistoryLine,
+    record_action_time,
+    required_text,
+    set_status,
+    update,
+    verb,
+)
 from cluster_portal.base.database import lock_table
 from members.models import Member, User
 
-STATUSES = {
+STATUS_BY_OUTCOME = {
     Ballot.Outcome.APPROVED: Status.APPROVED,
     Ballot.Outcome.REJECTED: Status.REJECTED,
     Ballot.Outcome.INQUORATE: Status.LAPSED,
 }
-ENDS = tuple(STATUSES.values())
-# The emails on an outcome: to the coordinator's staff, and to the voters
-EMAILS = {
+OUTCOME_STATUSES = tuple(STATUS_BY_OUTCOME.values())
+# For each outcome, the name of the email to the coordinator's staff and the name of the email to the voters.
+EMAILS_BY_OUTCOME = {
     "approved": ("founders_approved", "result_approved"),
     "rejected": ("founders_rejected", "result_rejected"),
     "inquorate": ("voting_lapsed", "result_lapsed"),
@@ -33,56 +41,80 @@ EMAILS = {
 }
 
 
-def being_counted(ballot: Ballot) -> str:
-    """What the coordinator is told between the end of the time to vote and the scheduled task; empty before."""
-    return (
-        _("The deadline has passed and the votes are being counted. Try again in a minute.") if ballot.is_over else ""
-    )
+def being_counted_message(ballot: Ballot) -> str:
+    """Return a "votes are being counted" message if the time to vote is over, or else an empty string.
 
-
-def settle(application: Application, ballot: Ballot) -> None:
-    """Let the ballot close early where no missing vote can change its outcome, once founders have had the rule's time
-    to object to what was last done in their name; and go on where one can.
+    The coordinator sees it between the end of voting and the scheduled task that closes the ballot.
     """
-    now, decided = timezone.now(), not ballot.tally().can_change
-    closes_early_at = min(now + ballot.rule.time_to_object, ballot.closes_at) if decided else None
-    if decided and not ballot.rule.time_to_object:  # a deadline that passes meanwhile is left to the scheduled task
+    if ballot.is_over:
+        return _("The deadline has passed and the votes are being counted. Try again in a minute.")
+    return ""
+
+
+def update_early_closing(application: Application, ballot: Ballot) -> None:
+    """Schedule or cancel the early closing of the ballot after a vote or recusal has changed.
+
+    If no missing vote can change the outcome, the ballot closes once the rule's time to object has passed, or at once
+    if the rule gives no such time. If the outcome is open again, the early closing is cancelled.
+    """
+    now = timezone.now()
+    is_decided = not ballot.tally().can_change
+    if is_decided and not ballot.rule.time_to_object:
         record_outcome(application, ballot)
-    elif closes_early_at != ballot.closes_early_at:
+        return
+    # If the deadline passes in the meantime, the scheduled task closes the ballot.
+    closes_early_at = None
+    if is_decided:
+        closes_early_at = min(now + ballot.rule.time_to_object, ballot.closes_at)
+    if closes_early_at != ballot.closes_early_at:
         update(ballot, closes_early_at=closes_early_at)
 
 
 def record_outcome(application: Application, ballot: Ballot) -> None:
-    """Close the locked application's ballot, write the minutes, tell those concerned.
+    """Close the ballot, save its outcome, issue the minutes and notify the coordinator's staff and the voters.
 
-    What ended by itself was closed at that moment, whenever the scheduled task comes to it: a ballot of 31 December
-    belongs to that year.
+    A ballot that has run out is closed as of its end time, however late the scheduled task runs. A ballot that ends on
+    31 December therefore belongs to that year. The caller must hold the row lock on the application.
     """
-    tally, closed_at = ballot.tally(), min(timezone.now(), ballot.ends_at)
-    tell_moment(closed_at)
+    tally = ballot.tally()
+    closed_at = min(timezone.now(), ballot.ends_at)
+    record_action_time(closed_at)
     result = Ballot.Outcome(tally.if_closed_now)
     update(ballot, outcome=result, closed_at=closed_at, closes_early_at=None)
-    status = STATUSES[result]
-    # Nothing that the applicant can see changes before it is told of a rejection: not even when the application changed
-    # last.
-    save = update if status == Status.REJECTED else set_status
-    save(application, status=status, decided_at=None if status == Status.LAPSED else closed_at)
+
+    status = STATUS_BY_OUTCOME[result]
+    if status == Status.REJECTED:
+        # The applicant must see no change until the coordinator sends the rejection, not even a new `updated_at`.
+        update(application, status=status, decided_at=closed_at)
+    elif status == Status.LAPSED:
+        set_status(application, status, decided_at=None)
+    else:
+        set_status(application, status, decided_at=closed_at)
+
     minutes = issue(application, ballot)
-    about = {"ballot": ballot, "minutes": minutes, "tally": tally}
+    context = {"ballot": ballot, "minutes": minutes, "tally": tally}
     emails.discard(application, *emails.CALLS_TO_VOTE)
-    to_staff, to_voters = EMAILS["all_recused" if tally.all_recused else result]
-    for kind, mail, people in (
-        ("voting_closed", to_staff, emails.staff()),
-        ("ballot_result", to_voters, emails.people_of(ballot.entitled.all())),
+    if tally.all_recused:
+        staff_email, voters_email = EMAILS_BY_OUTCOME["all_recused"]
+    else:
+        staff_email, voters_email = EMAILS_BY_OUTCOME[result]
+    for kind, email_name, recipients in (
+        ("voting_closed", staff_email, emails.staff()),
+        ("ballot_result", voters_email, emails.people_of(ballot.entitled.all())),
     ):
-        emails.queue(application, mail, people, about, key=f"{application.topic}:{kind}:{minutes.number}", kind=kind)
+        key = f"{application.topic}:{kind}:{minutes.number}"
+        emails.queue(application, email_name, recipients, context, key=key, kind=kind)
 
 
-REMINDER_PAUSE = timedelta(minutes=10)  # a second click on "remind" emails nobody twice
+# The coordinator must wait this long between reminders, so that a double click does not email anyone twice.
+REMINDER_PAUSE = timedelta(minutes=10)
 
 
-def decided_already(application: Application) -> str:
-    """Of several applications for one organisation the founders decide on one."""
+def why_cannot_open_voting(application: Application) -> str:
+    """Return why the application cannot go to the founders, or an empty string if it can.
+
+    It cannot if the founders already have another application from the organisation, or the organisation is a member.
+    """
     if Application.objects.with_founders().of_same_organisation(application).exists():
         return _("The founders are already considering another application from this organisation.")
     return already_member(application)
@@ -93,16 +125,17 @@ def decided_already(application: Application) -> str:
     sources=(Status.SUBMITTED,),
     targets=(Status.VOTING,),
     history_line=HistoryLine(gettext_lazy("Voting opened")),
-    obstacle=decided_already,
+    obstacle=why_cannot_open_voting,
 )
 def open_voting(application: Application, by: User) -> Application:
-    """submitted → voting, under the current rule; all active founders are entitled and their voters are emailed."""
+    """Open a ballot under the current rule for all active founders, and email their voters."""
     founders = list(Member.objects.founders())
     if not founders:
         raise Refused(_("There is no active founder to vote."))
-    lock_table(Ballot)  # two applications of one organisation may be put to the vote at the same moment
-    if words := decided_already(application):
-        raise Refused(words)
+    # Two applications of one organisation may be put to the vote at the same moment, so check again under a lock.
+    lock_table(Ballot)
+    if message := why_cannot_open_voting(application):
+        raise Refused(message)
     rule = DecisionRule.in_force()
     ballot = Ballot.objects.create(
         application=application,
@@ -116,15 +149,19 @@ def open_voting(application: Application, by: User) -> Application:
     return application
 
 
-def nobody_to_remind(application: Application) -> str:
+def why_cannot_remind(application: Application) -> str:
+    """Return why no reminder to vote can be sent, or an empty string if one can."""
     ballot = application.ballot
-    if words := being_counted(ballot) or closing_early(ballot):
-        return words
-    return "" if ballot.missing else _("All founders have voted or recused themselves.")
+    message = being_counted_message(ballot) or early_closing_message(ballot)
+    if message:
+        return message
+    if not ballot.missing:
+        return _("All founders have voted or recused themselves.")
+    return ""
 
 
-def closing_early(ballot: Ballot) -> str:
-    """Why nobody need vote any more, and until when founders may change their votes; empty while the result is open."""
+def early_closing_message(ballot: Ballot) -> str:
+    """Return a message with the ballot's early closing time, or an empty string if the result is still open."""
     if not ballot.closes_early_at:
         return ""
     moment = formats.date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")
@@ -137,13 +174,16 @@ def closing_early(ballot: Ballot) -> str:
     targets=(Status.VOTING,),
     history_line=HistoryLine(gettext_lazy("Those who have not voted were reminded"), of_ballot=True),
     scheduled=True,
-    obstacle=nobody_to_remind,
+    obstacle=why_cannot_remind,
 )
 def remind_voters(application: Application, by: User | None) -> Application:
-    """Mail the voters of the founders that have not voted; by the coordinator at will, by the scheduled task when one
-    is due.
+    """Email a reminder to the voters of the founders that have not voted.
+
+    The coordinator need not wait for a reminder to be due, but cannot send one right after another. The scheduled task
+    (`by` is None) is refused unless the rule makes a reminder due.
     """
-    ballot, now = application.ballot, timezone.now()
+    ballot = application.ballot
+    now = timezone.now()
     if by is None and not ballot.reminder_due(now):
         raise Refused(_("No reminder is due."))
     if by is not None and ballot.reminded_at and now - ballot.reminded_at < REMINDER_PAUSE:
@@ -155,8 +195,9 @@ def remind_voters(application: Application, by: User | None) -> Application:
 
 @verb(Actor.CLOCK, sources=(Status.VOTING,), targets=(Status.VOTING,))
 def call_new_voters(application: Application, by: None) -> Application:
-    """Ask those to vote who were appointed during the ballot, once they may: `call_to_vote` leaves out who
-    must wait.
+    """Email a request to vote to the voters who gained their right to vote during the ballot.
+
+    A new voter has a waiting period, and `emails.call_to_vote` skips voters who are still in it.
     """
     ballot = application.ballot
     roles = ballot.new_voters()
@@ -167,18 +208,25 @@ def call_new_voters(application: Application, by: None) -> Application:
     return application
 
 
-def nobody_to_vote(application: Application) -> str:
-    """Who stepped aside in a meeting may still object to what was recorded, and vote."""
+def all_recused_message(application: Application) -> str:
+    """Return an error message if all founders have recused themselves, or else an empty string.
+
+    A recusal that the coordinator recorded from a meeting does not count here, because the founder may still object to
+    it and vote.
+    """
     if application.ballot.voting:
         return ""
     return _("All founders have recused themselves: the decision must be taken outside the portal.")
 
 
-def no_time_to_add(application: Application) -> str:
+def why_cannot_extend(application: Application) -> str:
+    """Return why the ballot cannot be extended, or an empty string if it can."""
     ballot = application.ballot
-    if application.status == Status.VOTING and (words := being_counted(ballot) or closing_early(ballot)):
-        return words
-    return nobody_to_vote(application)
+    if application.status == Status.VOTING:
+        message = being_counted_message(ballot) or early_closing_message(ballot)
+        if message:
+            return message
+    return all_recused_message(application)
 
 
 @verb(
@@ -191,10 +239,10 @@ def no_time_to_add(application: Application) -> str:
         of_ballot=True,
         new_deadline=gettext_lazy("The coordinator extended voting until %(moment)s."),
     ),
-    obstacle=no_time_to_add,
+    obstacle=why_cannot_extend,
 )
 def extend_voting(application: Application, by: User, days: int, reason: str) -> Application:
-    """Give founders `days` (1–90) more from today, or from the deadline if it is still ahead."""
+    """Extend voting by `days` (1 to 90), counted from the deadline, or from today if the deadline has passed."""
     ballot = application.ballot
     reopen_ballot(application, max(ballot.last_day, timezone.localdate()), days, reason)
     emails.discard(application, *emails.CALLS_TO_VOTE, *emails.RESULTS)
@@ -216,13 +264,13 @@ def extend_voting(application: Application, by: User, days: int, reason: str) ->
         ),
     ),
     holds=is_not_told_of_a_rejection,
-    obstacle=nobody_to_vote,
+    obstacle=all_recused_message,
 )
 def reopen_voting(application: Application, by: User, days: int, reason: str) -> Application:
-    """Founders vote again, for `days` (1–90) from today, on what was rejected but not yet told, or approved but not yet
-    admitted.
+    """Start a new round of voting that lasts `days` (1 to 90) from today.
 
-    The votes of the first round are set aside and stay in the history and its minutes; recusals stay.
+    This is possible after an approval until the admission, and after a rejection until the applicant is notified. The
+    earlier votes are deleted, but remain in the history and in the minutes of their round. Recusals stay in force.
     """
     ballot = application.ballot
     ballot.votes.all().delete()
@@ -232,12 +280,13 @@ def reopen_voting(application: Application, by: User, days: int, reason: str) ->
     return application
 
 
-def too_early(application: Application) -> str:
+def why_cannot_close_voting(application: Application) -> str:
+    """Return why the coordinator cannot close the ballot yet, or an empty string if it can be closed."""
     ballot = application.ballot
     if ballot.is_over:
         return ""
-    if words := closing_early(ballot):
-        return words
+    if message := early_closing_message(ballot):
+        return message
     if ballot.tally(settled=True).can_change:
         return _("Founders can still vote. The vote closes at its deadline, or sooner once the result is clear.")
     if until := ballot.objections_until():
@@ -249,10 +298,18 @@ def too_early(application: Application) -> str:
     return ""
 
 
-@verb(Actor.COORDINATOR, sources=(Status.VOTING,), targets=ENDS, scheduled=True, obstacle=too_early)
+@verb(
+    Actor.COORDINATOR,
+    sources=(Status.VOTING,),
+    targets=OUTCOME_STATUSES,
+    scheduled=True,
+    obstacle=why_cannot_close_voting,
+)
 def close_voting(application: Application, by: User | None) -> Application:
-    """At the deadline or the early end; the coordinator also once recorded votes have decided and founders had their
-    time to object.
+    """Close the ballot and record its outcome.
+
+    The scheduled task (`by` is None) does this at the deadline or the early closing time. The coordinator may also do
+    it once recorded votes have decided the result and the founders' time to object has passed.
     """
     ballot = application.ballot
     if by is None and not ballot.is_over:
@@ -262,7 +319,10 @@ def close_voting(application: Application, by: User | None) -> Application:
 
 
 def reopen_ballot(application: Application, start: date, days: int, reason: str, **values: int) -> None:
-    """Open the ballot again until the end of the day `days` after `start`."""
+    """Set the ballot's deadline to the end of the day `days` after `start`, and return the application to voting.
+
+    `values` are further ballot fields to save. Raise Refused if the reason is empty or `days` is not between 1 and 90.
+    """
     reason = required_text(reason, _("Write the reason; the founders will read it."))
     if not 1 <= days <= 90:
         raise Refused(_("Extend by 1 to 90 days."))
@@ -273,7 +333,8 @@ def reopen_ballot(application: Application, start: date, days: int, reason: str,
         closed_at=None,
         outcome="",
         reason=reason,
-        reminded_at=timezone.now(),  # the email about it reminds; a morning before it is past
+        # The email about the new deadline serves as a reminder, so reminders that were due earlier are skipped.
+        reminded_at=timezone.now(),
         **values,
     )
     set_status(application, Status.VOTING, decided_at=None)

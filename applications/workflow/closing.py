@@ -1,4 +1,4 @@
-"""The coordinator’s ways to end an application, and back."""
+"""Verbs with which the coordinator rejects, closes or reopens an application."""
 
 from datetime import timedelta
 from typing import Any
@@ -11,7 +11,7 @@ from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.models import Application, Ballot, ClosingReason, Status
 from applications.workflow.admission import already_member, refuse_duplicate
-from applications.workflow.balloting import decided_already
+from applications.workflow.balloting import why_cannot_open_voting
 from applications.workflow.joining import DAYS_TO_ANSWER, is_not_told_of_a_rejection, set_status_unless_duplicate
 from applications.workflow.transitions import Actor, HistoryLine, required_text, set_status, verb
 from cluster_portal.base.database import lock_table
@@ -26,7 +26,10 @@ from members.models import User
     holds=is_not_told_of_a_rejection,
 )
 def reject(application: Application, by: User, reason: str) -> Application:
-    """Tell the applicant of the decision against it, with its reason; closes a lapsed application as rejected."""
+    """Make the rejection final and email it to the applicant with the reason.
+
+    This is also how a lapsed application is rejected.
+    """
     now = timezone.now()
     reason = required_text(reason, _("Write the reason; the applicant will read it."))
     decided_at = application.decided_at or now
@@ -35,8 +38,11 @@ def reject(application: Application, by: User, reason: str) -> Application:
     return application
 
 
-def left_to_the_founders(application: Application) -> str:
-    """Closing never replaces a vote, unless the organisation has become a member in another way."""
+def why_cannot_close(application: Application) -> str:
+    """Return an error message if the application cannot be closed because it has a ballot, or an empty string.
+
+    Closing must not replace the founders' decision, unless the organisation has become a member in another way.
+    """
     if hasattr(application, "ballot") and not already_member(application):
         return _("The founders decide on this application: it cannot be closed in place of their decision.")
     return ""
@@ -47,16 +53,24 @@ def left_to_the_founders(application: Application) -> str:
     sources=(Status.SUBMITTED, Status.INFORMATION_REQUESTED, Status.APPROVED, Status.LAPSED),
     targets=(Status.CLOSED,),
     history_line=HistoryLine(gettext_lazy("Closed without a decision"), text="closing_words", choice="closing_reason"),
-    obstacle=left_to_the_founders,
+    obstacle=why_cannot_close,
 )
 def close(application: Application, by: User, reason: str, words: str = "") -> Application:
-    """End it without a decision; its codes are free again. The applicant reads the reason and `words`; spam gets no
-    email.
+    """Close the application without a decision, so that the organisation can apply again.
+
+    The applicant is emailed the `reason` (a `ClosingReason` value) and the explanation in `words`. No email is sent for
+    spam.
     """
     if reason not in reasons_to_close(application):
         raise Refused(_("Choose why the application is closed."))
-    closed = {"closing_reason": reason, "closing_words": words.strip(), "closed_at": timezone.now()}
-    set_status(application, Status.CLOSED, answer_by=None, **closed)
+    set_status(
+        application,
+        Status.CLOSED,
+        answer_by=None,
+        closing_reason=reason,
+        closing_words=words.strip(),
+        closed_at=timezone.now(),
+    )
     emails.discard(application, *emails.QUESTIONS)
     if reason != ClosingReason.SPAM:
         emails.tell_applicant(application, "application_closed")
@@ -64,10 +78,14 @@ def close(application: Application, by: User, reason: str, words: str = "") -> A
 
 
 def reasons_to_close(application: Application) -> list[ClosingReason]:
-    return [ClosingReason.MEMBER] if hasattr(application, "ballot") else list(ClosingReason)
+    """Return the closing reasons on offer. An application with a ballot can be closed only as "already a member"."""
+    if hasattr(application, "ballot"):
+        return [ClosingReason.MEMBER]
+    return list(ClosingReason)
 
 
-def too_late(application: Application) -> str:
+def why_cannot_reopen(application: Application) -> str:
+    """Return an error message if the time to reopen the closed application has passed, or an empty string."""
     if timezone.localdate() > application.reopens_until:
         return _("It was closed more than 30 days ago. The organisation may apply again.")
     return ""
@@ -78,34 +96,45 @@ def too_late(application: Application) -> str:
     sources=(Status.CLOSED,),
     targets=(Status.SUBMITTED, Status.INFORMATION_REQUESTED, Status.APPROVED, Status.LAPSED),
     history_line=HistoryLine(gettext_lazy("Reopened")),
-    obstacle=too_late,
+    obstacle=why_cannot_reopen,
 )
 def reopen(application: Application, by: User) -> Application:
-    """Back to where it stood; a question that was not answered gets a new day. Raises as `refuse_reopening` does."""
-    lock_table(Ballot)  # another application of the organisation may be put to the vote at this moment
+    """Return a closed application to its previous status. An unanswered question gets a new deadline.
+
+    Raise the same exceptions as `refuse_reopening`.
+    """
+    # Another application of the organisation may be put to the vote at the same moment.
+    lock_table(Ballot)
     refuse_reopening(application)
-    news = "" if application.closing_reason == ClosingReason.SPAM else "application_reopened"  # of spam none was told
+    was_spam = application.closing_reason == ClosingReason.SPAM
     status = status_before(application)
     values: dict[str, Any] = {"closing_reason": "", "closing_words": "", "closed_at": None}
     if status == Status.INFORMATION_REQUESTED:
-        news = "information_requested"
-        values |= {"answer_by": timezone.localdate() + timedelta(days=DAYS_TO_ANSWER), "reminded_at": timezone.now()}
+        values["answer_by"] = timezone.localdate() + timedelta(days=DAYS_TO_ANSWER)
+        values["reminded_at"] = timezone.now()
     set_status_unless_duplicate(application, status, **values)
     emails.discard(application, "application_closed")
-    if news:
-        emails.tell_applicant(application, news)
+    if status == Status.INFORMATION_REQUESTED:
+        emails.tell_applicant(application, "information_requested")
+    elif not was_spam:  # Closing as spam sends no email, so reopening sends none either.
+        emails.tell_applicant(application, "application_reopened")
     return application
 
 
 def refuse_reopening(application: Application) -> None:
-    """Raises what `reopen` raises; also asked before it."""
+    """Raise Refused if the applicant's account is closed or reopening would create a duplicate application.
+
+    The desk also calls this for its preview of the step.
+    """
     if not application.applicant.is_active:
         raise Refused(_("The applicant’s account is closed, so nobody could answer for the organisation."))
     refuse_duplicate(application)
-    if hasattr(application, "ballot") and (words := decided_already(application)):
-        raise AlreadyKnown(words)
+    if hasattr(application, "ballot"):
+        message = why_cannot_open_voting(application)
+        if message:
+            raise AlreadyKnown(message)
 
 
 def status_before(application: Application) -> Status:
-    """Where a closed application stood."""
+    """Return the status that the application had before it was closed."""
     return Status(application.history.exclude(status=Status.CLOSED).latest("pgh_id").status)

@@ -1,6 +1,4 @@
-"""The verbs of the applicant, and the coordinator’s question; and what an application needs before it can
-be submitted.
-"""
+"""Verbs for submitting, clarifying and withdrawing an application, and the check that it is complete."""
 
 from datetime import date, timedelta
 from functools import partial
@@ -22,7 +20,7 @@ from cluster_portal.base.dates import day_until_now
 from members.models import User
 
 SUMMARY = _("Describe the organisation in one or two sentences.")
-# What is asked for where a field is empty, in the order of the form; each is a field of Application.
+# The message to show for each required field of `Application` that is empty, in the order of the form.
 PROMPTS = {
     "company_code": _("Enter the company code."),
     "name": _("Enter the name of the organisation."),
@@ -36,47 +34,60 @@ PROMPTS = {
     "contact_name": _("Enter the name of the contact person."),
     "contact_email": _("Enter the email address of the contact person, for example, vardas@example.org."),
 }
-OF_REGISTERED = {"company_code", "legal_name", "municipality"}  # what a foreign or informal organisation does not have
+# A foreign or informal organisation, which has no Lithuanian company code, may leave these fields empty.
+REGISTERED_ONLY_FIELDS = {"company_code", "legal_name", "municipality"}
 CONFIRM = _("Please tick the confirmation.")
 
 
 def missing_fields(application: Application) -> dict[str, str]:
-    """Field name → sentence, for everything still missing; empty when the application may be submitted."""
-    given = {"areas": application.areas.exists(), "summary_lt": True, "summary_en": True}
-    given[f"summary_{application.described_in}"] = application.summary  # one language will do
-    missing = {
-        name: str(prompt)
-        for name, prompt in PROMPTS.items()
-        if not given.get(name, getattr(application, name)) and not (application.without_code and name in OF_REGISTERED)
-    }
+    """Return an error message for each required field that is empty, by field name.
+
+    The result is empty if the application can be submitted.
+    """
+    values = {name: getattr(application, name) for name in PROMPTS}
+    values["areas"] = application.areas.exists()
+    # A summary in one language is enough, so only the language that the applicant writes in is checked.
+    del values["summary_lt"], values["summary_en"]
+    values[f"summary_{application.described_in}"] = application.summary
+
+    missing = {}
+    for name, prompt in PROMPTS.items():
+        if application.without_code and name in REGISTERED_ONLY_FIELDS:
+            continue
+        if name in values and not values[name]:
+            missing[name] = str(prompt)
     if not application.consented_at:
         missing["consent"] = str(CONFIRM)
     return missing
 
 
-DAYS_TO_ANSWER = 14  # unless the coordinator chooses another day
+# The applicant has this many days to answer a question, unless the coordinator chooses another date.
+DAYS_TO_ANSWER = 14
 MOST_DAYS_TO_ANSWER = 365
 
 
 @verb(Actor.APPLICANT, sources=(Status.DRAFT,), targets=(Status.SUBMITTED,), history_line=HistoryLine(_("Submitted")))
 def submit(application: Application, by: User) -> Application:
-    """Raises Incomplete, or AlreadyKnown where the organisation is a member or this person has applied for
-    it already.
+    """Submit the draft, store a snapshot of it, and email the applicant and the coordinator's staff.
+
+    Raise Incomplete if required data is missing. Raise AlreadyKnown if the organisation is a member or this user has
+    already applied for it.
     """
     if missing := missing_fields(application):
         raise Incomplete(missing)
     set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=timezone.now())
-    to, about = [emails.recipient(application.applicant)], {"rule": DecisionRule.current()}
-    copy = partial(copies.pdf, Revision.keep(application))
-    emails.queue(application, "application_submitted", to, about, attach=copy)
+    recipients = [emails.recipient(application.applicant)]
+    context = {"rule": DecisionRule.current()}
+    revision = Revision.keep(application)
+    emails.queue(application, "application_submitted", recipients, context, attach=partial(copies.pdf, revision))
     emails.tell_staff(application, "application_waiting")
     return application
 
 
-def day_to_answer(day: date) -> None:
-    """The last day for an answer; raises ValidationError for one that is over or a typo."""
+def validate_answer_date(day: date) -> None:
+    """Raise ValidationError unless the deadline for an answer is between tomorrow and a year from today."""
     if not 1 <= (day - timezone.localdate()).days <= MOST_DAYS_TO_ANSWER:
-        raise ValidationError(gettext("Choose a day from tomorrow on, at most a year ahead."), "day")
+        raise ValidationError(gettext("Choose a day from tomorrow on, at most a year ahead."), code="day")
 
 
 @verb(
@@ -88,12 +99,16 @@ def day_to_answer(day: date) -> None:
 def request_information(
     application: Application, by: User, question: str, answer_by: date | None = None, section: str = ""
 ) -> Application:
-    """The applicant is asked `question`, about one `section` or all, to be answered until the end of the day
-    `answer_by` (14 days from now), and may edit again. Asking again gives another day.
+    """Email a question to the applicant, who may then edit the application again.
+
+    `section` is the section that the question is about, or empty for the whole application. The answer is due by the
+    end of the day `answer_by`, which defaults to 14 days from today. Asking again replaces the question and its
+    deadline.
     """
     question = required_text(question, gettext("Write what the applicant should clarify."))
-    answer_by = answer_by or timezone.localdate() + timedelta(days=DAYS_TO_ANSWER)
-    check(day_to_answer, answer_by)
+    if answer_by is None:
+        answer_by = timezone.localdate() + timedelta(days=DAYS_TO_ANSWER)
+    check(validate_answer_date, answer_by)
     set_status(
         application,
         Status.INFORMATION_REQUESTED,
@@ -110,7 +125,7 @@ def request_information(
 
 @verb(Actor.CLOCK, sources=(Status.INFORMATION_REQUESTED,), targets=(Status.INFORMATION_REQUESTED,))
 def remind_applicant(application: Application, by: None) -> Application:
-    """Email the question once more, in the last week and on the last day but one."""
+    """Email the coordinator's question again, a week and a day before the deadline. Raise Refused at other times."""
     now = timezone.now()
     if not application.reminder_due(now):
         raise Refused(gettext("No reminder is due."))
@@ -126,8 +141,8 @@ def remind_applicant(application: Application, by: None) -> Application:
     history_line=HistoryLine(_("The applicant answered"), text="answer"),
 )
 def resubmit(application: Application, by: User, answer: str) -> Application:
-    """Submitted again, with the applicant's answer; raises what `submit` raises."""
-    keep_answer(application, answer)
+    """Submit the application again with the applicant's answer. Raise the same exceptions as `submit`."""
+    save_answer(application, answer)
     emails.tell_staff(application, "application_answered")
     return application
 
@@ -139,12 +154,13 @@ def resubmit(application: Application, by: User, answer: str) -> Application:
     history_line=HistoryLine(_("The applicant’s answer was recorded"), text="answer"),
 )
 def record_answer(application: Application, by: User, answer: str) -> Application:
-    """The same with what the applicant has answered outside the portal."""
-    keep_answer(application, answer)
+    """Submit the application again with an answer that the applicant gave the coordinator outside the portal."""
+    save_answer(application, answer)
     return application
 
 
-def keep_answer(application: Application, answer: str) -> None:
+def save_answer(application: Application, answer: str) -> None:
+    """Resubmit the application with the answer, store a snapshot and cancel unsent emails with the question."""
     if missing := missing_fields(application):
         raise Incomplete(missing)
     answer = required_text(answer, gettext("Write your answer."))
@@ -154,7 +170,7 @@ def keep_answer(application: Application, answer: str) -> None:
 
 
 def is_not_told_of_a_rejection(application: Application) -> bool:
-    """Whether the applicant may still believe that the founders are deciding."""
+    """Return whether no rejection has been sent to the applicant."""
     return application.applicant_told_at is None
 
 
@@ -176,11 +192,13 @@ UNDER_WAY = (
     holds=is_not_told_of_a_rejection,
 )
 def withdraw(application: Application, by: User) -> Application:
-    """An open ballot ends without a decision. A decision against it of which the applicant was not told is never told:
-    to the applicant nothing may differ from withdrawing while founders vote.
+    """Withdraw the application. An open ballot ends without a decision.
+
+    If the founders have rejected it and the applicant has not been notified, the rejection is never revealed. To the
+    applicant, this must look exactly like withdrawing during the vote.
     """
-    end_withdrawn(application)
-    if application.submitted_at:  # a draft goes without a word
+    mark_withdrawn(application)
+    if application.submitted_at:  # The coordinator does not see drafts.
         emails.tell_staff(application, "application_withdrawn")
     return application
 
@@ -193,18 +211,23 @@ def withdraw(application: Application, by: User) -> Application:
     holds=is_not_told_of_a_rejection,
 )
 def withdraw_for_applicant(application: Application, by: User, requested_on: date, reference: str) -> Application:
-    """The same for an applicant that asked for it on the day `requested_on` by a letter or email, which `reference`
-    says where to find.
+    """Withdraw the application on behalf of an applicant who asked for that by letter or email.
+
+    `requested_on` is the date of the request, and `reference` says where the letter or email can be found.
     """
     check(day_until_now, requested_on)
     reference = required_text(reference, gettext("Enter where the applicant’s letter or email can be found."))
-    end_withdrawn(application, f"{requested_on:%Y-%m-%d}, {reference}")
+    mark_withdrawn(application, f"{requested_on:%Y-%m-%d}, {reference}")
     emails.tell_applicant(application, "withdrawn_for_applicant")
     return application
 
 
-def end_withdrawn(application: Application, request: str = "") -> None:
-    """Without an answer, and without a decision: who was voting is told."""
+def mark_withdrawn(application: Application, request: str = "") -> None:
+    """Set the status to withdrawn and notify the voters if a ballot is open.
+
+    Unsent questions and requests to vote are cancelled.
+    `request` describes the applicant's request if the coordinator withdraws on the applicant's behalf.
+    """
     set_status(application, Status.WITHDRAWN, answer_by=None, withdrawal_request=request)
     emails.discard(application, *emails.CALLS_TO_VOTE, *emails.QUESTIONS)
     if ballot := Ballot.objects.filter(application=application, closed_at=None).first():
@@ -212,8 +235,10 @@ def end_withdrawn(application: Application, request: str = "") -> None:
 
 
 def set_status_unless_duplicate(application: Application, status: Status, **values: Any) -> None:
-    """Save it in a status of an open application, of which a person has one for an organisation; of two at once the
-    database takes one.
+    """Save the application in an open status, or raise AlreadyKnown if that would make it a duplicate.
+
+    A user may have only one open application per organisation. If two requests race, a unique constraint rejects the
+    second.
     """
     refuse_duplicate(application)
     try:

@@ -1,14 +1,15 @@
-"""Transitions of an application's state: what a verb declares, and what happens at every call of it.
+"""The `@verb` decorator, which turns a function into a status transition of an application.
 
-Calling a verb opens a transaction, locks and re-reads the application, checks what `@verb` declares of it, and only
-then runs the function, on the locked row. Last it looks whether the actor still has the right. The database's guard of
-votes, recusals and ballots (see `models/vote.py`) is lifted for that long. A refusal is a `Refused` and leaves
-everything as it was.
+Calling a verb opens a transaction, locks and reloads the application, and checks the conditions declared in `@verb`. It
+then runs the function on the locked row. Finally it checks that the user still has the permission. The triggers that
+protect ballots, votes and recusals (see `models/vote.py`) allow writes for the duration of the call. A refusal raises
+`Refused` and rolls everything back.
 """
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from datetime import datetime
 from enum import Enum
 from typing import Any, ClassVar, Concatenate, Generic, ParamSpec, TypeVar
 
@@ -23,7 +24,7 @@ from django.utils.translation import gettext as _
 from applications.exceptions import NotEntitled, Refused, VotingClosed, WrongStatus
 from applications.models import Application, Status
 from cluster_portal.desk.permissions import DeskArea, keeps_rights, works_on
-from members.models import User
+from members.models import Member, User
 from members.permissions import founder_of, keeps_vote
 
 By = TypeVar("By", bound=User | None)
@@ -32,20 +33,22 @@ R = TypeVar("R")
 
 
 class Actor(Enum):
-    """Who takes a verb."""
+    """The role that may call a verb."""
 
     APPLICANT = "the applicant"
     COORDINATOR = "the coordinator"
     CLOCK = "the scheduled task"
-    VOTER = "a founder's voter"  # whether of an entitled founder, the verb itself asks: see `voting.entitled_founder`
+    # The verb itself checks that the founder is entitled to vote. See `voting.entitled_founder`.
+    VOTER = "a founder's voter"
 
 
 @dataclass(frozen=True)
 class HistoryLine:
-    """How the coordinator's history tells a verb.
+    """How a verb appears in the application's history at the desk.
 
-    `text` and `choice` name the fields of the history row with the words and the choice that went with it. `of_ballot`:
-    the ballot's row tells it, not the application's. `new_deadline`: how the minutes tell that it sets one.
+    `words` is the text of the line. `text` and `choice` are the names of a text field and a choice field of the history
+    row whose values are shown with it. If `of_ballot` is true, the line comes from the ballot's history instead of the
+    application's. A verb that sets a new deadline gives the sentence for the minutes in `new_deadline`.
     """
 
     words: str | Promise
@@ -57,7 +60,7 @@ class HistoryLine:
 
 @dataclass(frozen=True, eq=False)
 class Verb(Generic[By, P, R]):
-    """A declared verb; called like the function that it was made of."""
+    """A workflow action created by `@verb`. It is called like the function that it wraps."""
 
     act: Callable[Concatenate[Application, By, P], R]
     actor: Actor
@@ -75,51 +78,74 @@ class Verb(Generic[By, P, R]):
 
     @property
     def name(self) -> str:
-        """As the history keeps it."""
+        """Return the name of the wrapped function, which is stored in the history."""
         return self.act.__name__
 
     def is_legal(self, application: Application) -> bool:
-        """Whether the verb may be taken from where the application stands."""
+        """Return whether the application's status and the verb's `holds` condition allow the verb."""
         return application.status in self.sources and self.holds(application)
 
     def refusal(self, application: Application) -> Refused | None:
-        """Why the verb is refused as the application stands, in words for its actor; None where nothing is
-        in the way.
-        """
+        """Return the exception that explains why the verb cannot run on the application now, or None if it can."""
         if not self.is_legal(application):
             if self.actor == Actor.VOTER:
                 return VotingClosed()
-            # An applicant learns of a decision against it from the coordinator, not from a refusal.
-            status = application.public_status if self.actor == Actor.APPLICANT else application.status
+            status = application.status
+            if self.actor == Actor.APPLICANT:
+                # The applicant must learn of a rejection from the coordinator, not from an error message.
+                status = application.public_status
             return WrongStatus(str(Status(status).label))
-        words = self.obstacle(application)
-        return Refused(words) if words else None
+        message = self.obstacle(application)
+        if message:
+            return Refused(message)
+        return None
 
     @contextmanager
     def step(self, application: Application, by: User | None) -> Iterator[Application]:
-        """The locked, re-read application in one transaction; raises NotEntitled, WrongStatus, VotingClosed or Refused.
-        For a scheduled task, without a `by`, only the status is checked here.
+        """Open a transaction, lock and reload the application, check that `by` may run the verb, and yield the row.
+
+        Raise NotEntitled, WrongStatus, VotingClosed or Refused. For a scheduled task `by` is None, and the verb's
+        `obstacle` is not enforced.
         """
-        if self.actor == Actor.COORDINATOR and not (works_on(by, DeskArea.APPLICATIONS) if by else self.scheduled):
+        if self.actor == Actor.COORDINATOR and not self._may_act_as_coordinator(by):
             raise NotEntitled(_("Only the coordinator may do this."))
-        with transaction.atomic(), pghistory.context(verb=self.name, user=by.pk if by else None), guard_lifted():
+        user_pk = by.pk if by else None
+        with transaction.atomic(), pghistory.context(verb=self.name, user=user_pk), guard_lifted():
             locked = Application.objects.select_for_update(of=("self",)).get(pk=application.pk)
-            tell_moment()
+            record_action_time()
             if self.actor == Actor.APPLICANT and (by is None or locked.applicant_id != by.pk):
                 raise NotEntitled(_("Only the applicant may do this."))
             refusal = self.refusal(locked)
             if refusal and (by or not self.is_legal(locked)):
                 raise refusal
-            founder = founder_of(by) if by and self.actor == Actor.VOTER else None
+            founder = None
+            if by and self.actor == Actor.VOTER:
+                founder = founder_of(by)
+
             yield locked
-            if by and not (keeps_vote(by, founder) if founder else keeps_rights(by)):
+
+            # The user may have lost the permission while this transaction waited for a lock.
+            if by and not _still_has_permission(by, founder):
                 raise NotEntitled(_("You no longer have the right to do this."))
             if locked.status not in self.targets:
                 raise RuntimeError(f"{self.name} does not declare that it leads to {locked.status}")
 
+    def _may_act_as_coordinator(self, by: User | None) -> bool:
+        """Return whether `by` works on applications. Without a user, return whether the verb may be scheduled."""
+        if by is None:
+            return self.scheduled
+        return works_on(by, DeskArea.APPLICATIONS)
 
-# Every verb by its name; `contents.py` imports the desk's steps at the start, and with them each module that defines
-# one.
+
+def _still_has_permission(user: User, founder: Member | None) -> bool:
+    """Return whether the user still votes for `founder` or, without a founder, still has the same rights."""
+    if founder:
+        return keeps_vote(user, founder)
+    return keeps_rights(user)
+
+
+# All verbs by name. It is complete after start-up, because `contents.py` imports the desk's steps, and they import
+# every module that defines a verb.
 VERBS: dict[str, Verb[Any, ..., Any]] = {}
 
 
@@ -133,58 +159,72 @@ def verb(
     holds: Callable[[Application], bool] = lambda application: True,
     obstacle: Callable[[Application], str] = lambda application: "",
 ) -> Callable[[Callable[Concatenate[Application, By, P], R]], Verb[By, P, R]]:
-    """Declare a function as the verb of its name, from `sources` to `targets`.
+    """Return a decorator that registers a function as a workflow verb under the function's name.
 
-    `scheduled`: Celery's beat takes it too. `holds`: what must hold of an application in such a status besides.
-    `obstacle`: what else is in the way now, in words; the coordinator does not see the step then.
+    The verb may start in the statuses `sources` and must end in one of `targets`. With `scheduled`, a Celery task may
+    also call a coordinator's verb, without a user. `holds` is a further condition that the application must meet.
+    `obstacle` returns a message if something else prevents the verb now, and the desk then hides its button.
     """
 
     def declare(act: Callable[Concatenate[Application, By, P], R]) -> Verb[By, P, R]:
-        declared = Verb(act, actor, sources, targets, history_line, scheduled, holds, obstacle)
+        """Wrap the function in a `Verb` and add it to `VERBS`."""
+        declared = Verb(
+            act=act,
+            actor=actor,
+            sources=sources,
+            targets=targets,
+            history_line=history_line,
+            scheduled=scheduled,
+            holds=holds,
+            obstacle=obstacle,
+        )
         VERBS[declared.name] = declared
         return declared
 
     return declare
 
 
-def tell_moment(moment: Any = None) -> None:
-    """Note when what is being done happens. History rows bear the time at which the transaction began, and it may have
-    waited for the lock, or do what was due before.
+def record_action_time(moment: datetime | None = None) -> None:
+    """Store the time of the current action (by default, now) in the pghistory context.
+
+    History rows are stamped with the start of the transaction. That can be wrong, because the transaction may have
+    waited for a lock or may be doing work that was due earlier.
     """
     pghistory.context(moment=(moment or timezone.now()).isoformat())
 
 
 @contextmanager
 def guard_lifted() -> Iterator[None]:
-    """Let the triggers of ballots, votes and recusals pass for the rest of the block, in this transaction only."""
+    """Allow writes to the trigger-protected ballots, votes and recusals inside the block, in this transaction only."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT set_config('portal.door', 'open', true)")
         yield
-        # After an exception the transaction, or its savepoint, takes the setting back.
+        # After an exception, rolling back the transaction or its savepoint resets the setting.
         cursor.execute("SELECT set_config('portal.door', '', true)")
 
 
 def set_status(application: Application, status: Status, **values: Any) -> None:
-    """Save it in another status, and with these values of other fields."""
-    update(application, status=status, updated_at=None, **values)  # which is set as it is saved
+    """Save the new status and the given field values, and refresh `updated_at`."""
+    # `updated_at` only has to be among the saved fields. Its `auto_now` replaces the None.
+    update(application, status=status, updated_at=None, **values)
 
 
 def update(record: Model, **values: Any) -> None:
-    """Save these values of the record's fields, and no others."""
+    """Set the given fields on the record and save only those fields."""
     for name, value in values.items():
         setattr(record, name, value)
     record.save(update_fields=[*values])
 
 
 def required_text(text: str, message: str) -> str:
-    """The text without surrounding blanks; raises Refused with `message` where nothing is left."""
+    """Return the text without surrounding white space, or raise Refused with `message` if it is blank."""
     if not text.strip():
         raise Refused(message)
     return text.strip()
 
 
 def check(validator: Callable[[Any], None], value: Any) -> None:
-    """Raises Refused with the words of a form's validator that does not take the value."""
+    """Run a Django validator on the value, and raise Refused with its message if the value is invalid."""
     try:
         validator(value)
     except ValidationError as error:

@@ -1,10 +1,7 @@
-"""The verbs of a founder's vote: casting, stepping aside, taking either back, recording one from paper, objecting to
-that.
-"""
+"""Verbs for a founder's vote: casting, recusing, withdrawing, recording from paper, and objecting to a record."""
 
 from collections.abc import Mapping
 from datetime import date
-from typing import Any
 
 from django.core.files.base import ContentFile
 from django.db.models import Q
@@ -15,48 +12,77 @@ from applications import emails
 from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed
 from applications.models import Application, Ballot, Recusal, Scan, Status, Vote
 from applications.vote_links import VoteLink
-from applications.workflow.balloting import ENDS, being_counted, settle
+from applications.workflow.balloting import OUTCOME_STATUSES, being_counted_message, update_early_closing
 from applications.workflow.transitions import Actor, check, required_text, update, verb
 from cluster_portal.base.dates import day_until_now
 from members.models import Member, User
 from members.permissions import founder_of, waits_until
 
 
-@verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *ENDS))
+@verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
 def cast_vote(
     application: Application, by: User, choice: str, comment: str = "", *, link: VoteLink | None = None
 ) -> Vote:
-    """Record or change the vote of the founder for which `by` votes, maybe by an emailed `link`. Raises NotEntitled,
-    LinkSpent, or VotingClosed.
+    """Cast or change the vote of the founder that the user `by` votes for.
+
+    `link` is the emailed link that the user came by, if any. Raise NotEntitled, LinkSpent or VotingClosed if the user
+    cannot vote.
     """
     ballot = application.ballot
-    founder = founder_to_speak(ballot, by, link)
+    founder = voting_founder(ballot, by, link)
     if choice not in Vote.CAST:
         raise Refused(_("Choose for, against or abstain."))
-    manner = Vote.Manner.MAIL_LINK if link else Vote.Manner.PAGE
-    vote = write_vote(ballot, founder, by, choice, manner, comment=comment.strip())
-    settle(application, ballot)
+    vote = write_vote(ballot, founder, by, choice, manner_of(link), comment=comment.strip())
+    update_early_closing(application, ballot)
     send_receipt(application, founder, by, link)
     return vote
 
 
-def write_vote(ballot: Ballot, founder: Member, by: User, choice: str, manner: str, **said: Any) -> Vote:
-    """The founder's vote with what was `said`, in the place of an earlier one and of all that belonged to that."""
-    nothing = {"comment": "", "decided_on": None, "reference": "", "scan": None, "objected_at": None, "objection": ""}
-    new = {**nothing, "voter": by, "choice": choice, "manner": manner, "cast_at": timezone.now(), **said}
-    vote, _created = Vote.objects.update_or_create(ballot=ballot, founder=founder, defaults=new)
+def manner_of(link: VoteLink | None) -> Vote.Manner:
+    """Return the manner of voting to store: by emailed link if there is a link, or else in the portal."""
+    return Vote.Manner.MAIL_LINK if link else Vote.Manner.PAGE
+
+
+def write_vote(
+    ballot: Ballot,
+    founder: Member,
+    by: User,
+    choice: str,
+    manner: str,
+    *,
+    comment: str = "",
+    decided_on: date | None = None,
+    reference: str = "",
+    scan: Scan | None = None,
+) -> Vote:
+    """Save the founder's vote, overwriting every field of an earlier vote, including any objection to it."""
+    values = {
+        "voter": by,
+        "choice": choice,
+        "manner": manner,
+        "cast_at": timezone.now(),
+        "comment": comment,
+        "decided_on": decided_on,
+        "reference": reference,
+        "scan": scan,
+        "objected_at": None,
+        "objection": "",
+    }
+    vote, _created = Vote.objects.update_or_create(ballot=ballot, founder=founder, defaults=values)
     return vote
 
 
-@verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *ENDS))
+@verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
 def recuse(
     application: Application, by: User, interest: str, word: str = "", *, link: VoteLink | None = None
 ) -> Recusal:
-    """The founder for which `by` votes steps aside: it leaves the denominator, and a vote of it does not count until it
-    takes that back.
+    """Recuse the founder that the user `by` votes for, because of a conflict of interest.
+
+    The founder no longer counts towards the quorum, and its vote is ignored until it withdraws the recusal. `word`
+    describes the conflict and is required if `interest` is "other".
     """
     ballot = application.ballot
-    founder = founder_to_speak(ballot, by, link)
+    founder = voting_founder(ballot, by, link)
     if interest not in Recusal.Interest.values:
         raise Refused(_("Choose the reason for recusal."))
     if interest == Recusal.Interest.OTHER:
@@ -67,49 +93,64 @@ def recuse(
         declared_by=by,
         interest=interest,
         word=word.strip(),
-        manner=Vote.Manner.MAIL_LINK if link else Vote.Manner.PAGE,
+        manner=manner_of(link),
         declared_at=timezone.now(),
     )
     emails.tell_staff(application, "founder_recused", recusal=recusal)
-    settle(application, ballot)
+    update_early_closing(application, ballot)
     send_receipt(application, founder, by, link)
     return recusal
 
 
-@verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *ENDS))
+@verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
 def take_back(application: Application, by: User, *, seen: str = "", link: VoteLink | None = None) -> None:
-    """Undo what was last said in the name of the founder for which `by` votes: its recusal, and a vote from before it
-    counts again; else its vote. `seen`: when that was said which the page showed, so that a second press does not undo
-    what was said before it.
+    """Withdraw the recusal, or else the vote, of the founder that the user `by` votes for.
+
+    After a recusal is withdrawn, an earlier vote counts again. `seen` is the ISO timestamp of the recusal or vote that
+    the page showed. It stops a second click from withdrawing the earlier vote as well.
     """
     ballot = application.ballot
     founder, said = to_take_back(ballot, by, link)
-    if seen not in ("", (said.declared_at if isinstance(said, Recusal) else said.cast_at).isoformat()):
+    if isinstance(said, Recusal):
+        said_at = said.declared_at
+    else:
+        said_at = said.cast_at
+    if seen not in ("", said_at.isoformat()):
         raise Refused(
             _("Your organisation has voted or recused itself since you opened this page. Nothing was withdrawn.")
         )
     emails.tell_staff(application, "taken_back", said=said, by=by)
     said.delete()
-    settle(application, ballot)
+    update_early_closing(application, ballot)
     send_receipt(application, founder, by, link, taken_back=said)
 
 
 def to_take_back(ballot: Ballot, by: User, link: VoteLink | None) -> tuple[Member, Recusal | Vote]:
-    """The founder for which `by` votes, and its recusal or the vote that it has cast; raises as `take_back` does."""
+    """Return the founder that `by` votes for, and the recusal or else the vote that it can withdraw.
+
+    Raise Refused if there is neither, and the exceptions of `entitled_founder`.
+    """
     founder = entitled_founder(ballot, by, link)
     recusal = ballot.recusals.filter(founder=founder).first()
     vote = ballot.votes.filter(founder=founder).exclude(manner=Vote.Manner.RECORDED).first()
-    if said := recusal or vote:
-        return founder, said
+    if recusal:
+        return founder, recusal
+    if vote:
+        return founder, vote
     raise Refused(_("There is nothing to withdraw: your organisation has neither voted nor recused itself."))
 
 
-def no_vote_to_record(application: Application) -> str:
+def why_cannot_record_votes(application: Application) -> str:
+    """Return why the coordinator cannot record votes now, or an empty string."""
     ballot = application.ballot
-    return being_counted(ballot) or ("" if ballot.recordable else _("There is no founder whose vote may be recorded."))
+    if message := being_counted_message(ballot):
+        return message
+    if not ballot.recordable:
+        return _("There is no founder whose vote may be recorded.")
+    return ""
 
 
-@verb(Actor.COORDINATOR, sources=(Status.VOTING,), targets=(Status.VOTING,), obstacle=no_vote_to_record)
+@verb(Actor.COORDINATOR, sources=(Status.VOTING,), targets=(Status.VOTING,), obstacle=why_cannot_record_votes)
 def record_votes(
     application: Application,
     by: User,
@@ -118,46 +159,63 @@ def record_votes(
     reference: str,
     scan: tuple[str, str, ContentFile] | None = None,
 ) -> list[Vote]:
-    """Record how founders have voted on paper or in a meeting, all or none; the voters of each are told and may object
-    until closing. Returns the votes that were not recorded so before.
+    """Record votes that founders cast on paper or at a meeting, and return the new or changed votes.
 
-    `reference` says where the paper or minutes can be looked up, `scan` is the checked file (`form/uploads.py`). They
-    count, but do not end the ballot early. Raises Refused for a founder that has spoken itself, or has no voter that
-    could be told.
+    Either all votes are saved or none. The voters of each founder are notified and may object until the ballot closes.
+    Recorded votes count, but they do not close the ballot early.
+
+    `reference` says where the paper or the minutes can be found. `scan` is an upload that
+    `cluster_portal/base/uploads/attachments.py` has checked. Raise Refused for a founder that is not in
+    `Ballot.recordable`, for example because it has voted itself.
     """
     ballot = application.ballot
     check(day_until_now, decided_on)
     reference = required_text(reference, _("Enter where the document or the minutes of the meeting can be found."))
-    recordable, earlier = ballot.recordable, Vote.objects.filter(ballot=ballot)
+    recordable = ballot.recordable
+    earlier_votes = Vote.objects.filter(ballot=ballot)
+    # Without a new upload, reuse the scan of votes that were recorded from the same document.
     document = ballot.scans.filter(votes__decided_on=decided_on, votes__reference=reference).first()
     if scan:
         document = Scan(ballot=ballot)
         document.keep(*scan)
-    new = []
+    new_votes = []
     for founder, choice in choices.items():
         if founder not in recordable:
             raise Refused(_("No vote can be recorded for %(founder)s.") % {"founder": founder})
         if choice not in Vote.Choice.values:
             raise Refused(_("Choose how the founder voted."))
-        source = {"decided_on": decided_on, "reference": reference}
-        vote = earlier.filter(founder=founder, choice=choice, objected_at=None, **source).first()
-        if vote is None:
-            new.append(write_vote(ballot, founder, by, choice, Vote.Manner.RECORDED, scan=document, **source))
+        same_vote = earlier_votes.filter(
+            founder=founder, choice=choice, objected_at=None, decided_on=decided_on, reference=reference
+        ).first()
+        if same_vote is None:
+            vote = write_vote(
+                ballot,
+                founder,
+                by,
+                choice,
+                Vote.Manner.RECORDED,
+                decided_on=decided_on,
+                reference=reference,
+                scan=document,
+            )
+            new_votes.append(vote)
         elif scan:
-            update(vote, scan=document)
-    if not new and not scan:
+            update(same_vote, scan=document)
+    if not new_votes and not scan:
         raise Refused(_("These votes are recorded already. Nothing was changed."))
-    if ballot.closes_early_at and new:
-        settle(application, ballot)  # they have time to object as well
-    for vote in new:
+    if ballot.closes_early_at and new_votes:
+        # Postpone the early closing, so that these founders also have time to object.
+        update_early_closing(application, ballot)
+    for vote in new_votes:
         emails.call_to_vote(application, "vote_recorded", [vote.founder], vote=vote)
-    return new
+    return new_votes
 
 
 @verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING,))
 def object_to_vote(application: Application, by: User, objection: str, *, link: VoteLink | None = None) -> Vote:
-    """The founder for which `by` votes objects to the vote recorded for it: it no longer counts; the coordinator is
-    told.
+    """Object to the vote that the coordinator recorded for the founder that the user `by` votes for.
+
+    The vote stops counting, and the coordinator's staff are notified.
     """
     vote = vote_to_object_to(application.ballot, by, link)
     objection = required_text(objection, _("Describe what is wrong with the recorded vote."))
@@ -169,23 +227,29 @@ def object_to_vote(application: Application, by: User, objection: str, *, link: 
 def send_receipt(
     application: Application, founder: Member, by: User, link: VoteLink | None, taken_back: Vote | Recusal | None = None
 ) -> None:
-    """To the voters of the founder: what was just said in its name and until when it can be changed; or that this was
-    `taken_back`.
+    """Email the founder's voters a receipt for the vote or recusal just made, or for the one in `taken_back`.
 
-    Who said it while logged in knows; by an emailed `link` it may have been somebody else. Of a closed ballot the
-    outcome tells them.
+    The user `by` gets the receipt only after acting through an emailed `link`, because somebody else may have used that
+    link. No receipt is sent if the ballot has closed, because the voters get the result instead.
     """
     if application.ballot.closed_at:
         return
     stand = application.ballot.stand_of(founder)
-    mail = "vote_withdrawn" if taken_back and not (stand.recusal or stand.counts) else "vote_receipt"
+    if taken_back and not stand.recusal and not stand.counts:
+        email_name = "vote_withdrawn"
+    else:
+        email_name = "vote_receipt"
     among = Q() if link else ~Q(user=by)
-    emails.call_to_vote(application, mail, [founder], among, after=timezone.now(), stand=stand, said=taken_back, by=by)
+    emails.call_to_vote(
+        application, email_name, [founder], among, after=timezone.now(), stand=stand, said=taken_back, by=by
+    )
 
 
 def entitled_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
-    """The founder for which `by` may act on the open ballot; raises NotEntitled, VotingClosed or LinkSpent."""
-    founder = founder_of(by) if by.is_active else None
+    """Return the founder for which `by` may act on the ballot now, or raise NotEntitled, LinkSpent or VotingClosed."""
+    founder = None
+    if by.is_active:
+        founder = founder_of(by)
     if founder is None or not ballot.entitled.filter(pk=founder.pk).exists():
         raise NotEntitled(_("Only a founder’s voter may vote on this application."))
     if until := waits_until(by):
@@ -198,8 +262,11 @@ def entitled_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
     return founder
 
 
-def founder_to_speak(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
-    """The same for what a founder does that has not recused itself; raises NotEntitled for one that has."""
+def voting_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
+    """Return the founder for which `by` may vote now.
+
+    Raise NotEntitled if that founder has recused itself, and the exceptions of `entitled_founder`.
+    """
     founder = entitled_founder(ballot, by, link)
     if ballot.recusals.filter(founder=founder).exists():
         raise NotEntitled(_("Your organisation has recused itself from this decision."))
@@ -207,10 +274,11 @@ def founder_to_speak(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
 
 
 def vote_to_object_to(ballot: Ballot, by: User, link: VoteLink | None) -> Vote:
-    """The vote recorded for the founder for which `by` votes; raises as `founder_to_speak` does, and Refused without
-    one.
+    """Return the vote that the coordinator recorded for the founder that `by` votes for.
+
+    Raise Refused if there is none or the founder has already objected, and the exceptions of `voting_founder`.
     """
-    founder = founder_to_speak(ballot, by, link)
+    founder = voting_founder(ballot, by, link)
     vote = ballot.votes.filter(founder=founder, manner=Vote.Manner.RECORDED, objected_at=None).first()
     if vote is None:
         raise Refused(_("There is no recorded vote to object to."))

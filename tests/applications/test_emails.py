@@ -309,7 +309,7 @@ def test_a_rejection_gives_its_reason_as_it_was_written(application, applicant, 
 def test_whoever_is_named_in_a_draft_gets_no_email(applicant, mails):
     draft = factories.application(applicant, contact_email="svetimas@example.org")
     Application.objects.filter(pk=draft.pk).update(updated_at=timezone.now() - timedelta(days=180))
-    retention.tell_of_erasure(timedelta(days=180))
+    retention.warn_of_erasure(timedelta(days=180))
     assert [to for to, _subject in mails()] == ["applicant@example.org"]
 
 
