@@ -1,8 +1,8 @@
-"""The minutes of a decision: numbered, in both languages, proved by checksums.
+"""Issue the minutes of a decision: numbered PDFs in both languages, with checksums.
 
-The content is gathered once, at the closing, and kept as data beside the PDFs: ISO moments, codes and names, no words
-of either language. `words_of` puts it into words, that of older versions too, and `templates/applications/minutes.typ`
-sets them.
+The content is collected once, when the ballot closes, and stored as JSON beside the PDFs. It has ISO timestamps, codes
+and names, but no translated text. `minutes_words.words_of` turns the content into text, including content stored by
+older versions. `templates/applications/minutes.typ` lays that text out.
 """
 
 import hashlib
@@ -32,31 +32,44 @@ LAYOUT = Path(settings.BASE_DIR, "templates", "applications", "minutes.typ")
 
 
 def issue(application: Application, ballot: Ballot) -> Minutes:
-    """The minutes of the ballot that was just closed, in the closing's transaction, numbered in the year of its closing
-    in Vilnius.
+    """Create and return the minutes of the ballot that has just closed.
+
+    Call this in the transaction that closes the ballot. The minutes are numbered within the year of the closing, in
+    the portal's time zone.
     """
     closed_at = required(ballot.closed_at)
     year = timezone.localtime(closed_at, timezone.get_default_timezone()).year
-    number = {"year": year, "sequence": next_number(Minutes, "sequence", year=year), "round": ballot.round}
-    content = content_of(application, ballot)
-    return sealed(Minutes(application=application, issued_at=closed_at, content=content, **number))
+    minutes = Minutes(
+        application=application,
+        year=year,
+        sequence=next_number(Minutes, "sequence", year=year),
+        round=ballot.round,
+        issued_at=closed_at,
+        content=content_of(application, ballot),
+    )
+    return save_with_pdfs(minutes)
 
 
 def issue_admission(application: Application) -> Minutes:
-    """A second edition of the decision's minutes, which adds the admission: all else stays, whatever has changed in the
-    register.
+    """Create and return a second edition of the application's latest minutes, which adds the admission.
+
+    The rest of the content is copied from the first edition, even if the register has changed since then.
     """
-    minutes, member = required(application.minutes.filter(edition=1).last()), required(application.member)
+    minutes = required(application.minutes.filter(edition=1).last())
+    member = required(application.member)
     admission = {"member": member.number, "on": required(member.joined_on).isoformat()}
     if application.outside_decision:
         admission["outside_decision"] = application.outside_decision
-    minutes.pk, minutes.edition, minutes.issued_at = None, 2, timezone.now()
+    # Without a primary key, the instance is saved as a new row.
+    minutes.pk = None
+    minutes.edition = 2
+    minutes.issued_at = timezone.now()
     minutes.content = {**minutes.content, "round": minutes.round, "admission": admission}
-    return sealed(minutes)
+    return save_with_pdfs(minutes)
 
 
-def sealed(minutes: Minutes) -> Minutes:
-    """Write the new row with both PDFs and their checksums."""
+def save_with_pdfs(minutes: Minutes) -> Minutes:
+    """Render the PDF in each language, and insert the minutes with the PDFs and their checksums."""
     for language in LANGUAGES:
         pdf = rendered(minutes, language)
         setattr(minutes, f"pdf_{language}", pdf)
@@ -66,22 +79,29 @@ def sealed(minutes: Minutes) -> Minutes:
 
 
 def rendered(minutes: Minutes, language: str) -> bytes:
-    """The PDF in one language. The same content gives the same bytes: the only moment in the file is that of issue."""
+    """Render the minutes as a PDF in the given language.
+
+    The same content always gives the same bytes, because the only timestamp in the file is the time of issue.
+    """
     return typeset(LAYOUT, words_of(minutes, language), minutes.issued_at)
 
 
 def checked_pdf(minutes: Minutes, language: str) -> bytes | None:
-    """The stored PDF in one language; None unless it is, byte for byte, the one that was issued."""
+    """Return the stored PDF in the given language. If its checksum does not match, log an error and return None."""
     pdf = bytes(getattr(minutes, f"pdf_{language}"))
-    kept, found = getattr(minutes, f"sha256_{language}"), hashlib.sha256(pdf).hexdigest()
-    if found == kept:
+    expected = getattr(minutes, f"sha256_{language}")
+    actual = hashlib.sha256(pdf).hexdigest()
+    if actual == expected:
         return pdf
-    logger.error("minutes %s: SHA-256 is %s, not %s as when they were issued", minutes.file_name(language), found, kept)
+    logger.error(
+        "minutes %s: SHA-256 is %s, not %s as when they were issued", minutes.file_name(language), actual, expected
+    )
     return None
 
 
 def content_of(application: Application, ballot: Ballot) -> dict[str, Any]:
-    """What the minutes say, as plain data. The ballot is read again, so that nothing remembered from before speaks."""
+    """Collect the content of the minutes as JSON data."""
+    # Reload the ballot, so that no stale prefetched data gets into the minutes.
     ballot = Ballot.objects.select_related("rule").get(pk=ballot.pk)
     tally = ballot.tally()
     return {
@@ -102,28 +122,36 @@ def content_of(application: Application, ballot: Ballot) -> dict[str, Any]:
     }
 
 
-def plain(record: Any, *names: str) -> dict[str, Any]:
-    """Some of its values as JSON holds them: days and moments in ISO 8601."""
-    values = {name: getattr(record, name) for name in names}
-    return {name: value.isoformat() if isinstance(value, date) else value for name, value in values.items()}
+def plain(record: object, *names: str) -> dict[str, Any]:
+    """Return the named attributes of `record` as JSON values, with dates and times in ISO 8601."""
+    values = {}
+    for name in names:
+        value = getattr(record, name)
+        if isinstance(value, date):
+            value = value.isoformat()
+        values[name] = value
+    return values
 
 
 def place(municipality: Municipality | None) -> dict[str, str] | None:
-    """The municipality by its code and by its names of that day."""
+    """Return the municipality's code and its current name in each language, or None without a municipality."""
     if municipality is None:
         return None
     return {"code": municipality.code, **{code: getattr(municipality, f"name_{code}") for code in LANGUAGES}}
 
 
 def course_of(ballot: Ballot) -> list[dict[str, Any]]:
-    """What happened between the opening and the present closing: earlier closings and new deadlines. Others, as
-    reminders, leave rows as well.
+    """Return the events between the ballot's opening and its final closing, oldest first.
+
+    These are earlier closings, new deadlines and changes of voters. Other history rows, such as reminders, are skipped.
     """
     events: list[dict[str, Any]] = []
     for row in ballot.history.select_related("pgh_context").order_by("pgh_id"):
-        verb = VERBS.get(row.pgh_context.metadata.get("verb")) if row.pgh_context else None
+        verb = None
+        if row.pgh_context:
+            verb = VERBS.get(row.pgh_context.metadata.get("verb"))
         if row.outcome:
-            events.append({"event": "closed", "at": row.closed_at.isoformat(), "outcome": row.outcome})
+            events.append({"event": "closed", "at": required(row.closed_at).isoformat(), "outcome": row.outcome})
         elif verb and verb.history_line and verb.history_line.new_deadline:
             events.append(
                 {
@@ -133,12 +161,14 @@ def course_of(ballot: Ballot) -> list[dict[str, Any]]:
                     "reason": row.reason,
                 }
             )
-    return list(merge(events[:-1], voters_of(ballot), key=itemgetter("at")))  # the last is the present closing
+    # The last event is the final closing, which the minutes report separately.
+    return list(merge(events[:-1], voters_of(ballot), key=itemgetter("at")))
 
 
 def voters_of(ballot: Ballot) -> list[dict[str, Any]]:
-    """Who was appointed to vote for an entitled founder, or removed, while the ballot was under way; the voters with
-    whom the portal began were not appointed.
+    """Return an event for each voter of an entitled founder who was appointed or removed during the ballot.
+
+    Voters that were created when the portal was set up do not count as appointed.
     """
     changes = VoterEvent.objects.filter(
         member__in=ballot.entitled.all(), pgh_created_at__range=(ballot.opened_at, ballot.closed_at)
@@ -155,12 +185,15 @@ def voters_of(ballot: Ballot) -> list[dict[str, Any]]:
 
 
 def founder_entry(stand: FoundersVote) -> dict[str, Any]:
-    """How one founder stands on the ballot. A vote that does not count is kept too."""
-    vote, recusal = stand.earlier, stand.recusal
-    said = ("choice", "comment", "manner", "cast_at", "decided_on", "reference", "objected_at", "objection")
-    return {
-        **plain(stand.founder, "number", "name", "legal_name"),
-        "vote": vote and {**plain(vote, *said), "by": str(vote.voter)},
-        "recusal": recusal
-        and {**plain(recusal, "interest", "word", "manner", "declared_at"), "by": str(recusal.declared_by)},
-    }
+    """Return one founder's vote and recusal as JSON data. A vote that does not count is included too."""
+    entry = plain(stand.founder, "number", "name", "legal_name")
+    entry["vote"] = None
+    entry["recusal"] = None
+    if stand.earlier:
+        vote_fields = ("choice", "comment", "manner", "cast_at", "decided_on", "reference", "objected_at", "objection")
+        entry["vote"] = plain(stand.earlier, *vote_fields)
+        entry["vote"]["by"] = str(stand.earlier.voter)
+    if stand.recusal:
+        entry["recusal"] = plain(stand.recusal, "interest", "word", "manner", "declared_at")
+        entry["recusal"]["by"] = str(stand.recusal.declared_by)
+    return entry

@@ -1,4 +1,4 @@
-"""What the minutes say in each language, made of their content."""
+"""Turn the stored content of the minutes into translated text. `minutes.content_of` defines that content."""
 
 import json
 from datetime import date, datetime
@@ -18,20 +18,28 @@ from cluster_portal.reports.glyphs import MARK, printable
 
 
 def words_of(minutes: Minutes, language: str) -> dict[str, Any]:
-    """All that the layout sets, in one language: see `minutes.typ` for the kinds of sections."""
-    content, numbers = minutes.content, minutes.content["count"]
+    """Return all the text of the minutes in one language, as data for the Typst template.
+
+    `templates/applications/minutes.typ` describes the kinds of section.
+    """
+    content = minutes.content
+    numbers = content["count"]
     with translation.override(language):
+        example_note = ""
+        if content["is_example"]:
+            example_note = _("Example: no real organisation, no real decision")
+        edition_note = ""
+        if minutes.edition > 1:
+            edition = {"edition": minutes.edition, "day": on(minutes.issued_at.isoformat())}
+            edition_note = _("Edition %(edition)d of %(day)s, with the admission") % edition
         words = {
             "language": language,
             "cluster": identity().name,
             "title": _("Minutes of the founders’ vote no. %(number)s") % {"number": minutes.number},
             "date": on(content["closed_at"]),
             "subject": _("On the admission of a new member"),
-            "example": _("Example: no real organisation, no real decision") if content["is_example"] else "",
-            "edition": _("Edition %(edition)d of %(day)s, with the admission")
-            % {"edition": minutes.edition, "day": on(minutes.issued_at.isoformat())}
-            if minutes.edition > 1
-            else "",
+            "example": example_note,
+            "edition": edition_note,
             "decision": {"heading": _("Decision"), "sentence": decision(content), "grounds": grounds(numbers)},
             "sections": [
                 {"heading": _("Considered"), "facts": applicant(content["applicant"], content["submitted_at"])},
@@ -54,22 +62,24 @@ def words_of(minutes: Minutes, language: str) -> dict[str, Any]:
 
 
 def on(day: str) -> str:
-    """A day, or the day of a moment, of the content in words."""
-    parsed = date.fromisoformat(day) if len(day) == 10 else in_vilnius(day)
+    """Format an ISO date, or the local date of an ISO timestamp, in the active language."""
+    is_date_only = len(day) == len("YYYY-MM-DD")
+    parsed = date.fromisoformat(day) if is_date_only else in_vilnius(day)
     return dateformat.format(parsed, pgettext("date format", "j F Y"))
 
 
 def at(moment: str) -> str:
-    """A moment of the content in words, by the clock of Vilnius."""
+    """Format an ISO timestamp as the local date and time, in the active language."""
     return dateformat.format(in_vilnius(moment), pgettext("date format", "j F Y, H:i"))
 
 
 def in_vilnius(moment: str) -> datetime:
+    """Parse an ISO timestamp and convert it to the portal's time zone (Vilnius)."""
     return timezone.localtime(datetime.fromisoformat(moment), timezone.get_default_timezone())
 
 
 def decision(content: dict[str, Any]) -> str:
-    """The outcome as a resolution."""
+    """Return the sentence that states the founders' decision."""
     if content["count"]["entitled"] == 0:
         return _("No decision by ballot: all founders recused themselves. It is taken outside the portal.")
     return {
@@ -80,34 +90,36 @@ def decision(content: dict[str, Any]) -> str:
 
 
 def grounds(count: dict[str, int]) -> str:
-    """The votes and the quorum in one line."""
+    """Return one line with the numbers of votes and whether there was a quorum."""
     votes = _("For – %(for)d, against – %(against)d, abstained – %(abstain)d.") % count
-    quorum = _("There is a quorum.") if count["voted"] >= count["needed"] else _("There is no quorum.")
-    return f"{votes} {quorum}"
+    has_quorum = count["voted"] >= count["needed"]
+    quorum_note = _("There is a quorum.") if has_quorum else _("There is no quorum.")
+    return f"{votes} {quorum_note}"
 
 
 def applicant(facts: dict[str, Any], submitted_at: str) -> list[list[str]]:
-    """The organisation that applied, as pairs of label and value."""
+    """Return the facts about the applying organisation as [label, value] rows."""
+    municipality_names = facts["municipality"] or {}
     pairs = [
         (_("Application of"), facts["name"]),
         (_("Full legal name"), facts["legal_name"]),
         (_("Legal entity code"), facts["company_code"]),
-        (_("Municipality"), (facts["municipality"] or {}).get(translation.get_language())),
+        (_("Municipality"), municipality_names.get(translation.get_language())),
         (_("Application submitted"), at(submitted_at)),
     ]
     return [[label, value or "–"] for label, value in pairs]
 
 
 def course(content: dict[str, Any]) -> list[list[str]]:
-    """From the opening to the closing, as pairs of moment and what happened."""
+    """Return the ballot's timeline from opening to closing, as [time, description] rows."""
     happened = [[at(content["opened_at"]), _("Voting opened.")]]
-    happened += [[at(event["at"]), what(event)] for event in content["course"]]
+    happened += [[at(event["at"]), describe_event(event)] for event in content["course"]]
     deadline = _("Voting closed; its deadline was %(moment)s.") % {"moment": at(content["closes_at"])}
     return [*happened, [at(content["closed_at"]), deadline]]
 
 
-def what(event: dict[str, Any]) -> str:
-    """One event of the ballot's course, with its reason."""
+def describe_event(event: dict[str, Any]) -> str:
+    """Describe one event of the ballot's timeline, with the reason if it set a new deadline."""
     if event["event"] == "closed":
         return {
             Ballot.Outcome.APPROVED: _("Voting closed: the application was approved."),
@@ -123,17 +135,18 @@ def what(event: dict[str, Any]) -> str:
 
 
 def labelled(label: str, text: object) -> str:
+    """Return "label: text"."""
     return f"{label}: {text}"
 
 
 def votes(founders: list[dict[str, Any]]) -> dict[str, Any]:
-    """The table of the founders: who, what vote, when and how."""
+    """Return the table that shows how, when and by whom each founder's vote was cast."""
     rows = [[[founder["name"], founder["legal_name"]], stance(founder), details(founder)] for founder in founders]
     return {"columns": [_("Founder"), pgettext("minutes", "Vote"), _("When and how")], "votes": rows}
 
 
 def stance(founder: dict[str, Any]) -> str:
-    """A founder's vote in a word."""
+    """Return a short label for the founder's position, such as "For", "Recused" or "Did not vote"."""
     vote = founder["vote"]
     if founder["recusal"]:
         return pgettext("minutes", "Recused")
@@ -145,16 +158,20 @@ def stance(founder: dict[str, Any]) -> str:
 
 
 def details(founder: dict[str, Any]) -> list[str]:
-    """When, how and by whom a founder’s vote or recusal was given, one a line, with its comment or objection."""
-    recusal, vote = founder["recusal"], founder["vote"]
+    """Return lines that say when, how and by whom the founder voted or recused itself, with any comments."""
+    recusal = founder["recusal"]
+    vote = founder["vote"]
     if recusal:
-        return [
+        lines = [
             f"{at(recusal['declared_at'])} – {Vote.Manner(recusal['manner']).label}",
             labelled(_("Declared by"), recusal["by"]),
             labelled(_("Reason for recusal"), Recusal.Interest(recusal["interest"]).label),
-            *([labelled(_("Explanation"), recusal["word"])] if recusal["word"] else []),
-            *([_("The vote that it had cast before is not counted.")] if vote else []),
         ]
+        if recusal["word"]:
+            lines.append(labelled(_("Explanation"), recusal["word"]))
+        if vote:
+            lines.append(_("The vote that it had cast before is not counted."))
+        return lines
     if not vote:
         return []
     lines = [f"{at(vote['cast_at'])} – {Vote.Manner(vote['manner']).label}"]
@@ -174,7 +191,7 @@ def details(founder: dict[str, Any]) -> list[str]:
 
 
 def count(numbers: dict[str, int]) -> dict[str, Any]:
-    """The table of the numbers, and the quorum in a sentence."""
+    """Return the table of vote totals, and the sentence about the quorum."""
     columns = {
         "founders": _("Founders"),
         "recused": pgettext("minutes", "Recused"),
@@ -189,7 +206,7 @@ def count(numbers: dict[str, int]) -> dict[str, Any]:
 
 
 def quorum(numbers: dict[str, int]) -> str:
-    """Whether there is a quorum, and by which numbers."""
+    """Return a sentence that says whether there was a quorum, and gives the numbers."""
     if numbers["entitled"] == 0:
         return _("There can be no quorum: all founders recused themselves.")
     if numbers["voted"] >= numbers["needed"]:
@@ -208,8 +225,9 @@ def quorum(numbers: dict[str, int]) -> str:
 
 
 def admission(content: dict[str, Any]) -> list[dict[str, Any]]:
-    """The section that the second edition adds."""
-    if not (admitted := content.get("admission")):
+    """Return a list with the section on the admission, or an empty list for the first edition."""
+    admitted = content.get("admission")
+    if not admitted:
         return []
     sentence = _("The organisation was admitted to the cluster on %(day)s as member no. %(number)d.")
     sentences = [sentence % {"day": on(admitted["on"]), "number": admitted["member"]}]
@@ -219,15 +237,16 @@ def admission(content: dict[str, Any]) -> list[dict[str, Any]]:
 
 
 def remarks(minutes: Minutes) -> list[str]:
-    """What a reader must know of the document itself."""
-    unchanged = _("This edition adds the admission; what the founders decided on %(day)s is unchanged.")
-    superseded = _("These minutes supersede minutes no. %(number)s of %(day)s on the same application.")
+    """Return the closing remarks about the document itself: its edition, what it supersedes, and its checksum."""
+    sentences = []
+    if minutes.edition > 1:
+        unchanged = _("This edition adds the admission; what the founders decided on %(day)s is unchanged.")
+        sentences.append(unchanged % {"day": on(minutes.content["closed_at"])})
+    for earlier in minutes.content["supersedes"]:
+        superseded = _("These minutes supersede minutes no. %(number)s of %(day)s on the same application.")
+        sentences.append(superseded % {"number": earlier["number"], "day": on(earlier["issued_at"])})
     return [
-        *([unchanged % {"day": on(minutes.content["closed_at"])}] if minutes.edition > 1 else []),
-        *(
-            superseded % {"number": earlier["number"], "day": on(earlier["issued_at"])}
-            for earlier in minutes.content["supersedes"]
-        ),
+        *sentences,
         _("These minutes were drawn up by the cluster’s portal when voting closed, from what it had recorded by then."),
         _(
             "The minutes were drawn up automatically and are not signed; their integrity is confirmed by the SHA-256 "

@@ -1,3 +1,5 @@
+"""URLs of the applicant's pages (`urlpatterns`) and of the founders' ballot pages (`ballot_urls`)."""
+
 from django.urls import path
 from django.utils.translation import pgettext_lazy
 

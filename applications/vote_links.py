@@ -54,10 +54,9 @@ class VoteLink:
 
         If `after` is given, the link is dated just after it, so that an action at that time does not spend the link.
         """
+        made_at = timezone.now()
         if after:
             made_at = after + timedelta(milliseconds=1)
-        else:
-            made_at = timezone.now()
         return cls(ballot_id=ballot.pk, round=ballot.round, founder_id=founder.pk, person_id=person.pk, made_at=made_at)
 
     @classmethod

@@ -26,6 +26,7 @@ from cluster_portal.base.uploads.kept import private_storage as private_storage 
 from members.models import Member, Organisation, User
 
 if TYPE_CHECKING:
+    from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
     from django_stubs_ext import StrOrPromise
 
     from applications.models.history_types import ApplicationHistory
@@ -277,7 +278,7 @@ class Application(Organisation):
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
 
     objects = ApplicationQuerySet.as_manager()
-    history: "models.Manager[ApplicationHistory]"  # pghistory adds this relation.
+    history: "ReverseManyToOneDescriptor[ApplicationHistory]"  # pghistory adds this relation.
 
     class Meta:
         verbose_name = _("application")

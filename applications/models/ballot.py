@@ -24,6 +24,8 @@ from cluster_portal.base.uploads.kept import KeptFile
 from members.models import Member, Representative
 
 if TYPE_CHECKING:
+    from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
+
     from applications.models.history_types import BallotHistory
 
 
@@ -102,7 +104,7 @@ class Ballot(models.Model):
     reason = LongTextField(_("why it was extended or reopened"), max_length=2000, blank=True)
     reminded_at = models.DateTimeField(_("reminded"), null=True, blank=True)
     called_at = models.DateTimeField(_("new voters called"), null=True, blank=True)
-    history: "models.Manager[BallotHistory]"  # pghistory adds this relation.
+    history: "ReverseManyToOneDescriptor[BallotHistory]"  # pghistory adds this relation.
 
     class Meta:
         verbose_name = _("ballot")

@@ -148,7 +148,7 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
 
     def roles(self) -> "list[tuple[str, StrOrPromise]]":
         """Return the roles that can be granted, as (value, label) pairs."""
-        return ColleagueRole.choices
+        return list(ColleagueRole.choices)
 
     def get_absolute_url(self) -> str:
         return reverse("applications:access-request", args=[self.pk])

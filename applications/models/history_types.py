@@ -1,7 +1,11 @@
 """Type declarations for the history models that pghistory creates at run time.
 
-Only the type checker reads these classes. Import the real models from `applications.models`.
+Only the type checker reads these classes. Import the real models from `applications.models`. Each class
+declares `_default_manager`, which django-stubs needs to type the reverse relation `history`.
 """
+
+# These classes are never instantiated, so they need no `__str__`.
+# ruff: noqa: DJ008
 
 from datetime import date, datetime
 from typing import TYPE_CHECKING, ClassVar, Self
@@ -27,17 +31,20 @@ if TYPE_CHECKING:
             abstract = True
 
     class ApplicationHistory(HistoryRow):
+        _default_manager: ClassVar[models.Manager[Self]]
         status: str
 
         def get_status_display(self) -> str: ...
 
     class BallotHistory(HistoryRow):
+        _default_manager: ClassVar[models.Manager[Self]]
         closes_at: datetime
         closed_at: datetime | None
         outcome: str
         reason: str
 
     class VoteHistory(HistoryRow):
+        _default_manager: ClassVar[models.Manager[Self]]
         founder: Member
         comment: str
         manner: str
@@ -51,6 +58,7 @@ if TYPE_CHECKING:
         def get_manner_display(self) -> str: ...
 
     class RecusalHistory(HistoryRow):
+        _default_manager: ClassVar[models.Manager[Self]]
         founder: Member
         word: str
 

@@ -144,11 +144,12 @@ def clarifications(application: Application) -> list[Clarification]:
     if len(revisions) > 1:
         load_related_objects(revisions)
     answered = []
-    previous = None
+    previous: Revision | None = None
     for revision in revisions:
-        if revision.question:
-            changed = revision.changes_since(previous) if previous else []
-            answered.append(Clarification(revision, changed))
+        if revision.question and previous:
+            answered.append(Clarification(revision, revision.changes_since(previous)))
+        elif revision.question:
+            answered.append(Clarification(revision, changes=[]))
         previous = revision
     answered.reverse()
     return answered

@@ -233,10 +233,9 @@ def threshold_in_words(kind: str, share: Fraction, entitled: int) -> str:
         )
     if kind == Majority.UNANIMITY:
         return gettext("An application is approved when every entitled founder votes in favour.")
+    share_text = f"{share.numerator}/{share.denominator}"
     if share == MORE_THAN_HALF:
         share_text = gettext("more than half")
-    else:
-        share_text = f"{share.numerator}/{share.denominator}"
     sentence = ngettext(
         "An application is approved when at least %(needed)d of the %(entitled)d entitled founder votes in favour"
         " (%(share)s of all).",

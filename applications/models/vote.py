@@ -16,6 +16,8 @@ from cluster_portal.base.text.cleaning import LineField, LongTextField
 from members.models import Member
 
 if TYPE_CHECKING:
+    from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
+
     from applications.models.history_types import VoteHistory
 
 
@@ -106,7 +108,7 @@ class Vote(models.Model):
     objected_at = models.DateTimeField(_("founder objected"), null=True, blank=True)
     objection = LongTextField(_("objection"), max_length=2000, blank=True)
     cast_at = models.DateTimeField(_("cast"))
-    history: "models.Manager[VoteHistory]"  # pghistory adds this relation.
+    history: "ReverseManyToOneDescriptor[VoteHistory]"  # pghistory adds this relation.
 
     class Meta:
         verbose_name = _("vote")

@@ -111,10 +111,7 @@ def take_back(application: Application, by: User, *, seen: str = "", link: VoteL
     """
     ballot = application.ballot
     founder, said = to_take_back(ballot, by, link)
-    if isinstance(said, Recusal):
-        said_at = said.declared_at
-    else:
-        said_at = said.cast_at
+    said_at = said.declared_at if isinstance(said, Recusal) else said.cast_at
     if seen not in ("", said_at.isoformat()):
         raise Refused(
             _("Your organisation has voted or recused itself since you opened this page. Nothing was withdrawn.")
@@ -235,10 +232,9 @@ def send_receipt(
     if application.ballot.closed_at:
         return
     stand = application.ballot.stand_of(founder)
+    email_name = "vote_receipt"
     if taken_back and not stand.recusal and not stand.counts:
         email_name = "vote_withdrawn"
-    else:
-        email_name = "vote_receipt"
     among = Q() if link else ~Q(user=by)
     emails.call_to_vote(
         application, email_name, [founder], among, after=timezone.now(), stand=stand, said=taken_back, by=by

@@ -1,5 +1,7 @@
-"""Demo accounts, example members with their news, events and calls (`seed_demo.toml`), and an example application at
-each stage, made through the workflow. They are created once: later, what people have made of them stays.
+"""Create the demo data: accounts, example members with their news, and an example application at each stage.
+
+The members, news, events and calls come from `seed_demo.toml`. The applications go through the real workflow. The data
+is created only once, so running the command again keeps what users have changed.
 """
 
 import tomllib
@@ -35,9 +37,11 @@ from members.permissions import founder_of
 from news.demo import example_news
 
 PASSWORD = "klasteris-2020"
-VOTERS_MIN = 3  # for the example whose founders recuse themselves, object and still approve
-ENGLISH = 4  # the number of the founder whose voter reads English
-# Stage → the example's name and a company code from a range that the register does not give out (first digit 9).
+# In the approved example one founder recuses itself and one objects, and the application must still pass.
+VOTERS_MIN = 3
+# The voter of the founder at this position (counted from 1) reads English, so the demo has emails in both languages.
+ENGLISH = 4
+# The name and company code of the example for each stage. The state register issues no codes that begin with 9.
 EXAMPLES = {
     "draft": ("Šilo baldai (pavyzdys)", "900000011"),
     "submitted": ("Tikslieji įrankiai (pavyzdys)", "900000022"),
@@ -60,7 +64,7 @@ class Command(BaseCommand):
     def handle(self, *args: Any, file: Path, **options: Any) -> None:
         if not settings.DEMO:
             raise CommandError("Demo accounts exist only where DEMO=1 is set.")
-        # What is asked for here are the log-ins.
+        # Send the output of `load_cluster` to stderr, so that stdout has only the log-ins.
         call_command("load_cluster", file, stdout=self.stderr, stderr=self.stderr)
         with transaction.atomic():
             if not User.objects.filter(is_demo=True).exists():
@@ -69,24 +73,24 @@ class Command(BaseCommand):
 
 
 def load(file: File) -> None:
-    """Everything of the demo."""
+    """Create the demo's accounts, members, news and applications. `file` is the parsed cluster file."""
     accounts = {key: founder["demo_account"] for key, founder in file["founders"].items() if "demo_account" in founder}
     if len(accounts) < VOTERS_MIN:
         raise CommandError(
             f"A demo needs at least {VOTERS_MIN} founders with a demo_account; the file has {len(accounts)}. "
             "Without one `create_coordinator ADDRESS` lets somebody in."
         )
-    hashed = make_password(PASSWORD)  # hashing is slow on purpose; one is enough here
-    coordinator = person("coordinator", hashed, "Koordinatorė", is_staff=True, desk_areas=DeskArea.values)
+    # Hashing is slow by design, so all accounts share one hash.
+    hashed = make_password(PASSWORD)
+    coordinator = demo_user("coordinator", hashed, "Koordinatorė", is_staff=True, desk_areas=DeskArea.values)
     founders = [Member.objects.get(pk=required(record_of("founders", key))) for key in accounts]
-    voters = [
-        # One of them is written to in English, so that the emails can be read in both languages.
-        person(local, hashed, founder.name, language="en" if number == ENGLISH else "lt")
-        for number, (local, founder) in enumerate(zip(accounts.values(), founders, strict=True), 1)
-    ]
-    owner = person("member", hashed, "Narys")
-    applicants = [person(f"example{number}", hashed, "Pavyzdys") for number, _stage in enumerate(EXAMPLES, 1)]
-    people = [coordinator, person("applicant", hashed, "Pareiškėja"), *voters, owner, *applicants]
+    voters = []
+    for number, (local_part, founder) in enumerate(zip(accounts.values(), founders, strict=True), start=1):
+        language = "en" if number == ENGLISH else "lt"
+        voters.append(demo_user(local_part, hashed, founder.name, language=language))
+    owner = demo_user("member", hashed, "Narys")
+    applicants = [demo_user(f"example{number}", hashed, "Pavyzdys") for number in range(1, len(EXAMPLES) + 1)]
+    people = [coordinator, demo_user("applicant", hashed, "Pareiškėja"), *voters, owner, *applicants]
     User.objects.bulk_create(people)
     EmailAddress.objects.bulk_create(
         EmailAddress(user=each, email=each.email, verified=True, primary=True) for each in people
@@ -97,39 +101,50 @@ def load(file: File) -> None:
     for (stage, (name, code)), applicant in zip(EXAMPLES.items(), applicants, strict=True):
         application = example(applicant, name, code)
         for step in steps_to(stage, applicant, coordinator, voters):
-            take(application, *step)
+            run_step(application, *step)
 
 
 def log_ins() -> str:
-    """Who may log in and as what, a line each; the applicants of the examples have nothing to do and are left out."""
+    """Return the text that lists the demo accounts and their roles.
+
+    The applicants of the example applications are left out, because they have nothing to do.
+    """
     accounts = User.objects.filter(is_demo=True, is_active=True).exclude(email__startswith="example").order_by("pk")
     lines = [f"  {account.email:26} {position(account)}" for account in accounts]
     return "\n".join([f"Demo log-ins, all with the password {PASSWORD}:", *lines])
 
 
 def position(account: User) -> str:
-    """What a demo account is there for."""
+    """Describe the role of a demo account in a few words."""
     if account.is_staff:
         return "coordinator, works in /admin/"
     roles = [f"{each.role} of {each.member.name}" for each in account.representations.select_related("member")]
     return "; ".join(roles) or "applicant"
 
 
-def person(local: str, hashed: str, first_name: str, **fields: Any) -> User:
-    """The account local@example.org, not saved."""
-    names = {"first_name": first_name, "last_name": "(pavyzdys)"}
-    return User(email=f"{local}@example.org", password=hashed, is_demo=True, **names, **fields)
+def demo_user(local_part: str, password_hash: str, first_name: str, **fields: Any) -> User:
+    """Return an unsaved demo user with the email address `<local_part>@example.org`."""
+    return User(
+        email=f"{local_part}@example.org",
+        password=password_hash,
+        is_demo=True,
+        first_name=first_name,
+        last_name="(pavyzdys)",
+        **fields,
+    )
 
 
 def example_members(owner: User) -> None:
-    """Members that show what each page is for, and a year of news about them, which nobody is emailed; `owner` acts for
-    the first.
+    """Create the example members and a year of news about them, without sending any email.
+
+    `owner` becomes the main representative of the first member.
     """
     examples = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     Tag.introduce(examples["tags"])
-    areas, members = list(Area.objects.all()), {}
-    for place, (slug, entry) in enumerate(examples["members"].items()):
-        members[slug] = member = Member.objects.create(
+    areas = list(Area.objects.all())
+    members = {}
+    for index, (slug, entry) in enumerate(examples["members"].items()):
+        member = Member.objects.create(
             slug=slug,
             number=next_number(Member),
             joined_on=timezone.localdate() - timedelta(days=entry.pop("days_ago")),
@@ -138,13 +153,15 @@ def example_members(owner: User) -> None:
             is_example=True,
             **entry,
         )
-        member.areas.set(areas[place % len(areas) :][:2])
+        members[slug] = member
+        first_area = index % len(areas)
+        member.areas.set(areas[first_area : first_area + 2])
     Representative.objects.create(member=next(iter(members.values())), user=owner, role=Representative.Role.OWNER)
     example_news(examples, members)
 
 
 def example(applicant: User, name: str, code: str) -> Application:
-    """A complete draft."""
+    """Create and return an example draft application that is ready to submit."""
     draft = Application.objects.create(
         applicant=applicant,
         name=name,
@@ -167,21 +184,25 @@ def example(applicant: User, name: str, code: str) -> Application:
 
 
 def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User]) -> list[tuple[Any, ...]]:
-    """The steps that bring a draft to `stage`: the verb, who takes it, and its other arguments. Between them they show
-    every email.
+    """Return the workflow steps that bring a draft to `stage`, each as (verb, user, *other arguments).
 
-    The last founders act first, so that the demo's first log-ins find a ballot waiting.
+    Together the stages produce every kind of application email. The last founders act first, so that the first demo
+    accounts find a ballot waiting for them.
     """
     last, objecting, *others = reversed(voters)
     founder = required(founder_of(objecting))
 
     def votes(*choices: str, by: list[User] | None = None) -> list[tuple[Any, ...]]:
-        """As many as there are founders."""
-        who = by or [last, objecting, *others]
-        return [(voting.cast_vote, *vote, "Pavyzdinis balsas.") for vote in zip(who, choices, strict=False)]
+        """Return a `cast_vote` step for each choice, paired with the voters in order. Extra choices are dropped."""
+        casting = by or [last, objecting, *others]
+        return [
+            (voting.cast_vote, voter, choice, "Pavyzdinis balsas.")
+            for voter, choice in zip(casting, choices, strict=False)
+        ]
 
     asked = (joining.request_information, coordinator, "Patikslinkite, kokius gaminius eksportuojate.")
-    opened, ended = (balloting.open_voting, coordinator), (balloting.close_voting, None)
+    opened = (balloting.open_voting, coordinator)
+    ended = (balloting.close_voting, None)
     steps: dict[str, list[tuple[Any, ...]]] = {
         "submitted": [],
         "information_requested": [asked],
@@ -224,21 +245,26 @@ def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User])
             ended,
         ],
     }
-    return [(joining.submit, applicant), *steps[stage]] if stage in steps else []
+    if stage == "draft":
+        return []
+    return [(joining.submit, applicant), *steps[stage]]
 
 
-def take(application: Application, verb: Verb[Any, ..., Any], by: User | None, *said: Any) -> None:
-    """Take a step when the emails of the one before have been sent: it would discard some. Votes come by their links; a
-    ballot closes as if its deadline had come, or the end of the time to object.
-    """
-    now, ballots = timezone.now(), Ballot.objects.filter(application=application)
-    mails = OutgoingMail.objects.filter(topic=application.topic, status=OutgoingMail.Status.QUEUED)
-    mails.update(status=OutgoingMail.Status.SENT, sent_at=now)
-    link = {}
+def run_step(application: Application, verb: Verb[Any, ..., Any], by: User | None, *args: Any) -> None:
+    """Run one workflow verb on an example application, as if enough time had passed since the previous one."""
+    now = timezone.now()
+    ballots = Ballot.objects.filter(application=application)
+    # Mark the queued emails as sent, because the verb would cancel some of them.
+    queued = OutgoingMail.objects.filter(topic=application.topic, status=OutgoingMail.Status.QUEUED)
+    queued.update(status=OutgoingMail.Status.SENT, sent_at=now)
+    kwargs = {}
     if verb is voting.cast_vote and by:
-        link["link"] = VoteLink.make(ballots.get(), required(founder_of(by)), by)
+        # The example votes are cast through emailed links.
+        kwargs["link"] = VoteLink.make(ballots.get(), required(founder_of(by)), by)
     if verb is balloting.close_voting:
+        # Move the early closing time, or else the deadline, to now, so that the ballot can be closed.
         with guard_lifted():
-            if not ballots.filter(closes_early_at__isnull=False).update(closes_early_at=now):
+            closes_early = ballots.filter(closes_early_at__isnull=False).update(closes_early_at=now)
+            if not closes_early:
                 ballots.update(opened_at=now - timedelta(days=14), closes_at=now)
-    verb(application, by, *said, **link)
+    verb(application, by, *args, **kwargs)
