@@ -1,4 +1,4 @@
-"""The register of members at the desk: the list, a member's record, and the steps that lead on from it."""
+"""The member register at the desk: the list, each member's page, and the views for its steps."""
 
 from functools import partial
 from io import BytesIO
@@ -42,13 +42,14 @@ from members.desk.filters import (
 from members.desk.mistakes import EnteredByMistake
 from members.desk.record_changes import ChangeAnswer
 from members.desk.renaming import Rename
-from members.desk.representatives import RepresentativeInline, tell_consequences
+from members.desk.representatives import RepresentativeInline, show_consequences
 from members.desk.steps import STEPS, legal_steps
 from members.directory.highlight import former_name
 from members.directory.views import EXPORTS
 from members.files.downloads import DownloadForm, chosen_filters
 from members.mailings import new_mailing
 from members.models import Member, MemberInvitation, Representative, Transfer
+from members.models.member import MemberQuerySet
 from members.organisation.forms import MemberForm
 from members.organisation.history import revisions
 from members.organisation.logo import scale_logo
@@ -58,15 +59,23 @@ from members.people.contact_persons import invite_contacts, outdated, to_invite,
 from members.people.shutting_out import contact_replaced
 from members.permissions import signed_in
 
+MERGE_CANDIDATES_SHOWN = 20
+
 
 @admin.register(Member)
 class MemberAdmin(CertificateSteps):
-    """Members come by admission or import; here they are corrected, suspended or marked as former."""
+    """The admin for members.
+
+    New members normally come from an admission or an import. Staff correct their records here and take steps such as
+    suspending or ending a membership.
+    """
 
     section = "members"
     takes_notes = True
     form = MemberForm
-    list_title, add_title, change_title = _("Members"), _("Enter a member"), _("The member’s record")
+    list_title = _("Members")
+    add_title = _("Enter a member")
+    change_title = _("The member’s record")
     list_display = ["called", "number", "kind", "municipality", "status", "is_founder", "joined"]
     list_filter = [
         "status",
@@ -128,68 +137,86 @@ class MemberAdmin(CertificateSteps):
     actions = ["write"]
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """Those of the reports as well."""
+        """Return the allowed URL filter parameters, including those that links in the reports use."""
         return super().lookups(request) | {"steps__kind", "summary_en__gt", "id__in"}
 
     @admin.action(description=_("Write to their representatives …"))
     def write(self, request: HttpRequest, members: models.QuerySet) -> HttpResponse:
-        """To a new email for the representatives of the chosen members."""
+        """Create a draft email to the representatives of the selected members and redirect to it."""
         return redirect("admin:members_mailing_change", new_mailing(members, signed_in(request)).pk)
 
     def lock(self, object_id: str | None) -> None:
-        """The whole table, in which a company code, an address and the coordinator are there once; then that of roles.
-        Nobody withdraws meanwhile what is being answered.
+        """Lock the whole member table, then the table of roles.
+
+        A row lock is not enough, because company codes, slugs and the coordinator are unique across all members. The
+        locks also stop a member from withdrawing a request while staff answer it.
         """
         lock_table(Member)
         lock_table(Representative)
 
     @admin.display(description=_("name"), ordering="name")
     def called(self, member: Member) -> str | SafeString:
-        """Its name, and the former one by which a search found it."""
+        """Return the member's name for the list, followed by its former name if the search matched that."""
         former = former_name(member, getattr(member, "words", []))
-        return format_html("{} <small>{} {}</small>", member, gettext("formerly"), former) if former else str(member)
+        if not former:
+            return str(member)
+        return format_html("{} <small>{} {}</small>", member, gettext("formerly"), former)
 
     @admin.display(description=_("joined on"), ordering="joined_on")
     def joined(self, member: Member) -> str:
+        """Return the member's joining date in the user's date format."""
         return short_date(member.joined_on)
 
-    def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        """No page but the list offers it: a member is not made in passing, where one is chosen."""
+    def has_add_permission(self, request: HttpRequest, obj: Member | None = None) -> bool:
+        """Return False, so that Django shows no "add" button beside the fields that select a member.
+
+        Only the member list links to `add_view`.
+        """
         return False
 
-    def add_view(self, request: HttpRequest, form_url: str = "", extra_context: Any = None) -> HttpResponse:
-        """A member that was admitted elsewhere."""
+    def add_view(
+        self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        """Show and process the form for entering a member that was admitted outside the portal."""
         if request.method == "POST":
             self.lock(None)
-        form = EntryForm(request.POST if request.method == "POST" else None)
-        if form.is_valid() and form.is_another():
+            form = EntryForm(request.POST)
+        else:
+            form = EntryForm()
+        if form.is_valid() and form.check_for_duplicates():
             member = form.enter(signed_in(request))
             messages.success(request, gettext("Entered: %(member)s.") % {"member": member})
             return redirect("admin:members_member_change", member.pk)
         return self.show(request, "admin/members/member/add.html", self.add_title, form=form)
 
     def view_on_site(self, member: Member) -> str | None:
-        return member.get_absolute_url() if member.status == Member.Status.ACTIVE else None
+        """Return the URL of the member's public page, which only active members have."""
+        if member.status != Member.Status.ACTIVE:
+            return None
+        return member.get_absolute_url()
 
     def has_change_permission(self, request: HttpRequest, obj: Member | None = None) -> bool:
-        """A record that was merged into another, or entered by mistake, can only be read."""
+        """Make records read-only if they were merged into another or entered by mistake."""
         is_closed = obj is not None and obj.status in (Member.Status.MERGED, Member.Status.MISTAKE)
         return super().has_change_permission(request, obj) and not is_closed
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Member]:
-        """The list shows what was entered by mistake only when it is filtered by that status."""
+        """Include records that were entered by mistake only when the list is filtered by that status."""
         if request.GET.get("status__exact") == Member.Status.MISTAKE:
             return Member.with_mistakes.all()
         return super().get_queryset(request)
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Member | None:
-        """A record that was entered by mistake keeps its page, to which the log leads."""
+        """Also find records that were entered by mistake, because the log links to their pages."""
         found = super().get_object(request, object_id, from_field)
         return found or Member.with_mistakes.filter(pk=parse_pk(Member, object_id)).first()
 
-    def get_search_results(self, request: HttpRequest, queryset: Any, search_term: str) -> tuple[Any, bool]:
-        """As the directory searches, former members too; and by any part of a name, or of the contact person's name or
-        email.
+    def get_search_results(
+        self, request: HttpRequest, queryset: MemberQuerySet, search_term: str
+    ) -> tuple[MemberQuerySet, bool]:
+        """Search like the public directory, and also by part of a name or of the contact's name or email address.
+
+        Former members are included. If nothing matches, the search is repeated with corrected spelling.
         """
         if request.GET.get("status__exact") != Member.Status.MERGED:
             queryset = queryset.unmerged()
@@ -200,13 +227,13 @@ class MemberAdmin(CertificateSteps):
         if not words:
             return queryset.none(), False
         queryset = queryset.annotate(words=array(words))
-        with_words = Member.with_mistakes.search_words(words).order_by().values("pk")
-        sought = Member.with_mistakes.sought(text).order_by().values("pk")
-        found = queryset.filter(Q(pk__in=sought) | Q(pk__in=with_words))
+        full_text_matches = Member.with_mistakes.search_words(words).order_by().values("pk")
+        substring_matches = Member.with_mistakes.sought(text).order_by().values("pk")
+        found = queryset.filter(Q(pk__in=substring_matches) | Q(pk__in=full_text_matches))
         if found.exists():
             return found, False
-        with_words = Member.objects.search_words(Member.objects.corrected(words)).order_by().values("pk")
-        return queryset.filter(pk__in=with_words), False
+        corrected_matches = Member.objects.search_words(Member.objects.corrected(words)).order_by().values("pk")
+        return queryset.filter(pk__in=corrected_matches), False
 
     def get_urls(self) -> list[URLPattern]:
         wrap = self.admin_site.admin_view
@@ -231,16 +258,21 @@ class MemberAdmin(CertificateSteps):
         return super().changelist_view(request, {**to_invite(), **(extra_context or {})})
 
     def invite_view(self, request: HttpRequest) -> HttpResponse:
-        """POST invites the contact person of one member, or of those that have no main representative; a GET (after a
-        log-in) does nothing.
+        """Invite the contact persons of members that have no main representative.
+
+        The POST parameter `member` limits this to one member. A GET, which can follow a log-in, only redirects.
         """
-        key = parse_pk(Member, request.POST.get("member", ""))
+        member_pk = parse_pk(Member, request.POST.get("member", ""))
         if request.method == "POST":
-            members = unrepresented().filter(pk=key) if key else unrepresented()
+            members = unrepresented()
+            if member_pk:
+                members = members.filter(pk=member_pk)
             count = invite_contacts(members, signed_in(request))
-            said = ngettext("%(count)d invitation is being sent.", "%(count)d invitations are being sent.", count)
-            messages.success(request, said % {"count": count})
-        return redirect("admin:members_member_change", key) if key else redirect("admin:members_member_changelist")
+            message = ngettext("%(count)d invitation is being sent.", "%(count)d invitations are being sent.", count)
+            messages.success(request, message % {"count": count})
+        if member_pk:
+            return redirect("admin:members_member_change", member_pk)
+        return redirect("admin:members_member_changelist")
 
     def revoke_invitation_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         invitation = get_object_or_404(MemberInvitation, pk=pk)
@@ -250,59 +282,74 @@ class MemberAdmin(CertificateSteps):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """The record with its legal next steps. Who was changing what has been merged meanwhile is sent to the one that
-        stays.
+        """Show the member's page with the steps that are possible and the people who have access.
+
+        A POST for a record that was merged in the meantime saves nothing and redirects to the remaining record.
         """
         member = self.get_object(request, unquote(object_id))
-        if request.method == "POST" and member and member.merged_into and super().has_change_permission(request):
-            words = gettext(
+        if member is None:
+            return super().change_view(request, object_id, form_url, extra_context)
+
+        if request.method == "POST" and member.merged_into and super().has_change_permission(request):
+            message = gettext(
                 "Nothing was changed: “%(old)s” has meanwhile been merged into this record. Enter your change here."
             )
-            messages.warning(request, words % {"old": member})
+            messages.warning(request, message % {"old": member})
             return redirect("admin:members_member_change", member.merged_into.pk)
-        is_mistake = member is not None and member.status == Member.Status.MISTAKE
-        if request.method == "POST" and is_mistake and (typed := self.removed_meanwhile(request)):
-            return typed
-        steps = legal_steps(member) if member and self.has_change_permission(request, member) else []
-        invited = with_contact(unrepresented()).filter(pk__in=[member.pk] if member else [])
-        context = {"steps": steps, "with_address": invited, **(extra_context or {})}
-        if member:
-            with_access = everybody_with_access(member)
-            context["with_access"] = with_access
-            context["losses"] = losses_on_removal(member, with_access)
-            context["without_access"] = why_without_access(member)
+        if request.method == "POST" and member.status == Member.Status.MISTAKE:
+            response = self.removed_meanwhile(request)
+            if response:
+                return response
+
+        steps = []
+        if self.has_change_permission(request, member):
+            steps = legal_steps(member)
+        with_access = everybody_with_access(member)
+        context = {
+            "steps": steps,
+            "with_address": with_contact(unrepresented()).filter(pk=member.pk),
+            **(extra_context or {}),
+            "with_access": with_access,
+            "losses": losses_on_removal(member, with_access),
+            "without_access": why_without_access(member),
+        }
         return super().change_view(request, object_id, form_url, context)
 
     def changeform_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:
         scale_logo(request)
         return super().changeform_view(request, *arguments, **options)
 
-    def save_model(self, request: HttpRequest, obj: Member, form: Any, change: bool) -> None:
-        """An invitation to an address that was corrected opens nothing any more."""
+    def save_model(self, request: HttpRequest, obj: Member, form: forms.ModelForm, change: bool) -> None:
+        """Save the member. If the contact's email address changed, revoke the invitations sent to the old one."""
         super().save_model(request, obj, form, change)
         if "contact_email" in form.changed_data:
             for invitation in outdated({obj.pk: form.initial["contact_email"]}):
                 revoke(request, invitation)
 
     def save_related(self, request: HttpRequest, form: Any, formsets: Any, change: bool) -> None:
-        """The roles are saved first, because the earlier contact person may have just been given one."""
+        """Save the roles, then end the previous contact person's access if the contact's email address changed.
+
+        The roles come first, because the previous contact person may have just been given one.
+        """
         super().save_related(request, form, formsets, change)
         for formset in formsets:
-            tell_consequences(request, formset.consequences)
+            show_consequences(request, formset.consequences)
         if "contact_email" in form.changed_data:
-            done = contact_replaced(form.instance, form.initial["contact_email"], form.initial["contact_name"])
-            tell_consequences(request, done)
+            consequences = contact_replaced(form.instance, form.initial["contact_email"], form.initial["contact_name"])
+            show_consequences(request, consequences)
 
     def history_of(self, record: Member) -> list[HistoryEntry]:
+        """Return the entries for the history section of the member's page."""
         return revisions(record)
 
     def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
+        """Show or take the membership step that `kind` names, such as "suspend" or "end"."""
         if kind not in STEPS:
             raise Http404
         return self.step_view(request, pk, STEPS[kind])
 
     def mistake_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """A second press of the button leads to the record, which says that the step has been taken."""
+        """Show or take the step "Entered by mistake". A repeated submit redirects to the member's page."""
         if request.method == "POST":
             self.lock(str(pk))
         if Member.with_mistakes.filter(pk=pk, status=Member.Status.MISTAKE).exists():
@@ -310,50 +357,74 @@ class MemberAdmin(CertificateSteps):
         return self.step_view(request, pk, EnteredByMistake)
 
     def merge_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Asks which record is the same organisation's; the step then makes one of the two."""
+        """Ask which other record is the same organisation, then show or take the merge step.
+
+        The query parameter `other` is the primary key of the record that will be merged into this one.
+        """
         if request.method == "POST":
             self.lock(str(pk))
         member = self.get_editable_or_404(request, pk)
-        key = parse_pk(Member, request.GET.get("other", ""))
-        other = Member.objects.unmerged().exclude(pk=pk).filter(pk=key).first() if key else None
+        other_pk = parse_pk(Member, request.GET.get("other", ""))
+        other = None
+        if other_pk:
+            other = Member.objects.unmerged().exclude(pk=pk).filter(pk=other_pk).first()
         if other is None:
-            typed = request.GET.get("q", "")
-            others = Member.objects.unmerged().exclude(pk=pk).select_related("municipality")
-            found = self.get_search_results(request, others, typed)[0] if typed else merging.similar(others, member)
-            members = found[:20]
-            template = "admin/members/member/merge_search.html"
-            return self.show(request, template, merging.Merge.title, record=member, typed=typed, members=members)
-        is_other_way = merging.obstacles(member, other) and not merging.obstacles(other, member)
-        if is_other_way and request.method != "POST":
+            return self._show_merge_candidates(request, member)
+        only_reverse_is_possible = merging.obstacles(member, other) and not merging.obstacles(other, member)
+        if only_reverse_is_possible and request.method != "POST":
             return redirect(f"{reverse('admin:members_member_merge', args=[other.pk])}?other={pk}")
         return self.step_view(request, pk, merging.Merge)
 
+    def _show_merge_candidates(self, request: HttpRequest, member: Member) -> HttpResponse:
+        """List the members that match the search term or, without a term, those with a similar name."""
+        search_term = request.GET.get("q", "")
+        others = Member.objects.unmerged().exclude(pk=member.pk).select_related("municipality")
+        if search_term:
+            candidates, _may_have_duplicates = self.get_search_results(request, others, search_term)
+        else:
+            candidates = merging.with_similar_name(others, member)
+        return self.show(
+            request,
+            "admin/members/member/merge_search.html",
+            merging.Merge.title,
+            record=member,
+            typed=search_term,
+            members=candidates[:MERGE_CANDIDATES_SHOWN],
+        )
+
     @method_decorator(refused_while_busy)
     def export(self, request: HttpRequest) -> HttpResponseBase:
-        """Exactly the list that the coordinator sees (same search and filters) as a file, or its people. It is recorded
-        who took what.
+        """Let the user download the listed members, or their people, with the list's current search and filters.
+
+        Each download is recorded as a `Transfer`.
         """
         if not self.has_view_permission(request):
             raise PermissionDenied
         try:
-            page = self.get_changelist_instance(request)
+            changelist = self.get_changelist_instance(request)
         except IncorrectLookupParameters:
             return redirect("admin:members_member_changelist")
-        members, chosen = page.get_queryset(request), chosen_filters(page)
+        members = changelist.get_queryset(request)
+        filters = chosen_filters(changelist)
         form = DownloadForm(request.POST if request.method == "POST" else None)
         if form.is_valid():
             with EXPORTS.slot():
-                content, name, rows = form.make(members)
-            what = form.cleaned_data["what"]
-            Transfer.objects.create(person=signed_in(request), what=what, file=name, rows=rows, details=chosen)
-            return FileResponse(BytesIO(content), as_attachment=True, filename=name)
+                content, filename, row_count = form.make(members)
+            Transfer.objects.create(
+                person=signed_in(request),
+                what=form.cleaned_data["what"],
+                file=filename,
+                rows=row_count,
+                details=filters,
+            )
+            return FileResponse(BytesIO(content), as_attachment=True, filename=filename)
         back = f"{reverse('admin:members_member_changelist')}?{request.GET.urlencode()}"
         return self.show(
             request,
             "admin/members/member/download.html",
             _("Download this list"),
             form=form,
-            count=page.result_count,
-            chosen=chosen,
+            count=changelist.result_count,
+            chosen=filters,
             back=back,
         )

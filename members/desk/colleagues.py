@@ -1,6 +1,9 @@
-"""Who works at the desk, on what and until when; whoever leads there lets colleagues in, and ends their right."""
+"""The desk page that lists the staff, their work areas and their last days.
 
-from typing import Any
+A lead (see `is_lead`) can invite colleagues there and end their desk access.
+"""
+
+from datetime import date
 
 from allauth.account.models import EmailAddress
 from django import forms
@@ -17,6 +20,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_address
 from cluster_portal.desk.permissions import DeskArea, is_lead, staff
+from cluster_portal.desk.site import CoordinatorSite
 from members import emails
 from members.models import Representative, User
 from members.people.addresses import people_with
@@ -24,7 +28,10 @@ from members.permissions import signed_in
 
 
 class DeskColleagueForm(Prompts, forms.Form):
-    """Lets somebody work at the desk, or changes on what and until when. The caller locks the table of roles."""
+    """A form that gives a person desk access, or changes their work areas and last day.
+
+    The caller must lock the table of roles.
+    """
 
     prompts = {
         "email": gettext_lazy("Enter an email address, for example, vardas@example.org."),
@@ -52,18 +59,18 @@ class DeskColleagueForm(Prompts, forms.Form):
     def __init__(self, by: User, data: QueryDict | None = None) -> None:
         super().__init__(data)
         self.by = by
-        self.person: User | None = None  # None: has no account yet
+        self.person: User | None = None  # Stays None if the email address has no account yet.
 
     def clean_email(self) -> str:
         address = clean_address(self.cleaned_data["email"]).lower()
         self.person = people_with(address).select_for_update().first()
         if self.person and not self.person.is_active:
             raise ValidationError(_("The account with this address is closed: open it first, on the person’s page."))
-        if self.person and not may_end(self.by, self.person):
+        if self.person and not may_change_access(self.by, self.person):
             raise ValidationError(_("Nobody changes their own right here, or that of an administrator of the portal."))
         return address
 
-    def clean_last_day(self) -> Any:
+    def clean_last_day(self) -> date | None:
         day = self.cleaned_data["last_day"]
         if day and day < localdate():
             raise ValidationError(str(self.prompts["last_day"]))
@@ -77,9 +84,14 @@ class DeskColleagueForm(Prompts, forms.Form):
         return day
 
     def save(self) -> User:
-        """Whoever has no account gets one, which a code that comes to this address alone opens."""
+        """Give the person desk access and email them about it.
+
+        If the email address has no account, one is created without a password. It can only be opened with a code sent
+        to that email address.
+        """
         person = self.person or User.objects.create_user(self.cleaned_data["email"], language=get_language())
-        person.is_staff, person.desk_areas = True, self.cleaned_data["areas"]
+        person.is_staff = True
+        person.desk_areas = self.cleaned_data["areas"]
         person.desk_until = self.cleaned_data["last_day"]
         person.save(update_fields=["is_staff", "desk_areas", "desk_until"])
         if not self.person:
@@ -88,27 +100,31 @@ class DeskColleagueForm(Prompts, forms.Form):
         return person
 
 
-def may_end(by: User, person: User) -> bool:
-    """Whether this person's right is one that `by`, who leads at the desk, may change or end."""
+def may_change_access(by: User, person: User) -> bool:
+    """Return whether the lead `by` may change or end the person's desk access."""
     return not person.is_superuser and person != by
 
 
-def urls(site: Any) -> list[URLPattern]:
+def urls(site: CoordinatorSite) -> list[URLPattern]:
+    """Return the URL pattern of the desk's "Colleagues" page."""
+
     def page(request: HttpRequest) -> HttpResponse:
-        """All who work at the desk; the buttons of who leads there let somebody in, and end it at once."""
+        """List the staff, and let a lead invite a colleague or end a colleague's desk access."""
         by = signed_in(request)
         form = DeskColleagueForm(by)
         if request.method == "POST":
             if not is_lead(by):
                 raise PermissionDenied
-            lock_table(Representative)  # before any account, as whoever changes rights does
+            # All code that changes permissions locks the table of roles before any account, to avoid deadlocks.
+            lock_table(Representative)
             if "end" in request.POST:
-                return end(request, by)
+                return end_desk_access(request, by)
             form = DeskColleagueForm(by, request.POST)
             if form.is_valid():
-                messages.success(request, _("Invited to the desk: %(person)s.") % {"person": form.save()})
+                person = form.save()
+                messages.success(request, _("Invited to the desk: %(person)s.") % {"person": person})
                 return redirect("admin:colleagues")
-        people = [(person, is_lead(by) and may_end(by, person)) for person in staff()]
+        people = [(person, is_lead(by) and may_change_access(by, person)) for person in staff()]
         return site.show(
             request,
             "admin/members/colleagues.html",
@@ -121,11 +137,13 @@ def urls(site: Any) -> list[URLPattern]:
     return [path("colleagues/", site.admin_view(page), name="colleagues")]
 
 
-def end(request: HttpRequest, by: User) -> HttpResponse:
-    """End the right of the person whose button was pressed."""
-    key = request.POST["end"]
-    person = User.objects.select_for_update().filter(pk=key, is_staff=True).first() if key.isdecimal() else None
-    if person is None or not may_end(by, person):
+def end_desk_access(request: HttpRequest, by: User) -> HttpResponse:
+    """End the desk access of the person whose primary key is in the POST parameter `end`."""
+    pk = request.POST["end"]
+    if not pk.isdecimal():
+        raise Http404
+    person = User.objects.select_for_update().filter(pk=pk, is_staff=True).first()
+    if person is None or not may_change_access(by, person):
         raise Http404
     person.is_staff = False
     person.save(update_fields=["is_staff"])

@@ -1,6 +1,6 @@
-"""Organisations that may be one and the same: shown to the coordinator before one of them is admitted a second time."""
+"""Finding records that may be the same organisation, so that staff do not admit it twice."""
 
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from django.contrib.postgres.search import TrigramSimilarity
 from django.db.models import Q, QuerySet
@@ -10,10 +10,11 @@ from cluster_portal.country.lt.search import domain
 from members.models import Organisation
 
 Record = TypeVar("Record", bound=Organisation)
-ALIKE = 0.6  # the share of common letter triples from which on names are alike
-MOST = 50
-# Providers of email and pages of many: an address there does not tell whose it is.
-OF_MANY = frozenset(
+SIMILAR_NAME_THRESHOLD = 0.6  # The trigram similarity at which two names count as similar.
+MAX_RESULTS = 50
+FIELDS_WITH_DOMAIN = ("website", "contact_email", "email")
+# Email providers and sites that many organisations use. Sharing one of these domains means nothing.
+SHARED_DOMAINS = frozenset(
     (
         "gmail.com",
         "googlemail.com",
@@ -54,55 +55,75 @@ OF_MANY = frozenset(
 def resembling(
     records: QuerySet[Record], organisation: Organisation, besides: Q | None = None
 ) -> list[tuple[Record, list[str]]]:
-    """Those of the `records` (members or applications) that may be of the same organisation, each with what they have
-    in common or what differs, in words; the most alike first. `besides` finds others, which may have nothing in common.
+    """Return the records (members or applications) that may be the same organisation, best match first.
+
+    Each record comes with a list of translated reasons, such as "the same VAT code". Records that match the condition
+    `besides` are returned even if there is no such reason.
     """
-    others = set(records.filter(besides).values_list("pk", flat=True)) if besides else set()
-    likeness: Any = TrigramSimilarity("key_name", organisation.key_name)
-    found = [
-        (record, reasons(organisation, record))
-        for record in records.annotate(likeness=likeness).order_by("-likeness", "-pk")
-    ]
-    alike = [(record, words) for record, words in found if words or record.pk in others]
-    return sorted(alike, key=lambda pair: (pair[0].company_code != organisation.company_code, -len(pair[1])))[:MOST]
+    always_included = set()
+    if besides:
+        always_included = set(records.filter(besides).values_list("pk", flat=True))
+    likeness = TrigramSimilarity("key_name", organisation.key_name)
+    matches: list[tuple[Record, list[str]]] = []
+    for record in records.annotate(likeness=likeness).order_by("-likeness", "-pk"):
+        reasons = similarities(organisation, record)
+        if reasons or record.pk in always_included:
+            matches.append((record, reasons))
 
+    def rank(match: tuple[Record, list[str]]) -> tuple[bool, int]:
+        """Sort records with the same company code first, then those with the most reasons."""
+        record, reasons = match
+        return record.company_code != organisation.company_code, -len(reasons)
 
-ADDRESSES = ("website", "contact_email", "email")
+    return sorted(matches, key=rank)[:MAX_RESULTS]
 
 
 def domains_of(organisation: Organisation) -> set[str]:
-    """The domains of its addresses that are its own."""
-    return {domain(getattr(organisation, name, "")) for name in ADDRESSES} - OF_MANY - {""}
+    """Return the domains of the organisation's website and email addresses, except widely shared ones."""
+    domains = {domain(getattr(organisation, name, "")) for name in FIELDS_WITH_DOMAIN}
+    return domains - SHARED_DOMAINS - {""}
 
 
 def near_codes(code: str) -> set[str]:
-    """All codes that a slip makes of this one: another digit, or two neighbours that have changed places."""
-    changed = {code[:place] + digit + code[place + 1 :] for place in range(len(code)) for digit in "0123456789"}
-    swapped = {code[:place] + code[place + 1] + code[place] + code[place + 2 :] for place in range(len(code) - 1)}
-    return (changed | swapped) - {code}
+    """Return all codes that differ from this one by one typo: a wrong digit, or two adjacent digits swapped."""
+    codes = set()
+    for index in range(len(code)):
+        for digit in "0123456789":
+            codes.add(code[:index] + digit + code[index + 1 :])
+    for index in range(len(code) - 1):
+        codes.add(code[:index] + code[index + 1] + code[index] + code[index + 2 :])
+    return codes - {code}
 
 
-def reasons(one: Organisation, other: Organisation) -> list[str]:
-    """What the two have in common, or what differs, in words."""
-    found = []
+def similarities(one: Organisation, other: Organisation) -> list[str]:
+    """Return translated phrases that say how the two organisations resemble each other.
+
+    Names that are similar but not equal are only noticed if `other` is annotated with `likeness`.
+    """
+    reasons = []
     if one.company_code and one.company_code == other.company_code:
-        found.append(_("the same company code"))
+        reasons.append(_("the same company code"))
     elif other.company_code in near_codes(one.company_code):
-        differing = sum(a != b for a, b in zip(one.company_code, other.company_code, strict=True))
-        words = _("two digits of the company code have changed places: %(one)s / %(other)s")
-        if differing == 1:
-            words = _("the company code differs in one digit: %(one)s / %(other)s")
-        found.append(words % {"one": one.company_code, "other": other.company_code})
-    if one.vat_code and one.vat_code == other.vat_code:
-        found.append(_("the same VAT code"))
-    if one.key_name.strip() and set(one.key_name.split()) == set(other.key_name.split()):
-        found.append(_("the same name"))
-    elif getattr(other, "likeness", 0) >= ALIKE:
-        found.append(_("a similar name"))
-    if shared := domains_of(one) & domains_of(other):
-        site = domain(one.website)
-        if site in shared and site == domain(other.website):
-            found.append(_("the same website: %(domain)s") % {"domain": site})
+        differing_digits = sum(a != b for a, b in zip(one.company_code, other.company_code, strict=True))
+        if differing_digits == 1:
+            message = _("the company code differs in one digit: %(one)s / %(other)s")
         else:
-            found.append(_("the same domain in an address: %(domain)s") % {"domain": min(shared)})
-    return found
+            message = _("two digits of the company code have changed places: %(one)s / %(other)s")
+        reasons.append(message % {"one": one.company_code, "other": other.company_code})
+
+    if one.vat_code and one.vat_code == other.vat_code:
+        reasons.append(_("the same VAT code"))
+
+    if one.key_name.strip() and set(one.key_name.split()) == set(other.key_name.split()):
+        reasons.append(_("the same name"))
+    elif getattr(other, "likeness", 0) >= SIMILAR_NAME_THRESHOLD:
+        reasons.append(_("a similar name"))
+
+    common_domains = domains_of(one) & domains_of(other)
+    if common_domains:
+        website_domain = domain(one.website)
+        if website_domain in common_domains and website_domain == domain(other.website):
+            reasons.append(_("the same website: %(domain)s") % {"domain": website_domain})
+        else:
+            reasons.append(_("the same domain in an address: %(domain)s") % {"domain": min(common_domains)})
+    return reasons

@@ -1,8 +1,9 @@
-"""Entering a member that was admitted elsewhere: by a general meeting, or before there was a portal."""
+"""Entering a member that was admitted outside the portal, by a general meeting or before the portal existed."""
 
-from typing import Any, cast
+from typing import cast
 
 from django import forms
+from django.http import QueryDict
 from django.utils.html import format_html, format_html_join
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -17,8 +18,9 @@ from members.people.contact_persons import invite_contacts
 
 
 class EntryForm(Prompts, forms.ModelForm):
-    """The least that a member's record needs, and the decision that admitted it. The caller locks the table
-    of members.
+    """A form for the essential fields of a new member and the decision that admitted it.
+
+    The caller must lock the member table.
     """
 
     class Meta:
@@ -48,30 +50,39 @@ class EntryForm(Prompts, forms.ModelForm):
 
     field_order = ("name", "kind", "company_code", "municipality", "decision", "decided_on", "joined_on")
 
-    def is_another(self) -> bool:
-        """Whether the organisation of a valid form is none that is there already. Asks once, and believes
-        the answer.
+    def check_for_duplicates(self) -> bool:
+        """Return True if the valid form may be saved, or add an error that lists similar members.
+
+        The error contains a hidden input for each similar member. Submitting the form again thus confirms that the new
+        organisation is none of them.
         """
         organisation: Member = self.instance
         organisation.key_name = " ".join(key_words([organisation.name])[organisation.name])
-        alike, sent = resembling(Member.objects.unmerged(), organisation), cast(Any, self.data)
-        if {str(member.pk) for member, _reasons in alike} <= {*sent.getlist("alike")}:
+        matches = resembling(Member.objects.unmerged(), organisation)
+        already_shown = cast(QueryDict, self.data).getlist("alike")
+        if all(str(member.pk) in already_shown for member, _reasons in matches):
             return True
-        found = format_html_join(
+        rows = [
+            {"pk": member.pk, "name": member, "status": member.get_status_display(), "reasons": ", ".join(reasons)}
+            for member, reasons in matches
+        ]
+        links = format_html_join(
             "",
-            '<br><a href="../{}/change/">{}</a> ({}): {}<input type="hidden" name="alike" value="{}">',
-            ((one.pk, one, one.get_status_display(), ", ".join(reasons), one.pk) for one, reasons in alike),
+            '<br><a href="../{pk}/change/">{name}</a> ({status}): {reasons}'
+            '<input type="hidden" name="alike" value="{pk}">',
+            rows,
         )
-        asked = gettext("Is it one of these? If it is another organisation, save again.")
-        self.add_error(None, format_html("{}{}", asked, found))
+        question = gettext("Is it one of these? If it is another organisation, save again.")
+        self.add_error(None, format_html("{}{}", question, links))
         return False
 
     def enter(self, by: User) -> Member:
-        """Make it a member, with its decision on record, and invite its contact person."""
+        """Create the member, record the decision that admitted it, and invite its contact person."""
         member: Member = self.save(commit=False)
         decided_on = self.cleaned_data["decided_on"]
         member.joined_on = member.joined_on or decided_on
-        member.number, member.slug = number_after_the_last(Member), Member.free_slug(member.name)
+        member.number = number_after_the_last(Member)
+        member.slug = Member.free_slug(member.name)
         member.save()
         MembershipStep.objects.create(
             member=member, kind=MembershipStep.Kind.ADMIT, day=decided_on, reason=self.cleaned_data["decision"], by=by

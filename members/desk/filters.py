@@ -1,8 +1,8 @@
-"""Filters of the desk's lists of members and people."""
+"""Filters for the desk's lists of members and people."""
 
 from collections.abc import Callable
 from datetime import date, timedelta
-from typing import Any
+from typing import TYPE_CHECKING, Any, cast
 
 from django.contrib import admin
 from django.db.models import Exists, OuterRef, QuerySet
@@ -14,40 +14,50 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.desk.filters import TextFilter
 from members.directory.query import TITLES
 from members.models import Member, Representative, Tag
-from members.models.member import LACKS
+from members.models.member import LACKS, MemberQuerySet
 from members.people.contact_persons import unrepresented
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
 
 
 class AreaFilter(admin.RelatedFieldListFilter):
-    """Django's, which calls its last choice “–”."""
+    """A filter by area of activity that labels its empty choice, where Django would show "–"."""
 
-    nothing: Any = _("no area")
+    empty_label = _("no area")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.empty_value_display = escape(self.nothing)
+        self.empty_value_display = escape(self.empty_label)
 
 
 class MunicipalityFilter(AreaFilter):
-    nothing = _("no municipality")
+    empty_label = _("no municipality")
 
 
 class LackingFilter(admin.SimpleListFilter):
-    """What a member may lack; whoever is invited to be the main representative is not missed."""
+    """A filter for members that lack something, such as a logo or a main representative.
 
-    title, parameter_name = _("lacks"), "lacks"
+    A member whose contact person has an open invitation does not count as lacking a main representative.
+    """
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
+    title = _("lacks")
+    parameter_name = "lacks"
+
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
         return list(LACKS.items())
 
-    def queryset(self, request: HttpRequest, queryset: Any) -> Any:
-        if self.value() == "owner":
+    def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        value = self.value()
+        if value == "owner":
             return queryset.filter(pk__in=unrepresented().values("pk"))
-        return queryset.lacking(self.value()) if self.value() in LACKS else queryset
+        if value in LACKS:
+            return cast(MemberQuerySet, queryset).lacking(value)
+        return queryset
 
 
 class TagFilter(TextFilter):
-    """By a tag, by any of its names; as in the directory, a word that is no tag's name finds nobody."""
+    """A filter by any name of a tag. As in the directory, a text that names no tag matches nothing."""
 
     def __init__(self, *args: Any) -> None:
         self.title = TITLES[self.parameter_name]
@@ -55,7 +65,9 @@ class TagFilter(TextFilter):
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
         names = [tag.name_lt for tag in Tag.meant_by([text]).values()]
-        return records.filter(**{f"{self.parameter_name}__overlap": names}) if names else records.none()
+        if not names:
+            return records.none()
+        return records.filter(**{f"{self.parameter_name}__overlap": names})
 
 
 class OffersFilter(TagFilter):
@@ -67,45 +79,51 @@ class SeeksFilter(TagFilter):
 
 
 class MemberOnFilter(TextFilter):
-    """Who was a member on a day."""
+    """A filter for the organisations that were members on a given date."""
 
-    title, parameter_name, input_type = _("was a member on"), "on", "date"
+    title = _("was a member on")
+    parameter_name = "on"
+    input_type = "date"
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
         try:
-            there = Member.objects.on(date.fromisoformat(text))
+            members = Member.objects.on(date.fromisoformat(text))
         except ValueError:
             return records.none()
-        return records.filter(pk__in=there.order_by().values("pk"))
+        return records.filter(pk__in=members.order_by().values("pk"))
 
 
 class YearFilter(TextFilter):
-    """By what happened in a year; `found` is given its first and last day."""
+    """A base for filters by year. Subclasses set `members_between`, which receives the year's first and last day."""
 
-    found: Callable[[date, date], QuerySet]
+    members_between: Callable[[date, date], QuerySet]
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
         try:
             first = date.fromisoformat(f"{text}-01-01")
         except ValueError:
             return records.none()
-        return records.filter(pk__in=self.found(first, first.replace(month=12, day=31)).order_by().values("pk"))
+        members = self.members_between(first, first.replace(month=12, day=31))
+        return records.filter(pk__in=members.order_by().values("pk"))
 
 
 class JoinedFilter(YearFilter):
-    title, parameter_name = _("year of joining"), "joined_on__year"
-    found = Member.objects.joined
+    title = _("year of joining")
+    parameter_name = "joined_on__year"
+    members_between = Member.objects.joined
 
 
 class LeftFilter(YearFilter):
-    title, parameter_name = _("year of leaving"), "steps__day__year"
-    found = Member.objects.left
+    title = _("year of leaving")
+    parameter_name = "steps__day__year"
+    members_between = Member.objects.left
 
 
 class MemberFilter(TextFilter):
-    """People who act for a member with these words in its name."""
+    """A filter for people who represent a member whose name contains the typed text."""
 
-    title, parameter_name = _("member"), "member"
+    title = _("member")
+    parameter_name = "member"
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
         members = Member.objects.named(text)
@@ -113,32 +131,38 @@ class MemberFilter(TextFilter):
 
 
 class RoleFilter(admin.SimpleListFilter):
-    """People by what they do for a member."""
+    """A filter for people by their role as a representative."""
 
-    title, parameter_name = _("role"), "role"
+    title = _("role")
+    parameter_name = "role"
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
         return [*Representative.Role.choices, ("none", _("no role"))]
 
-    def queryset(self, request: HttpRequest, queryset: Any) -> Any:
+    def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        role = self.value()
+        if not role:
+            return queryset
         roles = Representative.objects.filter(user=OuterRef("pk"))
-        if self.value() == "none":
+        if role == "none":
             return queryset.filter(~Exists(roles))
-        return queryset.filter(Exists(roles.filter(role=self.value()))) if self.value() else queryset
+        return queryset.filter(Exists(roles.filter(role=role)))
 
 
 class LastLogInFilter(admin.SimpleListFilter):
-    """People by how long ago they logged in."""
+    """A filter for people by how long ago they last logged in."""
 
-    title, parameter_name = _("last log-in"), "last_log_in"
+    title = _("last log-in")
+    parameter_name = "last_log_in"
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
         return [("month", _("in the last 30 days")), ("year", _("more than a year ago")), ("never", _("never"))]
 
-    def queryset(self, request: HttpRequest, queryset: Any) -> Any:
-        conditions: dict[Any, dict[str, Any]] = {
-            "month": {"last_login__gte": timezone.now() - timedelta(days=30)},
-            "year": {"last_login__lt": timezone.now() - timedelta(days=365)},
-            "never": {"last_login": None},
-        }
-        return queryset.filter(**conditions.get(self.value(), {}))
+    def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        if self.value() == "month":
+            return queryset.filter(last_login__gte=timezone.now() - timedelta(days=30))
+        if self.value() == "year":
+            return queryset.filter(last_login__lt=timezone.now() - timedelta(days=365))
+        if self.value() == "never":
+            return queryset.filter(last_login=None)
+        return queryset

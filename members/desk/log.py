@@ -1,10 +1,13 @@
-"""What the log tells of members and people."""
+"""The entries about members and people in the desk's log.
+
+Each `Trail` names a table and a function that describes one of its rows. That function also receives the row's previous
+revision, and returns a sentence and a list of changed fields.
+"""
 
 from collections.abc import Callable
-from operator import methodcaller
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from django.db.models import Q
+from django.db.models import Model, Q
 from django.utils.text import capfirst
 from django.utils.translation import gettext_lazy as _
 
@@ -31,107 +34,175 @@ from members.models import (
     YearlyConfirmation,
 )
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
 
-def said(sentence: Any, **details: Callable[[Any], Any]) -> Callable[[Any, Any], Words]:
-    """The words about a row: the sentence, with the `details` that it names."""
-    return lambda row, before: (sentence % {name: tell(row) for name, tell in details.items()}, [])
+Describer = Callable[[Any, Any], Words]
 
 
-def done(
-    verb: str, table: Any, about: dict[Any, str], words: Callable[[Any, Any], Words], only: Q | None = None
+def with_message(message: "StrOrPromise", **placeholders: Callable[[Any], object]) -> Describer:
+    """Return a function that describes a row by filling in the message.
+
+    Each keyword argument is a function that computes the placeholder of that name from the row.
+    """
+
+    def describe(row: Model, before: Model | None) -> Words:
+        values = {name: get_value(row) for name, get_value in placeholders.items()}
+        return message % values, []
+
+    return describe
+
+
+def action_trail(
+    action: str, table: type[Model], about: dict[type[Model], str], describe: Describer, only: Q | None = None
 ) -> Trail:
-    """What people did with the rows of a table, which have it in `<verb>_at` and `<verb>_by`."""
-    return Trail(table, about, words, f"{verb}_at", f"{verb}_by", ~Q(**{f"{verb}_at": None}) & (only or Q()))
+    """Return the log trail for an action that a table records in the columns `<action>_at` and `<action>_by`.
+
+    Rows whose `<action>_at` is empty are left out, as are those that do not match `only`.
+    """
+    has_happened = ~Q(**{f"{action}_at": None})
+    return Trail(table, about, describe, at=f"{action}_at", by=f"{action}_by", only=has_happened & (only or Q()))
 
 
-def area_words(row: Any, before: None) -> Words:
-    is_new = row.pgh_label == "insert"
-    words = _("Area of activity added: %(area)s") if is_new else _("Area of activity removed: %(area)s")
-    return words % {"area": row.area}, []
-
-
-def role_words(row: Any, before: Any) -> Words:
-    """A role is given, changed or taken away; the person is called as now, for no history keeps names."""
-    who = {"person": row.user, "role": row.get_role_display()}
-    if row.pgh_label == "delete":
-        return _("No longer represented by %(person)s (%(role)s)") % who, []
+def describe_area_change(row: MemberAreaEvent, before: None) -> Words:
+    """Return the log text for an area of activity that was added to a member or removed from it."""
     if row.pgh_label == "insert":
-        return _("Represented by %(person)s (%(role)s)") % who, []
-    return str(row.user), edited(row, before)[1]
+        message = _("Area of activity added: %(area)s")
+    else:
+        message = _("Area of activity removed: %(area)s")
+    return message % {"area": row.area}, []
 
 
-def log_in_words(log_in: LogIn, before: None) -> Words:
+def describe_role_change(row: RepresentativeEvent, before: RepresentativeEvent | None) -> Words:
+    """Return the log text for a role that was given, changed or removed.
+
+    The text uses the person's current name, because history tables do not store people's names.
+    """
+    values = {"person": row.user, "role": row.get_role_display()}
+    if row.pgh_label == "delete":
+        return _("No longer represented by %(person)s (%(role)s)") % values, []
+    if row.pgh_label == "insert":
+        return _("Represented by %(person)s (%(role)s)") % values, []
+    _sentence, changes = edited(row, before)
+    return str(row.user), changes
+
+
+def describe_log_in(log_in: LogIn, before: None) -> Words:
+    """Return the log text for a log-in: how the person authenticated, or why they were refused."""
     if log_in.refusal:
         return _("Log-in refused: %(why)s") % {"why": log_in.get_refusal_display()}, []
-    means = [log_in.get_means_display(), log_in.second_factor and log_in.get_second_factor_display()]
-    return _("Logged in (%(means)s)") % {"means": ", ".join(filter(None, map(str, means)))}, []
+    means = [log_in.get_means_display()]
+    if log_in.second_factor:
+        means.append(log_in.get_second_factor_display())
+    return _("Logged in (%(means)s)") % {"means": _join_non_empty(", ", *means)}, []
 
 
-def listed(mark: str, *details: Callable[[Any], Any]) -> Callable[[Any, Any], Words]:
-    """The words about a row: the `details` of it, as far as there is something, with the mark between."""
-    return lambda row, before: (mark.join(filter(None, (str(tell(row)) for tell in details))), [])
+def describe_membership_step(step: MembershipStep, before: None) -> Words:
+    """Return the log text for a membership step, with its reason if it has one."""
+    return _join_non_empty(": ", str(step), step.reason), []
 
 
-def trails_of(invitations: type[Invitation], requests: type[AccessRequest], organisation: type[Any]) -> list[Trail]:
-    """What is done with invitations and requests for access to a kind of organisation; the roles that they give have
-    other trails.
+def describe_decided_change(change: RecordChange, before: None) -> Words:
+    """Return the log text for the coordinator's decision on a requested change, with the reply if there is one."""
+    return _join_non_empty(" – ", f"{change}: {change.get_outcome_display()}", change.answer), []
+
+
+def describe_transfer(transfer: Transfer, before: None) -> Words:
+    """Return the log text for an import or download: its kind, its number of rows and its details."""
+    summary = f"{capfirst(transfer.get_what_display())}, {transfer.rows}"
+    return _join_non_empty(": ", summary, transfer.details), []
+
+
+def _join_non_empty(separator: str, *parts: str) -> str:
+    return separator.join(part for part in parts if part)
+
+
+def trails_of(invitations: type[Invitation], requests: type[AccessRequest], organisation: type[Model]) -> list[Trail]:
+    """Return the log trails for the invitations and access requests of one model, such as `Member`.
+
+    The roles that result from them are logged by other trails.
     """
-    about, role = {organisation: "organisation"}, methodcaller("get_role_display")
+    about = {organisation: "organisation"}
 
-    def invited(verb: str, sentence: Any) -> Trail:
-        return done(verb, invitations, about, said(sentence, who=str, role=role))
+    def invitation_text(message: "StrOrPromise") -> Describer:
+        """Return a function that fills in the message with an invitation's recipient and role."""
+        return with_message(message, who=str, role=lambda invitation: invitation.get_role_display())
 
-    def asked(sentence: Any) -> Callable[[Any, Any], Words]:
-        return said(sentence, who=lambda request: request.person, role=role)
+    def request_text(message: "StrOrPromise") -> Describer:
+        """Return a function that fills in the message with an access request's person and role."""
+        return with_message(
+            message, who=lambda request: request.person, role=lambda request: request.get_role_display()
+        )
 
     return [
-        invited("invited", _("Invited: %(who)s (%(role)s)")),
-        invited("accepted", _("Invitation accepted: %(who)s (%(role)s)")),
-        invited("revoked", _("Invitation revoked: %(who)s (%(role)s)")),
-        Trail(requests, about, asked(_("Access asked for by %(who)s")), "asked_at", "person"),
-        done("answered", requests, about, asked(_("Access given to %(who)s (%(role)s)")), ~Q(role="")),
-        done("answered", requests, about, asked(_("Access declined to %(who)s")), Q(role="")),
+        action_trail("invited", invitations, about, invitation_text(_("Invited: %(who)s (%(role)s)"))),
+        action_trail("accepted", invitations, about, invitation_text(_("Invitation accepted: %(who)s (%(role)s)"))),
+        action_trail("revoked", invitations, about, invitation_text(_("Invitation revoked: %(who)s (%(role)s)"))),
+        Trail(requests, about, request_text(_("Access asked for by %(who)s")), at="asked_at", by="person"),
+        action_trail(
+            "answered", requests, about, request_text(_("Access given to %(who)s (%(role)s)")), only=~Q(role="")
+        ),
+        action_trail("answered", requests, about, request_text(_("Access declined to %(who)s")), only=Q(role="")),
     ]
 
 
-OF_MEMBER: dict[Any, str] = {Member: "member"}
+ABOUT_MEMBER: dict[type[Model], str] = {Member: "member"}
 TRAILS = [
     history_of(Member),
-    Trail(MemberAreaEvent, {Member: "member", Area: "area"}, area_words),
-    Trail(MembershipStep, OF_MEMBER, listed(": ", str, lambda step: step.reason), "made_at", "by"),
-    done("asked", RecordChange, OF_MEMBER, said(_("Its representatives ask to change: %(fields)s"), fields=str)),
-    done(
-        "decided",
-        RecordChange,
-        OF_MEMBER,
-        listed(" – ", lambda change: f"{change}: {change.get_outcome_display()}", lambda change: change.answer),
+    Trail(MemberAreaEvent, {Member: "member", Area: "area"}, describe_area_change),
+    Trail(MembershipStep, ABOUT_MEMBER, describe_membership_step, at="made_at", by="by"),
+    action_trail(
+        action="asked",
+        table=RecordChange,
+        about=ABOUT_MEMBER,
+        describe=with_message(_("Its representatives ask to change: %(fields)s"), fields=str),
     ),
-    done("asked", Departure, OF_MEMBER, said(_("Announced that it leaves: %(about)s"), about=str)),
-    done(
-        "confirmed",
-        Departure,
-        OF_MEMBER,
-        said(
+    action_trail(action="decided", table=RecordChange, about=ABOUT_MEMBER, describe=describe_decided_change),
+    action_trail(
+        action="asked",
+        table=Departure,
+        about=ABOUT_MEMBER,
+        describe=with_message(_("Announced that it leaves: %(about)s"), about=str),
+    ),
+    action_trail(
+        action="confirmed",
+        table=Departure,
+        about=ABOUT_MEMBER,
+        describe=with_message(
             _("Confirmed that it leaves from %(day)s: %(reason)s"),
-            day=lambda notice: short_date(notice.confirmed_day),
-            reason=lambda notice: notice.confirmed_reason,
+            day=lambda departure: short_date(departure.confirmed_day),
+            reason=lambda departure: departure.confirmed_reason,
         ),
     ),
-    done("decided", Departure, OF_MEMBER, said(_("It stays: the notice was withdrawn.")), Q(outcome="taken-back")),
-    done("confirmed", YearlyConfirmation, OF_MEMBER, said(_("The data were confirmed for the year."))),
-    Trail(RepresentativeEvent, {Member: "member", User: "user"}, role_words),
-    done("issued", Certificate, OF_MEMBER, said(_("Certificate no. %(number)s is issued."), number=str)),
-    done("revoked", Certificate, OF_MEMBER, said(_("Certificate no. %(number)s is revoked."), number=str)),
-    Trail(
-        Transfer,
-        {Transfer: "pk"},
-        listed(": ", lambda file: f"{capfirst(file.get_what_display())}, {file.rows}", lambda file: file.details),
-        "at",
-        "person",
-        has_page=False,
+    action_trail(
+        action="decided",
+        table=Departure,
+        about=ABOUT_MEMBER,
+        describe=with_message(_("It stays: the notice was withdrawn.")),
+        only=Q(outcome="taken-back"),
     ),
+    action_trail(
+        action="confirmed",
+        table=YearlyConfirmation,
+        about=ABOUT_MEMBER,
+        describe=with_message(_("The data were confirmed for the year.")),
+    ),
+    Trail(RepresentativeEvent, {Member: "member", User: "user"}, describe_role_change),
+    action_trail(
+        action="issued",
+        table=Certificate,
+        about=ABOUT_MEMBER,
+        describe=with_message(_("Certificate no. %(number)s is issued."), number=str),
+    ),
+    action_trail(
+        action="revoked",
+        table=Certificate,
+        about=ABOUT_MEMBER,
+        describe=with_message(_("Certificate no. %(number)s is revoked."), number=str),
+    ),
+    Trail(Transfer, {Transfer: "pk"}, describe_transfer, at="at", by="person", has_page=False),
     history_of(User),
-    Trail(LogIn, {User: "user"}, log_in_words, "at", "user", Q(user__desk_areas__len__gt=0)),
+    Trail(LogIn, {User: "user"}, describe_log_in, at="at", by="user", only=Q(user__desk_areas__len__gt=0)),
     history_of(Area),
     history_of(Tag, only=~Q(pgh_label=KNOWN)),
     *trails_of(MemberInvitation, MemberAccessRequest, Member),

@@ -1,6 +1,6 @@
-"""Writing to the members at the desk: a subject and a text, a look at it, then sending."""
+"""The desk's pages for writing, previewing and sending an email to members."""
 
-from typing import Any, ClassVar
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from django import forms
 from django.contrib import admin, messages
@@ -26,17 +26,21 @@ from members.mailings import MailingRefused, letters_to, obstacle, reach, seen, 
 from members.models import Mailing, Member, Representative
 from members.permissions import signed_in
 
-PLAIN = EmailKind("", "", ())  # the typed text names no placeholders
-NAMED = 20  # members whose names are shown
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+# The typed text is validated against this kind of email, which allows no placeholders.
+WITHOUT_PLACEHOLDERS = EmailKind("", "", ())
+MEMBERS_SHOWN = 20
 
 
-def shown(members: models.QuerySet[Member]) -> dict[str, Any]:
-    """What a page shows of the members to whom an email goes."""
-    return {"members": members[:NAMED], "member_count": members.count()}
+def members_context(members: models.QuerySet[Member]) -> dict[str, Any]:
+    """Return the template context that names the first members an email goes to, and counts all of them."""
+    return {"members": members[:MEMBERS_SHOWN], "member_count": members.count()}
 
 
 class MailingForm(EditForm):
-    """A subject and a text; all else is rare. Whom it reaches is seen on the next page."""
+    """The form for an email to members. It needs a subject and a text in at least one language."""
 
     roles = forms.MultipleChoiceField(
         label=_("To everybody with a role"),
@@ -63,26 +67,30 @@ class MailingForm(EditForm):
 
     def clean(self) -> dict[str, Any]:
         super().clean()
-        typed = self.cleaned_data
+        cleaned = self.cleaned_data
         for language in ("lt", "en"):
-            subject, text = typed.get(f"subject_{language}", ""), typed.get(f"text_{language}", "")
+            subject = cleaned.get(f"subject_{language}", "")
+            text = cleaned.get(f"text_{language}", "")
             if bool(subject) != bool(text):
-                lacking = "text" if subject else "subject"
-                self.add_error(f"{lacking}_{language}", _("The email needs both a subject and a text."))
-            for fault in faults(PLAIN, subject, text):
+                missing = "text" if subject else "subject"
+                self.add_error(f"{missing}_{language}", _("The email needs both a subject and a text."))
+            for fault in faults(WITHOUT_PLACEHOLDERS, subject, text):
                 self.add_error(f"text_{language}", fault)
-        if not typed.get("text_lt") and not typed.get("text_en") and not self.errors:
+        if not cleaned.get("text_lt") and not cleaned.get("text_en") and not self.errors:
             self.add_error("text_lt", _("Write the text in at least one language."))
-        return typed
+        return cleaned
 
 
 @admin.register(Mailing)
 class MailingAdmin(DeskAdmin):
-    """Drafts are edited, and removed; what was sent stays as it was."""
+    """The admin for emails to members. Drafts can be edited and deleted, but sent emails cannot."""
 
-    section, area = "mail", DeskArea.MEMBERS
+    section = "mail"
+    area = DeskArea.MEMBERS
     form = MailingForm
-    list_title, add_title, change_title = _("Emails to members"), _("New email to members"), _("Email to members")
+    list_title = _("Emails to members")
+    add_title = _("New email to members")
+    change_title = _("Email to members")
     list_display = ["__str__", "author", "created_at", "sent_at", "removal"]
     list_select_related = ["author"]
     search_fields = ["subject_lt", "subject_en"]
@@ -98,11 +106,14 @@ class MailingAdmin(DeskAdmin):
 
     @admin.display(description=_("draft"))
     def removal(self, mailing: Mailing) -> str:
-        address = reverse("admin:members_mailing_delete", args=[mailing.pk])
-        return "" if mailing.sent_at else format_html('<a href="{}">{}</a>', address, gettext("Delete the draft …"))
+        """Return the list column with a link that deletes the draft. It is empty for a sent email."""
+        if mailing.sent_at:
+            return ""
+        url = reverse("admin:members_mailing_delete", args=[mailing.pk])
+        return format_html('<a href="{}">{}</a>', url, gettext("Delete the draft …"))
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """That of the report on readiness as well."""
+        """Return the allowed URL filter parameters, including the one that the readiness report links to."""
         return super().lookups(request) | {"sent_at__gte"}
 
     def has_change_permission(self, request: HttpRequest, obj: Mailing | None = None) -> bool:
@@ -124,25 +135,29 @@ class MailingAdmin(DeskAdmin):
             return super().save_model(request, obj, form, change)
         obj.author = signed_in(request)
         super().save_model(request, obj, form, change)
-        obj.members.set(self.listed(request))
+        obj.members.set(self.members_for_new_mailing(request))
 
-    def listed(self, request: HttpRequest) -> models.QuerySet[Member]:
-        """The members for whom a new email is begun: those of the list whose search and filters the address has, former
-        ones only where it asks for them; without any all members, and nobody where the list does not know them.
+    def members_for_new_mailing(self, request: HttpRequest) -> models.QuerySet[Member]:
+        """Return the members that a new email goes to, chosen by the member list's search and filters in the URL.
+
+        Only active members are returned, unless the URL filters by status. Invalid filters select no members.
         """
-        asked = filter_of(request.GET)
-        if not asked:
+        if not filter_of(request.GET):
             return Member.objects.public()
         try:
-            members = self.admin_site.get_model_admin(Member).get_changelist_instance(request).get_queryset(request)
+            changelist = self.admin_site.get_model_admin(Member).get_changelist_instance(request)
+            members = changelist.get_queryset(request)
         except (IncorrectLookupParameters, SuspiciousOperation):
             return Member.objects.none()
-        return members if "status__exact" in request.GET else members.filter(status=Member.Status.ACTIVE)
+        if "status__exact" in request.GET:
+            return members
+        return members.filter(status=Member.Status.ACTIVE)
 
     def add_view(
         self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        return super().add_view(request, form_url, {**shown(self.listed(request)), **(extra_context or {})})
+        context = members_context(self.members_for_new_mailing(request))
+        return super().add_view(request, form_url, {**context, **(extra_context or {})})
 
     def response_add(self, request: HttpRequest, obj: Mailing, post_url_continue: str | None = None) -> HttpResponse:
         return redirect("admin:members_mailing_send", obj.pk)
@@ -153,16 +168,20 @@ class MailingAdmin(DeskAdmin):
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
         if request.method == "POST":
-            self.lock(object_id)  # somebody may be sending it
+            self.lock(object_id)  # Another user may be sending this email right now.
         mailing = self.get_object(request, object_id)
         if mailing and mailing.sent_at:
-            return redirect("admin:members_mailing_send", self.kept_apart(request, mailing).pk)
-        chosen = shown(mailing.members.all()) if mailing else {}
-        return super().change_view(request, object_id, form_url, {**chosen, **(extra_context or {})})
+            target = self.save_as_new_draft(request, mailing)
+            return redirect("admin:members_mailing_send", target.pk)
+        context = {}
+        if mailing:
+            context = members_context(mailing.members.all())
+        return super().change_view(request, object_id, form_url, {**context, **(extra_context or {})})
 
-    def kept_apart(self, request: HttpRequest, sent: Mailing) -> Mailing:
-        """What somebody wrote while another sent the email, as a draft of its own; the sent one where there is nothing
-        to keep.
+    def save_as_new_draft(self, request: HttpRequest, sent: Mailing) -> Mailing:
+        """Save the posted text as a new draft, because another user sent the email while this one was editing it.
+
+        Return the new draft, or the sent email if no valid form was posted.
         """
         form = MailingForm(request.POST or None, instance=Mailing(author=signed_in(request)))
         if not form.is_valid():
@@ -173,11 +192,12 @@ class MailingAdmin(DeskAdmin):
         return draft
 
     def send_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Who gets it and who does not, how it looks; its buttons send a test, or the email. Afterwards what became of
-        each.
+        """Show the email's preview and recipients, or its delivery status once it has been sent.
+
+        A POST sends either a test to the current user or the email itself.
         """
         if request.method == "POST":
-            self.lock(str(pk))  # somebody may be removing the draft
+            self.lock(str(pk))  # Another user may be deleting this draft right now.
         mailing = self.get_object(request, str(pk))
         if mailing is None:
             raise Http404
@@ -195,14 +215,16 @@ class MailingAdmin(DeskAdmin):
                 messages.error(request, str(refusal))
             else:
                 self.log_change(request, mailing, gettext_noop("Sent."))
-                said = ngettext("%(count)d email is on its way.", "%(count)d emails are on their way.", count)
-                messages.success(request, said % {"count": count})
+                message = ngettext("%(count)d email is on its way.", "%(count)d emails are on their way.", count)
+                messages.success(request, message % {"count": count})
             return redirect("admin:members_mailing_send", pk)
-        context = {"outcome": self.outcome(mailing)} if mailing.sent_at else self.before(mailing)
-        return self.show(request, "admin/members/mailing/send.html", mailing, mailing=mailing, **context)
+        template = "admin/members/mailing/send.html"
+        if mailing.sent_at:
+            return self.show(request, template, mailing, mailing=mailing, outcome=self.delivery_counts(mailing))
+        return self.show(request, template, mailing, mailing=mailing, **self.preview_context(mailing))
 
-    def before(self, mailing: Mailing) -> dict[str, Any]:
-        """What the page says before it is sent."""
+    def preview_context(self, mailing: Mailing) -> dict[str, Any]:
+        """Return the template context for a draft: the rendered emails, who gets them and who is left out."""
         reached = reach(mailing)
         letters = letters_to(mailing, reached.recipients)
         return {
@@ -215,17 +237,18 @@ class MailingAdmin(DeskAdmin):
             "left_out": reached.left_out,
         }
 
-    def outcome(self, mailing: Mailing) -> list[tuple[Any, str, int]]:
-        """What became of its emails: status in words, its value, how many."""
-        mails = OutgoingMail.objects.filter(topic=mailing.topic).exclude(kind=TEST)
-        counts = dict(mails.order_by().values_list("status").annotate(models.Count("pk")))
+    def delivery_counts(self, mailing: Mailing) -> list[tuple["StrOrPromise", str, int]]:
+        """Count the mailing's emails by delivery status, as (label, status, count). Test emails are left out."""
+        outgoing = OutgoingMail.objects.filter(topic=mailing.topic).exclude(kind=TEST)
+        counts = dict(outgoing.order_by().values_list("status").annotate(models.Count("pk")))
         return [(label, value, counts[value]) for value, label in OutgoingMail.Status.choices if value in counts]
 
     def letter_view(self, request: HttpRequest, pk: int, language: str) -> HttpResponseBase:
-        """The email in one language, for the frame of its page."""
+        """Render the email in one language, for the iframe on the preview page."""
         mailing = self.get_object(request, str(pk))
-        letters = letters_to(mailing, reach(mailing).recipients) if mailing and mailing.languages else []
-        letter = next((letter for letter in letters if letter.language == language), None)
-        if letter is None:
+        if mailing is None or not mailing.languages:
             raise Http404
-        return framed(request, letter.html)
+        for letter in letters_to(mailing, reach(mailing).recipients):
+            if letter.language == language:
+                return framed(request, letter.html)
+        raise Http404

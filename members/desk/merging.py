@@ -1,16 +1,18 @@
-"""Making one member of two records of the same organisation.
+"""Merging two member records of the same organisation.
 
-The record that goes stays as a record of what was: it has the status "merged", and leads to the one that stays.
+Throughout this module, `kept` is the record that remains and `other` is the one that is merged into it. The other
+record is not deleted. It gets the status "merged" and points to the kept one.
 """
 
 import json
 from collections.abc import Callable
+from datetime import datetime
 from typing import Any
 
 from django import forms
 from django.contrib.postgres.search import TrigramSimilarity
 from django.db import models, transaction
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, ForeignObjectRel, OuterRef
 from django.utils import timezone
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
@@ -35,6 +37,7 @@ from members.models import (
     User,
     YearlyConfirmation,
 )
+from members.models.member import MemberQuerySet
 from members.organisation.forms import TAGS_MAX, refuse_joining_too_late
 from members.people.shutting_out import contact_replaced
 
@@ -62,16 +65,18 @@ FIELDS = (
     "joined_on",
     "logo",
 )
-LISTS = ("areas", "offers", "seeks")
-# What the apps above ask before a merge (see `contents.py`): given the member that stays and the one that goes, why
-# they cannot be merged now, or an empty string.
+LIST_FIELDS = ("areas", "offers", "seeks")
+SIMILAR_NAME_THRESHOLD = 0.3  # Names with a higher trigram similarity are suggested for merging.
+
+# Other apps add functions to these two lists in `contents.py`. Each function receives `kept` and `other`.
+# An obstacle returns the reason why the two cannot be merged now, or an empty string.
 OBSTACLES: list[Callable[[Member, Member], str]] = []
-# What they do first, given the same two, where a member has only one of something
+# A preparation runs before related rows are moved. It resolves rows of which a member may only have one.
 PREPARATIONS: list[Callable[[Member, Member], None]] = []
 
 
 def obstacles(kept: Member, other: Member) -> list[str]:
-    """Why `other` cannot be merged into `kept` now; empty when nothing is in the way."""
+    """Return the reasons why `other` cannot be merged into `kept` now. The list is empty if it can."""
     names = {"name": other}
     found = []
     if other.is_founder and not kept.is_founder:
@@ -82,24 +87,28 @@ def obstacles(kept: Member, other: Member) -> list[str]:
         found.append(_("“%(name)s” is an active member and the other is not: let it be the one that stays.") % names)
     leaving = Departure.waiting_of(other)
     if leaving and leaving.confirmed_day:
-        words = _(
+        message = _(
             "“%(name)s” leaves the cluster from %(day)s: let it be the one that stays, or merge the two after it has"
             " left."
         )
-        found.append(words % {**names, "day": short_date(leaving.confirmed_day)})
+        found.append(message % {**names, "day": short_date(leaving.confirmed_day)})
     elif leaving or RecordChange.waiting_of(other):
         found.append(_("The representatives of “%(name)s” have asked for a change: answer that first.") % names)
-    return [*found, *filter(None, (obstacle(kept, other) for obstacle in OBSTACLES))]
+    for obstacle in OBSTACLES:
+        reason = obstacle(kept, other)
+        if reason:
+            found.append(reason)
+    return found
 
 
-def similar(others: models.QuerySet[Member], member: Member) -> models.QuerySet[Member]:
-    """Those of the others whose names are much like the member's, the most alike first."""
+def with_similar_name(others: MemberQuerySet, member: Member) -> MemberQuerySet:
+    """Filter `others` to the members whose name resembles this member's, most similar first."""
     likeness = TrigramSimilarity("search_name", member.search_name)
-    return others.annotate(likeness=likeness).filter(likeness__gt=0.3).order_by("-likeness", "pk")
+    return others.annotate(likeness=likeness).filter(likeness__gt=SIMILAR_NAME_THRESHOLD).order_by("-likeness", "pk")
 
 
-def referring() -> list[Any]:
-    """The relations by which records of all apps refer to a member, but for histories, which stay as they are."""
+def relations_to_move() -> list[ForeignObjectRel]:
+    """Return the foreign keys of all apps that point to `Member`, except those of history tables."""
     return [
         relation
         for relation in Member._meta.related_objects
@@ -107,29 +116,36 @@ def referring() -> list[Any]:
     ]
 
 
-def moved(other: Member) -> list[str]:
-    """What moves from the record that goes, counted."""
-    counts = {
-        str(capfirst(relation.related_model._meta.verbose_name_plural)): relation.related_model._base_manager.filter(
-            **{relation.field.name: other}
-        ).count()
-        for relation in referring()
-    }
+def related_rows(relation: ForeignObjectRel, member: Member) -> models.QuerySet:
+    """Return all rows that point to the member through this foreign key."""
+    return relation.related_model._base_manager.filter(**{relation.field.name: member})
+
+
+def describe_moved_rows(other: Member) -> list[str]:
+    """Return a text such as "Representatives: 2" for each kind of row that a merge moves away from `other`."""
+    counts = {}
+    for relation in relations_to_move():
+        name = str(capfirst(relation.related_model._meta.verbose_name_plural))
+        counts[name] = related_rows(relation, other).count()
     return [f"{name}: {count}" for name, count in counts.items() if count]
 
 
-def revoked(kept: Member, other: Member) -> models.QuerySet[Certificate]:
-    """The certificates that end with the merge: a member has one that is valid."""
+def certificates_to_revoke(kept: Member, other: Member) -> models.QuerySet[Certificate]:
+    """Return the other record's valid certificate if `kept` has one too, because a member may only have one."""
     valid = Certificate.objects.filter(revoked_at=None)
-    return valid.filter(member=other) if valid.filter(member=kept).exists() else valid.none()
+    if valid.filter(member=kept).exists():
+        return valid.filter(member=other)
+    return valid.none()
 
 
 class Merge(Step):
-    """Of each field in which the two differ: whose value stays; of lists also both together. The address names the
-    `other`.
+    """The step that merges the member in the query parameter `other` into this one.
+
+    For each field in which the records differ, the user chooses "kept" or "other". List fields may also offer "both".
     """
 
-    title, button = gettext_lazy("Merge two records"), gettext_lazy("Merge the two records")
+    title = gettext_lazy("Merge two records")
+    button = gettext_lazy("Merge the two records")
     done = gettext_lazy("The records have been merged.")
     stale = gettext_lazy(
         "One of the two records has been changed since you opened this page. Look at the values again."
@@ -140,60 +156,83 @@ class Merge(Step):
 
     def __init__(self, *args: Any, record: Member, initial: dict[str, Any]) -> None:
         self.other = Member.objects.get(pk=initial["other"])
-        stored = self.stored = {"kept": values(record, FIELDS), "other": values(self.other, FIELDS)}
+        self.stored = {"kept": values(record, FIELDS), "other": values(self.other, FIELDS)}
         super().__init__(*args, record=record)
-        has_contact = any(stored["kept"][name] for name in PRIVATE_COLUMNS)
-        self.sides: dict[str, dict[str, Any]] = {}  # by field: what it is with each choice
+        # Maps each field name to the value that each of its choices stands for.
+        self.options: dict[str, dict[str, Any]] = {}
         for name in FIELDS:
-            field, sides = own_field(Member, name), {side: record[name] for side, record in stored.items()}
-            mine, theirs = sides.values()
-            if mine == theirs or not (mine or theirs):
-                continue
-            choices = [(side, in_words(field, value) or "–") for side, value in sides.items()]
-            is_lacking = not (has_contact if name in PRIVATE_COLUMNS else mine)  # nobody gets another's number
-            usual = "other" if is_lacking else "kept"
-            if name in LISTS:
-                both = [*mine, *(value for value in theirs if value not in mine)]
-                if both == theirs:
-                    usual = "other"
-                elif both != mine and len(both) <= TAGS_MAX:
-                    usual, sides["both"] = "both", both
-                    choices.append(("both", _("Both: %(values)s") % {"values": in_words(field, both)}))
-            self.sides[name] = sides
-            self.fields[name] = forms.ChoiceField(
-                label=capfirst(field.verbose_name),
-                choices=choices,
-                initial=usual,
-                widget=forms.RadioSelect,
-                error_messages={"required": _("Choose what stays.")},
-            )
+            kept_value = self.stored["kept"][name]
+            other_value = self.stored["other"][name]
+            if kept_value != other_value and (kept_value or other_value):
+                self._add_choice_field(name)
+
+    def _add_choice_field(self, name: str) -> None:
+        """Add the radio buttons that choose between the two records' values of one model field."""
+        field = own_field(Member, name)
+        kept_value = self.stored["kept"][name]
+        other_value = self.stored["other"][name]
+        options = {"kept": kept_value, "other": other_value}
+        choices = [(choice, in_words(field, value) or "–") for choice, value in options.items()]
+        default = "kept" if self._kept_has_value(name) else "other"
+        if name in LIST_FIELDS:
+            both = list(kept_value) + [value for value in other_value if value not in kept_value]
+            if both == other_value:
+                default = "other"
+            elif both != kept_value and len(both) <= TAGS_MAX:
+                default = "both"
+                options["both"] = both
+                choices.append(("both", _("Both: %(values)s") % {"values": in_words(field, both)}))
+        self.options[name] = options
+        self.fields[name] = forms.ChoiceField(
+            label=capfirst(field.verbose_name),
+            choices=choices,
+            initial=default,
+            widget=forms.RadioSelect,
+            error_messages={"required": _("Choose what stays.")},
+        )
+
+    def _kept_has_value(self, name: str) -> bool:
+        """Return whether the remaining record has a value in this field.
+
+        The contact person's fields count as one, so that one person's name is not combined with another's phone number.
+        """
+        kept = self.stored["kept"]
+        if name in PRIVATE_COLUMNS:
+            return any(kept[column] for column in PRIVATE_COLUMNS)
+        return bool(kept[name])
 
     def state(self) -> str:
         return json.dumps(digests(self.stored))
 
     def clean_joined_on(self) -> str:
-        side: str = self.cleaned_data["joined_on"]
-        if side == "other":
+        choice: str = self.cleaned_data["joined_on"]
+        if choice == "other":
             refuse_joining_too_late(self.other.joined_on, self.record, self.record.joined_on)
-        return side
+        return choice
 
-    def chosen(self) -> dict[str, Any]:
-        """The values that the valid form takes from the other record, or from both, by field."""
-        return {name: self.sides[name][side] for name, side in self.cleaned_data.items() if side != "kept"}
+    def chosen_values(self) -> dict[str, Any]:
+        """Return the new values for the remaining record by field name. The form must be valid."""
+        return {name: self.options[name][choice] for name, choice in self.cleaned_data.items() if choice != "kept"}
+
+    def _refuse_if_blocked(self) -> None:
+        """Raise StepRefused if the two records cannot be merged now."""
+        reasons = obstacles(self.record, self.other)
+        if reasons:
+            raise StepRefused(" ".join(reasons))
 
     def preview(self) -> Preview:
-        kept, other = self.record, self.other
-        if found := obstacles(kept, other):
-            raise StepRefused(" ".join(found))
-        address, numbers = {"address": other.get_absolute_url()}, {"kept": kept.number, "other": other.number}
+        self._refuse_if_blocked()
+        kept = self.record
+        other = self.other
+        numbers = {"kept": kept.number, "other": other.number}
         sentences = [
-            _("The address %(address)s leads to the member that stays.") % address,
+            _("The address %(address)s leads to the member that stays.") % {"address": other.get_absolute_url()},
             _("The other record is no longer in any list; its history can still be read. This cannot be undone."),
             _("The member number is %(kept)s; number %(other)s is no longer anybody’s.") % numbers,
         ]
-        for certificate in revoked(kept, other):
-            words = _("Both have a valid certificate: no. %(number)s will be revoked.")
-            sentences.append(words % {"number": certificate.number})
+        for certificate in certificates_to_revoke(kept, other):
+            message = _("Both have a valid certificate: no. %(number)s will be revoked.")
+            sentences.append(message % {"number": certificate.number})
         if "contact_email" in self.fields:
             sentences.append(
                 _(
@@ -201,61 +240,87 @@ class Merge(Step):
                     " guests."
                 )
             )
-        if counts := moved(other):
-            sentences.append(" ".join([_("These will move to the remaining member:"), "; ".join(counts)]))
+        counts = describe_moved_rows(other)
+        if counts:
+            sentences.append(_("These will move to the remaining member:") + " " + "; ".join(counts))
         return Preview(sentences)
 
-    def take(self, by: User) -> Any:
-        self.preview()
-        consequences = merge(self.record, self.other, self.chosen(), by)
+    def take(self, by: User) -> str:
+        self._refuse_if_blocked()
+        consequences = merge(self.record, self.other, self.chosen_values(), by)
         return " ".join([str(self.done), *consequences])
 
 
 def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list[str]:
-    """Make `other` a part of `kept`, which gets the `chosen` values and all that referred to the other; all or nothing.
+    """Merge `other` into `kept` in one transaction. `kept` gets the `chosen` field values and all related rows.
 
-    The caller has locked the tables of members and roles before it read the two, and found no obstacles. Returns what
-    became of a contact person who did not stay.
+    The caller must lock the tables of members and roles before loading the two records, and check `obstacles`.
+    Return sentences that say what happened to a contact person who was replaced.
     """
-    contacts = [(member.contact_email, member.contact_name) for member in (kept, other)]
+    previous_contacts = [(member.contact_email, member.contact_name) for member in (kept, other)]
     with transaction.atomic():
-        # What only one may have goes first. No file is touched: the logo may be the one that stays.
-        logo = {"logo": ""} if "logo" in chosen else {}
         now = timezone.now()
-        Member.objects.filter(pk=other.pk).update(
-            status=Member.Status.MERGED,
-            merged_into=kept,
-            company_code="",
-            vat_code="",
-            is_founder=False,
-            edited_at=None,
-            updated_at=now,
-            **logo,
-        )
-        same = kept.representatives.filter(user=OuterRef("user"), role=OuterRef("role"))
-        other.representatives.filter(Exists(same)).delete()
-        MemberInvitation.objects.filter(organisation=other, accepted_at=None, revoked_at=None).update(
-            revoked_at=now, revoked_by=by
-        )
-        asking = MemberAccessRequest.objects.filter(answered_at=None)
-        asking.filter(organisation=other, person__in=asking.filter(organisation=kept).values("person")).delete()
-        YearlyConfirmation.objects.open().filter(member=other).delete()
-        for certificate in revoked(kept, other):
-            revoke(certificate, by)
-        for prepare in PREPARATIONS:
-            prepare(kept, other)
-        for relation in referring():
-            name = relation.field.name
-            relation.related_model._base_manager.filter(**{name: other}).update(**{name: kept})
-        for model in (Note, Task):
-            model.objects.about(other).update(object_id=kept.pk)
-        for mailing in Mailing.objects.filter(members=other, sent_at=None):
-            mailing.members.remove(other)
-            mailing.members.add(kept)
+        _mark_as_merged(kept, other, now, gives_up_logo="logo" in chosen)
+        _remove_conflicting_rows(kept, other, by, now)
+        _move_related_rows(kept, other)
+
         areas = chosen.pop("areas", None)
         for name, value in chosen.items():
             setattr(kept, own_field(kept, name).attname, value)
         kept.save()
         if areas is not None:
             kept.areas.set(areas)
-        return [sentence for address, name in contacts for sentence in contact_replaced(kept, address, name)]
+
+        consequences = []
+        for email, name in previous_contacts:
+            consequences += contact_replaced(kept, email, name)
+        return consequences
+
+
+def _mark_as_merged(kept: Member, other: Member, now: datetime, *, gives_up_logo: bool) -> None:
+    """Give `other` the status "merged" and clear its unique values, so that `kept` can take them.
+
+    This uses `update()` because `save()` would delete the logo's file, which `kept` may be about to take.
+    """
+    changes = {
+        "status": Member.Status.MERGED,
+        "merged_into": kept,
+        "company_code": "",
+        "vat_code": "",
+        "is_founder": False,
+        "edited_at": None,
+        "updated_at": now,
+    }
+    if gives_up_logo:
+        changes["logo"] = ""
+    Member.objects.filter(pk=other.pk).update(**changes)
+
+
+def _remove_conflicting_rows(kept: Member, other: Member, by: User, now: datetime) -> None:
+    """Delete or revoke the rows of `other` that must not move to `kept`, such as roles that `kept` already has."""
+    same_role = kept.representatives.filter(user=OuterRef("user"), role=OuterRef("role"))
+    other.representatives.filter(Exists(same_role)).delete()
+
+    open_invitations = MemberInvitation.objects.filter(organisation=other, accepted_at=None, revoked_at=None)
+    open_invitations.update(revoked_at=now, revoked_by=by)
+
+    open_requests = MemberAccessRequest.objects.filter(answered_at=None)
+    people_asking_kept = open_requests.filter(organisation=kept).values("person")
+    open_requests.filter(organisation=other, person__in=people_asking_kept).delete()
+
+    YearlyConfirmation.objects.open().filter(member=other).delete()
+    for certificate in certificates_to_revoke(kept, other):
+        revoke(certificate, by)
+    for prepare in PREPARATIONS:
+        prepare(kept, other)
+
+
+def _move_related_rows(kept: Member, other: Member) -> None:
+    """Point the foreign keys, notes, tasks and draft emails that refer to `other` at `kept`."""
+    for relation in relations_to_move():
+        related_rows(relation, other).update(**{relation.field.name: kept})
+    for model in (Note, Task):
+        model.objects.about(other).update(object_id=kept.pk)
+    for mailing in Mailing.objects.filter(members=other, sent_at=None):
+        mailing.members.remove(other)
+        mailing.members.add(kept)

@@ -1,6 +1,7 @@
-"""Taking an organisation that was never a member out of the register.
+"""Removing an organisation from the register that was entered by mistake and was never a member.
 
-Its record stays for the history, with a status that `Member.objects` leaves out. So no list or figure can count it.
+Its record is kept for the history, with a status that `Member.objects` excludes. No list or figure can therefore count
+it.
 """
 
 from collections.abc import Callable
@@ -17,14 +18,20 @@ from members.models import Departure, Member, MembershipStep, RecordChange, User
 from members.people import shutting_out
 from members.people.invitations import revoke as revoke_invitation
 
-# The apps above add to these lists in `contents.py`. Each function is given the member.
-OBSTACLES: list[Callable[[Member], str]] = []  # Return why it cannot be a mistake, or an empty string.
-EFFECTS: list[Callable[[Member], list[str]]] = []  # Return what the preview says about the app's records.
-DETACHERS: list[Callable[[Member], None]] = []  # Take the member out of the app's records.
+# Other apps add functions to these lists in `contents.py`. Each function receives the member.
+# An obstacle returns the reason why the member cannot be removed as a mistake, or an empty string.
+OBSTACLES: list[Callable[[Member], str]] = []
+# An effect returns the preview's sentences about the app's records.
+EFFECTS: list[Callable[[Member], list[str]]] = []
+# A detacher removes the member from the app's records.
+DETACHERS: list[Callable[[Member], None]] = []
 
 
 class EnteredByMistake(Step):
-    """The caller locks the tables of members and roles before it reads the record."""
+    """The step that removes a wrongly entered member from the register.
+
+    The caller must lock the tables of members and roles before loading the record.
+    """
 
     title = gettext_lazy("Entered by mistake")
     button = gettext_lazy("Remove it from the register")
@@ -40,8 +47,9 @@ class EnteredByMistake(Step):
         if member.is_founder:
             return _("A founder cannot be removed as a mistake. If it has left, end its membership instead.")
         for obstacle in OBSTACLES:
-            if why := obstacle(member):
-                return why
+            reason = obstacle(member)
+            if reason:
+                return reason
         return ""
 
     def preview(self) -> Preview:
@@ -51,11 +59,12 @@ class EnteredByMistake(Step):
             _("It disappears from the directory, the search, all lists and downloads, and the figures of every year."),
         ]
         if member.company_code:
-            words = _("The company code %(code)s is free again, for a new member, an import or an application.")
-            sentences.append(words % {"code": member.company_code})
-        if people := User.objects.filter(representations__member=member).distinct():
-            words = _("These people no longer represent it, and keep their accounts: %(people)s.")
-            sentences.append(words % {"people": ", ".join(map(str, people))})
+            message = _("The company code %(code)s is free again, for a new member, an import or an application.")
+            sentences.append(message % {"code": member.company_code})
+        people = User.objects.filter(representations__member=member).distinct()
+        if people:
+            message = _("These people no longer represent it, and keep their accounts: %(people)s.")
+            sentences.append(message % {"people": ", ".join(map(str, people))})
         sentences.append(_("Its invitations and waiting requests end, and its contact person is erased."))
         for certificate in member.certificates.filter(revoked_at=None):
             sentences.append(_("Certificate no. %(number)s will be revoked.") % {"number": certificate.number})
@@ -72,18 +81,19 @@ class EnteredByMistake(Step):
         MembershipStep.objects.create(
             member=member, kind=MembershipStep.Kind.MISTAKE, day=timezone.localdate(), reason=reason, by=by
         )
-        _end_what_waits(member, by)
+        _close_open_requests(member, by)
         for certificate in member.certificates.filter(revoked_at=None):
             revoke_certificate(certificate, by)
         shutting_out.shut_out(shutting_out.loss_of_membership(member))
         member.representatives.all().delete()
-        _mark(member)
+        _mark_as_mistake(member)
         for detach in DETACHERS:
             detach(member)
         return str(self.done)
 
 
-def _end_what_waits(member: Member, by: User) -> None:
+def _close_open_requests(member: Member, by: User) -> None:
+    """Revoke the member's open invitations, refuse its pending requests and delete its open yearly confirmation."""
     for invitation in member.memberinvitations.filter(accepted_at=None, revoked_at=None):
         revoke_invitation(invitation, by)
     member.memberaccessrequests.filter(answered_at=None).update(role="", answered_by=by, answered_at=timezone.now())
@@ -94,8 +104,12 @@ def _end_what_waits(member: Member, by: User) -> None:
     member.confirmations.filter(confirmed_at=None).delete()
 
 
-def _mark(member: Member) -> None:
-    """The history keeps the codes. The contact person goes, because a later erasure would not find this record."""
+def _mark_as_mistake(member: Member) -> None:
+    """Set the status to "mistake" and clear the member's codes and contact person.
+
+    The codes remain in the history. The contact person is cleared because a later erasure of personal data would not
+    find this record.
+    """
     member.status = Member.Status.MISTAKE
     member.company_code = ""
     member.vat_code = ""

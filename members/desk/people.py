@@ -24,8 +24,8 @@ from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.desk.account_steps import ErasePerson, GrantSuperuser, ResetSecondFactor, RevokeSuperuser
 from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
-from members.desk.representatives import RepresentativeInline, tell_consequences
-from members.desk.start_page import people_found
+from members.desk.representatives import RepresentativeInline, show_consequences
+from members.desk.start_page import search_people
 from members.models import Member, Representative, User
 from members.people.addresses import may_be_corrected
 from members.people.forms import PersonForm
@@ -56,7 +56,7 @@ class UserAdmin(DeskAdmin):
     list_title, add_title, change_title = _("People"), _("New person"), _("The person’s account")
     list_display = ["shown_address", "first_name", "last_name", "acts_for", "last_login"]
     list_filter = [RoleFilter, MemberFilter, LastLogInFilter, "is_active", "is_staff"]
-    search_fields = ["email", "first_name", "last_name"]  # searched by `people_found`
+    search_fields = ["email", "first_name", "last_name"]  # searched by `search_people`
     search_help_text = _("Search by name or email address")
     ordering = ["email"]
     inlines = [RoleInline]
@@ -95,7 +95,7 @@ class UserAdmin(DeskAdmin):
         text, _too_long = searched(search_term)
         if not text:
             return queryset, False
-        found = people_found(text) if query_words(text) else User.objects.none()
+        found = search_people(text) if query_words(text) else User.objects.none()
         return queryset.filter(pk__in=found.values("pk")), False
 
     def get_fieldsets(self, request: HttpRequest, obj: User | None = None) -> Any:
@@ -144,9 +144,9 @@ class UserAdmin(DeskAdmin):
         """
         super().save_related(request, form, formsets, change)
         for formset in formsets:
-            tell_consequences(request, formset.consequences)
+            show_consequences(request, formset.consequences)
         if not form.instance.is_active:
-            tell_consequences(request, account_closed(form.instance))
+            show_consequences(request, account_closed(form.instance))
             form.instance.representations.filter(role=Representative.Role.VOTER).delete()
 
     def change_view(

@@ -1,6 +1,6 @@
-"""What a member's people have asked to be changed in its record: accepting it, or not."""
+"""Accepting or refusing a change that a member's representatives have requested for its record."""
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from django import forms
 from django.core.exceptions import ValidationError
@@ -11,12 +11,15 @@ from cluster_portal.base.forms.changes import Change, changes, own_field, values
 from cluster_portal.base.required import required
 from cluster_portal.desk.steps import Preview, Step
 from members import emails
-from members.desk.renaming import follow_name, refuse_taken_name, with_old_name
+from members.desk.renaming import add_old_name_link, refuse_taken_name, set_slug_from_name
 from members.models import Member, RecordChange, User
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
 
 
 class ChangeAnswer(Step):
-    """The coordinator's answer to the change that its page shows: one button accepts it, the other refuses."""
+    """The step that answers a requested change. One button accepts it and the other refuses it."""
 
     title = _("A change that the member asks for")
     stale = _("The member’s representatives have meanwhile changed what they ask for. Look at it again.")
@@ -33,15 +36,19 @@ class ChangeAnswer(Step):
 
     @classmethod
     def obstacle(cls, record: Member) -> str:
-        answered = gettext("No answer is needed: the request has been answered or withdrawn.")
-        return "" if RecordChange.waiting_of(record) else answered
+        if RecordChange.waiting_of(record):
+            return ""
+        return gettext("No answer is needed: the request has been answered or withdrawn.")
 
     def state(self) -> str:
-        return self.change.asked_at.isoformat() if self.change else ""
+        """Return the time of the request, so that a request changed since the page was opened is detected."""
+        if self.change is None:
+            return ""
+        return self.change.asked_at.isoformat()
 
     @property
     def differences(self) -> list[Change]:
-        """What the change would make of the member's record as that is now."""
+        """Return the differences between the member's current values and the requested ones."""
         change = required(self.change)
         return changes(Member, values(self.record, change.asked), change.after)
 
@@ -52,10 +59,10 @@ class ChangeAnswer(Step):
         return answer
 
     def clean(self) -> dict[str, Any]:
-        """A name or code may have become another member's since."""
+        """Validate the requested values again, because another member may have taken the name or code since."""
         cleaned = super().clean()
         if self.change and self.accepts and not self.errors:
-            self.accepted = with_change(self.change)
+            self.changed_member = member_with_change(self.change)
         return cleaned
 
     def preview(self) -> Preview:
@@ -67,34 +74,41 @@ class ChangeAnswer(Step):
             ]
         )
 
-    def take(self, by: User) -> Any:
-        """Accept or refuse the change, and tell who asked for it."""
+    def take(self, by: User) -> "StrOrPromise":
+        """Accept or refuse the change, and email the answer to the member's representatives."""
         change = required(self.change)
         if self.accepts:
-            self.accepted.save()
-            # The new logo's file is the member's now: an update lets it be.
+            self.changed_member.save()
+            # The logo's file belongs to the member from here on. Unlike `save()`, `update()` does not delete it.
             RecordChange.objects.filter(pk=change.pk).update(logo="")
+            outcome = RecordChange.Outcome.ACCEPTED
+        else:
+            outcome = RecordChange.Outcome.REFUSED
         change.answer = self.cleaned_data["answer"]
-        change.decide(RecordChange.Outcome.ACCEPTED if self.accepts else RecordChange.Outcome.REFUSED, by)
+        change.decide(outcome, by)
         change.save()
         emails.record_change_decided(change)
         if not self.accepts:
             return _("The change has been refused.")
-        return with_old_name(gettext("The member’s record has been changed."), self.record.name, self.accepted)
+        message = gettext("The member’s record has been changed.")
+        return add_old_name_link(message, self.record.name, self.changed_member)
 
 
-def with_change(change: RecordChange) -> Member:
-    """The member with the new values, not saved. Raises ValidationError, in words, for what cannot be the
-    member's now.
+def member_with_change(change: RecordChange) -> Member:
+    """Return a fresh instance of the member with the requested values applied but not saved.
+
+    Raise ValidationError if a value is invalid, or if another member has the name or company code.
     """
     member = Member.objects.get(pk=change.member_id)
     for name, value in change.after.items():
         setattr(member, own_field(member, name).attname, value)
-    member.clean_fields(exclude={field.name for field in member._meta.fields} - change.after.keys())
+    unchanged_fields = {field.name for field in member._meta.fields} - change.after.keys()
+    member.clean_fields(exclude=unchanged_fields)
     same_code = Member.objects.exclude(pk=member.pk).exclude(company_code="").filter(company_code=member.company_code)
-    if other := same_code.first():
+    other = same_code.first()
+    if other:
         raise ValidationError(gettext("%(name)s has this company code.") % {"name": other})
     if "name" in change.after:
         refuse_taken_name(member.name, member)
-        follow_name(member)
+        set_slug_from_name(member)
     return member

@@ -1,4 +1,4 @@
-"""Giving a member another name. Its old address leads to the new one, and what else has the old name is shown."""
+"""Renaming a member. Its old URL redirects to the new one, and staff see which records still use the old name."""
 
 import json
 from typing import Any
@@ -15,13 +15,15 @@ from cluster_portal.desk.rows import Group, Source, search
 from cluster_portal.desk.steps import Preview, Step
 from members.models import Member, MemberAddress, User
 
-TITLED: list[Source] = []  # records that may have a member's name in their title; `contents.py` lists them
+# The kinds of record whose title may contain a member's name. `contents.py` fills this list.
+TITLED: list[Source] = []
 
 
 class Rename(Step):
-    """The member's new names."""
+    """The step that changes a member's name and legal name, and optionally its slug."""
 
-    title, button = _("Rename the member"), _("Rename")
+    title = _("Rename the member")
+    button = _("Rename")
     stale = _("The member has another name since you opened this page. Look at it again.")
     template = "admin/members/member/rename.html"
 
@@ -31,16 +33,18 @@ class Rename(Step):
     follows = forms.BooleanField(label=_("The address in the directory follows the name"), required=False, initial=True)
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
-        self.present = values(record, ["name", "legal_name"])
+        self.current_names = values(record, ["name", "legal_name"])
         super().__init__(*args, record=record, **kwargs)
-        self.initial.update(self.present)
+        self.initial.update(self.current_names)
 
     def state(self) -> str:
-        return json.dumps(digests(self.present))
+        """Return a fingerprint of the names, so that a concurrent rename is detected."""
+        return json.dumps(digests(self.current_names))
 
     @property
     def named(self) -> list[Group]:
-        return search(self.present["name"], TITLED)
+        """Return the records, such as news posts, whose title contains the member's current name."""
+        return search(self.current_names["name"], TITLED)
 
     def clean_name(self) -> str:
         name: str = Member._meta.get_field("name").clean(self.cleaned_data["name"], self.record)
@@ -59,32 +63,35 @@ class Rename(Step):
 
     def take(self, by: User) -> str:
         member = self.record
-        member.name, member.legal_name = self.cleaned_data["name"], self.cleaned_data["legal_name"]
-        if self.cleaned_data["follows"] and member.name != self.present["name"]:
-            follow_name(member)
+        old_name = self.current_names["name"]
+        member.name = self.cleaned_data["name"]
+        member.legal_name = self.cleaned_data["legal_name"]
+        if self.cleaned_data["follows"] and member.name != old_name:
+            set_slug_from_name(member)
         member.save()
-        done = gettext("The member is called “%(name)s” now.") % {"name": member}
-        return with_old_name(done, self.present["name"], member)
+        message = gettext("The member is called “%(name)s” now.") % {"name": member}
+        return add_old_name_link(message, old_name, member)
 
 
-def with_old_name(done: str, old: str, member: Member) -> str:
-    """The message, and a link to the records that still have the member's old name in their title, if there are any."""
-    if old == member.name or not search(old, TITLED):
-        return done
-    link = format_html('<a href="{}">{}</a>', reverse("admin:search", query={"q": old}), old)
-    return format_html("{} {}", done, format_html(gettext("Some records still have the old name: {}"), link))
+def add_old_name_link(message: str, old_name: str, member: Member) -> str:
+    """Append a link to the message if any records still have the member's old name in their title."""
+    if old_name == member.name or not search(old_name, TITLED):
+        return message
+    link = format_html('<a href="{}">{}</a>', reverse("admin:search", query={"q": old_name}), old_name)
+    hint = format_html(gettext("Some records still have the old name: {}"), link)
+    return format_html("{} {}", message, hint)
 
 
 def refuse_taken_name(name: str, member: Member) -> None:
-    """Raises ValidationError for a name that another member has, in any case and with or without diacritics."""
-    if other := Member.objects.called(name).exclude(pk=member.pk).first():
-        refusal = gettext("There is a member with this name: {member}. If it is the same organisation, merge the two.")
-        raise forms.ValidationError(
-            format_html(refusal, member=format_html('<a href="../../{}/change/">{}</a>', other.pk, other))
-        )
+    """Raise ValidationError if another member has this name, ignoring case and diacritics."""
+    other = Member.objects.called(name).exclude(pk=member.pk).first()
+    if other:
+        message = gettext("There is a member with this name: {member}. If it is the same organisation, merge the two.")
+        link = format_html('<a href="../../{}/change/">{}</a>', other.pk, other)
+        raise forms.ValidationError(format_html(message, member=link))
 
 
-def follow_name(member: Member) -> None:
-    """Give the member an address in the directory by its name, without saving; it may be one that it has had."""
-    others = MemberAddress.objects.exclude(member=member)
-    member.slug = Member.free_slug(member.name, set(others.values_list("slug", flat=True)))
+def set_slug_from_name(member: Member) -> None:
+    """Set the member's slug from its name, without saving. The member may get one of its own earlier slugs back."""
+    slugs_of_others = MemberAddress.objects.exclude(member=member).values_list("slug", flat=True)
+    member.slug = Member.free_slug(member.name, set(slugs_of_others))

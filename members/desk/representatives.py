@@ -1,9 +1,10 @@
-"""Who acts for whom, at the desk: on a member's page and on a person's."""
+"""The inline that edits representatives' roles on the desk pages of members and people."""
 
-from typing import Any, ClassVar
+from typing import Any, cast
 
 from django.contrib import admin, messages
 from django.db import models
+from django.forms import BaseInlineFormSet
 from django.http import HttpRequest
 from django.utils.formats import date_format
 from django.utils.timezone import localtime
@@ -14,17 +15,23 @@ from cluster_portal.desk.admin import StaffOnly
 from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import Representative
 from members.people.forms import RepresentativeForm, RepresentativeFormSet
+from members.permissions import signed_in
 
 
 @admin.display(description=_("may vote from"), ordering="votes_from")
 def may_vote_from(representative: Representative) -> str:
-    """When a new voter may vote for the first time; empty for everybody else."""
+    """Return the time from which a newly appointed voter may vote, or an empty string if there is no wait."""
     until = representative.waits_until
-    return date_format(localtime(until), "DATETIME_FORMAT") if until else ""
+    if until is None:
+        return ""
+    return date_format(localtime(until), "DATETIME_FORMAT")
 
 
-def tell_consequences(request: HttpRequest, sentences: list[str]) -> None:
-    """A record's page has no preview, so it says afterwards what became of those who lost access."""
+def show_consequences(request: HttpRequest, sentences: list[str]) -> None:
+    """Show warnings that say what happened to the people who lost access.
+
+    A record's page has no preview, so the user learns this only after saving.
+    """
     for sentence in sentences:
         messages.warning(request, single_marks(sentence))
 
@@ -34,19 +41,22 @@ class RepresentativeInline(StaffOnly, admin.TabularInline):
     model = Representative
     form = RepresentativeForm
     formset = RepresentativeFormSet
-    # Not the name of a row but the whole of the button that adds one: put into a sentence it would be in the wrong
-    # case.
-    verbose_name, verbose_name_plural = _("add a representative"), _("representatives")
+    # This is the whole label of the "add" button. Django's "Add another …" would put the Lithuanian noun in the wrong
+    # grammatical case.
+    verbose_name = _("add a representative")
+    verbose_name_plural = _("representatives")
     extra = 0
     autocomplete_fields = ["user"]
-    readonly_fields: ClassVar[list[Any]] = [may_vote_from]
+    readonly_fields = [may_vote_from]
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Representative]:
         return super().get_queryset(request).select_related("user", "member")
 
-    def get_formset(self, request: HttpRequest, obj: models.Model | None = None, **kwargs: Any) -> Any:
-        formset: Any = super().get_formset(request, obj, **kwargs)
-        formset.by = request.user
+    def get_formset(
+        self, request: HttpRequest, obj: models.Model | None = None, **kwargs: Any
+    ) -> type[BaseInlineFormSet]:
+        formset = cast(type[RepresentativeFormSet], super().get_formset(request, obj, **kwargs))
+        formset.by = signed_in(request)
         return formset
 
     def has_delete_permission(self, request: HttpRequest, obj: models.Model | None = None) -> bool:

@@ -1,8 +1,8 @@
-"""The steps of a membership: making founders and the coordinator, suspending, ending, readmitting."""
+"""The membership steps: changing founder or coordinator status, suspending, ending and readmitting."""
 
 from contextlib import suppress
-from datetime import date, timedelta
-from typing import Any, ClassVar
+from datetime import date
+from typing import TYPE_CHECKING, Any, ClassVar
 
 import pghistory
 from django import forms
@@ -19,11 +19,18 @@ from members import emails
 from members.models import Departure, Member, MembershipStep, Representative, User
 from members.people import shutting_out
 
-Kind, Status = MembershipStep.Kind, Member.Status
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+Kind = MembershipStep.Kind
+Status = Member.Status
 
 
 class MemberStep(Step):
-    """From which day the step is, why, and whether the member's representatives get an email."""
+    """The base of membership steps. Its form asks for a date, a reason and whether to email the representatives.
+
+    A subclass sets `kind`, `title` and `done`, and implements `obstacle`, `effects` and `make`.
+    """
 
     kind: ClassVar[str]
 
@@ -38,14 +45,16 @@ class MemberStep(Step):
     tells = forms.BooleanField(label=gettext_lazy("Email its representatives"), required=False, initial=True)
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
-        self.announced = Departure.waiting_of(record) if self.kind == Kind.END else None
+        # The departure that the member has announced. Only the step that ends a membership uses it.
+        self.announced = pending_departure(record, self.kind)
         super().__init__(*args, record=record, **kwargs)
         self.initial["day"] = timezone.localdate()
+        latest_day = timezone.localdate()
         if self.announced:
             self.initial["day"] = self.announced.confirmed_day or self.announced.day
             self.initial["reason"] = self.announced.confirmed_reason or self.announced.reason
-        latest = timezone.localdate() + (Departure.AHEAD if self.announced else timedelta())
-        self.fields["day"].widget.attrs["max"] = latest.isoformat()
+            latest_day += Departure.AHEAD
+        self.fields["day"].widget.attrs["max"] = latest_day.isoformat()
         self.fields["reason"].required = self.kind in MembershipStep.WITH_REASON
         self.letters = self.email()
         if not self.letters:
@@ -53,23 +62,28 @@ class MemberStep(Step):
 
     @property
     def ends_access(self) -> bool:
-        """Whether the member will not be active afterwards. The preview then names the places that are freed."""
+        """Return whether the step makes the member inactive. The preview then lists what its people lose."""
         return False
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """What it will do, in sentences."""
+        """Return the sentences that tell the user what the step will do."""
         raise NotImplementedError
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
-        """Change the locked record, from that day on."""
+        """Apply the step to the member with effect from `day`, and save it. The caller must hold the row lock."""
         raise NotImplementedError
 
     def state(self) -> str:
-        return (self.announced.confirmed_at or self.announced.asked_at).isoformat() if self.announced else ""
+        """Return when the departure was announced or confirmed, so that a concurrent change to it is detected."""
+        if not self.announced:
+            return ""
+        changed_at = self.announced.confirmed_at or self.announced.asked_at
+        return changed_at.isoformat()
 
     def why_stale(self) -> str:
+        """Return the error message that says how the announced departure changed since the page was opened."""
         if not self.announced:
             return _(
                 "While this page was open, the member’s representatives withdrew their notice: the member stays. Its"
@@ -84,10 +98,12 @@ class MemberStep(Step):
         return self.cleaned_data["day"] or timezone.localdate()
 
     def clean(self) -> dict[str, Any]:
-        """The day is judged by the announcement that the page has shown."""
+        """Validate the date after the check for a stale page, because the allowed dates depend on the departure."""
         cleaned = super().clean()
-        if "day" in cleaned and (why := wrong_day(self.record, self.kind, cleaned["day"])):
-            self.add_error("day", why)
+        if "day" in cleaned:
+            error = date_error(self.record, self.kind, cleaned["day"])
+            if error:
+                self.add_error("day", error)
         return cleaned
 
     def preview(self) -> Preview:
@@ -95,48 +111,66 @@ class MemberStep(Step):
         if self.ends_access:
             sentences += shutting_out.preview(shutting_out.loss_of_membership(self.record))
         if self.announced:
-            about = {
+            details = {
                 "person": self.announced.asked_by,
                 "day": short_date(self.announced.day),
                 "reason": self.announced.reason,
             }
-            ahead = _(
+            future_note = _(
                 "If the date is in the future, all of this happens on that day. Until then the member’s representatives"
                 " can withdraw it, and you can confirm another day."
             )
-            said = _("%(person)s has announced that the member leaves from %(day)s: %(reason)s")
-            sentences = [said % about, *sentences, ahead]
+            announcement = _("%(person)s has announced that the member leaves from %(day)s: %(reason)s")
+            sentences = [announcement % details, *sentences, future_note]
         return Preview(sentences, letters=self.letters)
 
     def email(self) -> list[Letter]:
-        """What the representatives would get, with what is typed so far."""
+        """Render, without sending, the emails that the representatives would get with the values entered so far."""
         if self.kind not in MembershipStep.OF_STATUS:
             return []
-        typed, day = {name: self[name].value() for name in ("day", "reason")}, timezone.localdate()
-        with suppress(forms.ValidationError):
-            day = self.fields["day"].clean(typed["day"]) or day
-        reason = typed["reason"] or _("(the reason that you give)")
+        try:
+            day = self.fields["day"].clean(self["day"].value())
+        except forms.ValidationError:
+            day = None
+        step = MembershipStep(
+            member=self.record,
+            kind=self.kind,
+            day=day or timezone.localdate(),
+            reason=self["reason"].value() or _("(the reason that you give)"),
+        )
         preview = MailPreview()
-        emails.membership_step(MembershipStep(member=self.record, kind=self.kind, day=day, reason=reason), put=preview)
+        emails.membership_step(step, put=preview)
         return preview.letters
 
-    def take(self, by: User) -> Any:
-        day, reason = self.cleaned_data["day"], self.cleaned_data["reason"]
-        take_step(self.record, self.kind, by, day, reason, self.cleaned_data.get("tells", False))
+    def take(self, by: User) -> "StrOrPromise":
+        day = self.cleaned_data["day"]
+        take_step(
+            self.record,
+            self.kind,
+            by=by,
+            day=day,
+            reason=self.cleaned_data["reason"],
+            tells=self.cleaned_data.get("tells", False),
+        )
         if day > timezone.localdate():
             return _("Confirmed: the membership ends on %(day)s.") % {"day": short_date(day)}
         return self.done
 
 
 class Founding(MemberStep):
+    """The step that makes an active member a founder."""
+
     kind = Kind.FOUND
-    title, done = gettext_lazy("Make it a founder"), gettext_lazy("The member is a founder now.")
+    title = gettext_lazy("Make it a founder")
+    done = gettext_lazy("The member is a founder now.")
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
         if member.is_founder:
             return _("Nothing was changed: the member is a founder already.")
-        return "" if member.status == Status.ACTIVE else _("Only an active member can become a founder.")
+        if member.status != Status.ACTIVE:
+            return _("Only an active member can become a founder.")
+        return ""
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
@@ -161,8 +195,11 @@ class Founding(MemberStep):
 
 
 class EndOfFounding(MemberStep):
+    """The step that turns a founder into an ordinary member and removes its voters."""
+
     kind = Kind.END_FOUNDING
-    title, done = gettext_lazy("End its founder status"), gettext_lazy("The member is no longer a founder.")
+    title = gettext_lazy("End its founder status")
+    done = gettext_lazy("The member is no longer a founder.")
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
@@ -174,24 +211,32 @@ class EndOfFounding(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        count = member.representatives.filter(role=Representative.Role.VOTER).count()
-        staying = member.representatives.exclude(role=Representative.Role.VOTER).values("user")
-        removed = User.objects.filter(representations__member=member).exclude(pk__in=staying)
-        lose = ngettext("%(count)d person loses the role of voter.", "%(count)d people lose the role of voter.", count)
-        return [
+        sentences = [
             _("It stays a member, but has no vote on the applications that are put to the vote from now on."),
             _(
                 "Where a vote is under way it is still counted among those entitled, but it can no longer vote; a vote "
                 "already cast stays."
             ),
-            lose % {"count": count} if count else _("Nobody has the role of voter in it."),
-            *(sentence for person in removed for sentence in shutting_out.preview_of_removal(member, person)),
+        ]
+        voter_count = member.representatives.filter(role=Representative.Role.VOTER).count()
+        if voter_count:
+            message = ngettext(
+                "%(count)d person loses the role of voter.", "%(count)d people lose the role of voter.", voter_count
+            )
+            sentences.append(message % {"count": voter_count})
+        else:
+            sentences.append(_("Nobody has the role of voter in it."))
+        with_other_role = member.representatives.exclude(role=Representative.Role.VOTER).values("user")
+        for person in User.objects.filter(representations__member=member).exclude(pk__in=with_other_role):
+            sentences += shutting_out.preview_of_removal(member, person)
+        sentences += [
             _("The pages, the directory and the open data no longer name it as a founder."),
             _(
                 "The change is kept in the member’s history with your name; to undo it, make it a founder and choose"
                 " voters again."
             ),
         ]
+        return sentences
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
@@ -202,24 +247,26 @@ class EndOfFounding(MemberStep):
 
 
 class Appointment(MemberStep):
+    """The step that makes an active founder the coordinator in place of the current one."""
+
     kind = Kind.COORDINATE
-    title, done = gettext_lazy("Appoint it as coordinator"), gettext_lazy("The member coordinates the cluster now.")
+    title = gettext_lazy("Appoint it as coordinator")
+    done = gettext_lazy("The member coordinates the cluster now.")
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
         if member.is_coordinator:
             return _("Nothing was changed: the member coordinates the cluster already.")
-        return "" if member.is_active_founder else _("Only an active founder can coordinate the cluster.")
+        if not member.is_active_founder:
+            return _("Only an active founder can coordinate the cluster.")
+        return ""
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        present = Member.objects.filter(is_coordinator=True)
-        return [
-            _("The pages and the open data name it as the coordinator, who answers for personal data."),
-            *(
-                _("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": one}
-                for one in present
-            ),
+        sentences = [_("The pages and the open data name it as the coordinator, who answers for personal data.")]
+        for current in Member.objects.filter(is_coordinator=True):
+            sentences.append(_("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": current})
+        sentences += [
             _(
                 "No vote changes, neither those under way nor later ones: the coordinator has one vote, as every"
                 " founder has."
@@ -227,18 +274,22 @@ class Appointment(MemberStep):
             _("Who may work at this desk stays as it is: that right is each person’s own."),
             _("The change is kept in the histories of both with your name, and can be undone."),
         ]
+        return sentences
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
-        for present in Member.objects.filter(is_coordinator=True):
-            present.is_coordinator = False
-            present.save()
+        for current in Member.objects.filter(is_coordinator=True):
+            current.is_coordinator = False
+            current.save()
         member.is_coordinator = True
         member.save()
 
 
 class StatusStep(MemberStep):
-    """Gives another status to a member that has one of the `sources`; the coordinator keeps its own."""
+    """The base of steps that change a member's status from one of `sources` to `status`.
+
+    The coordinator's status cannot be changed.
+    """
 
     sources: ClassVar[tuple[str, ...]]
     status: ClassVar[str]
@@ -258,40 +309,57 @@ class StatusStep(MemberStep):
     @classmethod
     def effects(cls, member: Member) -> list[str]:
         if cls.status == Status.ACTIVE:
-            found = [
-                _("The page is shown again in the directory and the open data."),
-                _("Its representatives get the cluster’s announcements again.")
-                if member.status == Status.SUSPENDED  # they could edit the page all the time
-                else _("Its representatives may edit the page and get the cluster’s announcements again."),
-            ]
-            ended = member.steps.filter(kind=Kind.END).first() if member.status == Status.FORMER else None
-            if ended:
-                again = _(
+            sentences = cls._effects_of_activation(member)
+        else:
+            sentences = cls._effects_of_deactivation(member)
+        if member.is_founder:
+            sentences.append(_("Its representatives and the voters of all founders get an email about its vote."))
+        if not member.representatives.exists():
+            sentences.append(_("It has no representatives."))
+        sentences.append(_("The change is kept in the member’s history with your name, and can be undone."))
+        return sentences
+
+    @classmethod
+    def _effects_of_activation(cls, member: Member) -> list[str]:
+        """Return the preview's sentences for making a suspended or former member active again."""
+        sentences = [_("The page is shown again in the directory and the open data.")]
+        if member.status == Status.SUSPENDED:
+            # The representatives of a suspended member can already edit its page.
+            sentences.append(_("Its representatives get the cluster’s announcements again."))
+        else:
+            sentences.append(_("Its representatives may edit the page and get the cluster’s announcements again."))
+        if member.status == Status.FORMER:
+            ending = member.steps.filter(kind=Kind.END).first()
+            if ending:
+                message = _(
                     "It joins again on the day that you give. If its membership was ended by mistake, give the day of"
                     " that, %(day)s: then its day of joining stays as it was."
                 )
-                found.append(again % {"day": short_date(ended.day)})
-            vote = _("As a founder it votes on every application that is put to the vote from now on.")
-        else:
-            found = [
-                _("The page disappears from the directory, the search and the open data; nothing is deleted."),
-                _("Its representatives may still edit the page, but get no announcements.")
-                if cls.status == Status.SUSPENDED
-                else _("Its representatives can no longer edit the page and get no announcements."),
-            ]
-            vote = _(
-                "As a founder it can no longer vote. Where a vote is under way it is still counted among those "
-                "entitled; a vote already cast stays."
-            )
+                sentences.append(message % {"day": short_date(ending.day)})
         if member.is_founder:
-            found += [vote, _("Its representatives and the voters of all founders get an email about its vote.")]
-        if not member.representatives.exists():
-            found.append(_("It has no representatives."))
-        return [*found, _("The change is kept in the member’s history with your name, and can be undone.")]
+            sentences.append(_("As a founder it votes on every application that is put to the vote from now on."))
+        return sentences
+
+    @classmethod
+    def _effects_of_deactivation(cls, member: Member) -> list[str]:
+        """Return the preview's sentences for suspending or ending a membership."""
+        sentences = [_("The page disappears from the directory, the search and the open data; nothing is deleted.")]
+        if cls.status == Status.SUSPENDED:
+            sentences.append(_("Its representatives may still edit the page, but get no announcements."))
+        else:
+            sentences.append(_("Its representatives can no longer edit the page and get no announcements."))
+        if member.is_founder:
+            sentences.append(
+                _(
+                    "As a founder it can no longer vote. Where a vote is under way it is still counted among those "
+                    "entitled; a vote already cast stays."
+                )
+            )
+        return sentences
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
-        """Who comes back after a gap joins again; who does so on the day of leaving was never away."""
+        """Set the new status. A former member also gets a new joining date, unless it returns on the day it left."""
         if member.status == Status.FORMER and not member.steps.filter(kind=Kind.END, day=day).exists():
             member.joined_on = day
         member.status = cls.status
@@ -299,26 +367,38 @@ class StatusStep(MemberStep):
 
 
 class Suspension(StatusStep):
-    kind, sources, status = Kind.SUSPEND, (Status.ACTIVE,), Status.SUSPENDED
-    title, done = gettext_lazy("Suspend the membership"), gettext_lazy("The membership is suspended.")
+    kind = Kind.SUSPEND
+    sources = (Status.ACTIVE,)
+    status = Status.SUSPENDED
+    title = gettext_lazy("Suspend the membership")
+    done = gettext_lazy("The membership is suspended.")
 
 
 class EndOfSuspension(StatusStep):
-    kind, sources, status = Kind.RETURN, (Status.SUSPENDED,), Status.ACTIVE
-    title, done = gettext_lazy("End the suspension"), gettext_lazy("The membership is active again.")
+    kind = Kind.RETURN
+    sources = (Status.SUSPENDED,)
+    status = Status.ACTIVE
+    title = gettext_lazy("End the suspension")
+    done = gettext_lazy("The membership is active again.")
 
 
 class EndOfMembership(StatusStep):
-    kind, sources, status = Kind.END, (Status.ACTIVE, Status.SUSPENDED), Status.FORMER
-    title, done = gettext_lazy("End the membership"), gettext_lazy("The membership has ended.")
+    kind = Kind.END
+    sources = (Status.ACTIVE, Status.SUSPENDED)
+    status = Status.FORMER
+    title = gettext_lazy("End the membership")
+    done = gettext_lazy("The membership has ended.")
 
 
 class Readmission(StatusStep):
-    kind, sources, status = Kind.READMIT, (Status.FORMER,), Status.ACTIVE
-    title, done = gettext_lazy("Readmit the member"), gettext_lazy("The organisation is a member again.")
+    kind = Kind.READMIT
+    sources = (Status.FORMER,)
+    status = Status.ACTIVE
+    title = gettext_lazy("Readmit the member")
+    done = gettext_lazy("The organisation is a member again.")
 
 
-# In the order of their buttons
+# The steps by kind, in the order of their buttons. The kind is also part of the step's URL.
 STEPS: dict[str, type[MemberStep]] = {
     step.kind: step
     for step in (Founding, EndOfFounding, Appointment, Suspension, EndOfSuspension, EndOfMembership, Readmission)
@@ -326,40 +406,53 @@ STEPS: dict[str, type[MemberStep]] = {
 
 
 def legal_steps(member: Member) -> list[tuple[str, type[MemberStep]]]:
-    """The steps that can be taken now, by the names in their addresses."""
+    """Return the steps that can be taken with the member now, as (kind, step class) pairs."""
     return [(kind, step) for kind, step in STEPS.items() if not step.obstacle(member)]
+
+
+def pending_departure(member: Member, kind: str) -> Departure | None:
+    """Return the departure that the member has announced, or None if there is none or `kind` is not "end"."""
+    if kind != Kind.END:
+        return None
+    return Departure.waiting_of(member)
 
 
 def take_step(
     member: Member, kind: str, by: User | None = None, day: date | None = None, reason: str = "", tells: bool = False
 ) -> None:
-    """Take the step as of `day` (today, unless given), all or nothing; `tells` its representatives by email. Where a
-    member has announced that it leaves, the day may lie ahead: then it is confirmed, and `end_confirmed` takes the
-    step.
+    """Take a membership step in one transaction, with effect from `day` (today by default).
 
-    Raises StepRefused where the member's record, or the day, does not allow it.
+    If `tells` is true, the member's representatives get an email. If the member has announced its departure, `day` may
+    be in the future. The departure is then only confirmed, and `end_confirmed` ends the membership on that day.
+
+    Raise StepRefused if the member's state or the date does not allow the step.
     """
     day = day or timezone.localdate()
     with transaction.atomic():
-        lock_table(Member)  # there is one coordinator among all members
+        # The whole table is locked because only one member may be the coordinator.
+        lock_table(Member)
         locked = Member.objects.select_for_update().get(pk=member.pk)
-        if why := STEPS[kind].obstacle(locked) or wrong_day(locked, kind, day):
-            raise StepRefused(why)
+        refusal = STEPS[kind].obstacle(locked) or date_error(locked, kind, day)
+        if refusal:
+            raise StepRefused(refusal)
         step = MembershipStep(member=locked, kind=kind, day=day, reason=reason, joined_on=locked.joined_on, by=by)
-        announced = Departure.waiting_of(locked) if kind == Kind.END else None
-        if announced and day > timezone.localdate():
-            announced.confirmed_day, announced.confirmed_reason = day, reason
-            announced.confirmed_by, announced.confirmed_at = by, step.made_at
-            announced.save()
+        departure = pending_departure(locked, kind)
+        if departure and day > timezone.localdate():
+            departure.confirmed_day = day
+            departure.confirmed_reason = reason
+            departure.confirmed_by = by
+            departure.confirmed_at = step.made_at
+            departure.save()
         else:
             step.save()
-            loss = shutting_out.loss_of_membership(locked)  # before the step, which may remove people
+            # Collect the people who may lose access first, because the step may remove some of them.
+            loss = shutting_out.loss_of_membership(locked)
             STEPS[kind].make(locked, day)
             if locked.status != Status.ACTIVE:
                 shutting_out.shut_out(loss)
-            if announced:
-                announced.decide(Departure.Outcome.ACCEPTED, by)
-                announced.save()
+            if departure:
+                departure.decide(Departure.Outcome.ACCEPTED, by)
+                departure.save()
             if kind in MembershipStep.OF_STATUS and locked.is_founder:
                 emails.founder_status_changed(locked, by)
         if tells:
@@ -367,27 +460,35 @@ def take_step(
 
 
 def end_confirmed() -> int:
-    """End the memberships whose confirmed day has come; returns how many. Their people were told when it
-    was confirmed.
+    """End the memberships whose confirmed departure date has come, and return how many were ended.
+
+    The representatives get no email about the step, because it was sent when the departure was confirmed.
     """
     due = Departure.objects.waiting().filter(confirmed_day__lte=timezone.localdate())
     if not due.exists():
         return 0
     ended = 0
     with transaction.atomic():
-        lock_table(Member)  # nobody takes it back meanwhile
-        for one in due.select_related("member", "confirmed_by"):
-            # What is refused now, as the member has become the coordinator, waits on the desk's start page.
-            with suppress(StepRefused), pghistory.context(user=one.confirmed_by_id):
-                take_step(one.member, Kind.END, one.confirmed_by, one.confirmed_day, one.confirmed_reason)
+        # The lock stops a member from withdrawing its departure in the meantime.
+        lock_table(Member)
+        for departure in due.select_related("member", "confirmed_by"):
+            # The step is refused if the member has become the coordinator. The desk's start page then lists it.
+            with suppress(StepRefused), pghistory.context(user=departure.confirmed_by_id):
+                take_step(
+                    departure.member,
+                    Kind.END,
+                    by=departure.confirmed_by,
+                    day=departure.confirmed_day,
+                    reason=departure.confirmed_reason,
+                )
                 ended += 1
     return ended
 
 
-def wrong_day(member: Member, kind: str, day: date) -> str:
-    """Why a step cannot be of that day; empty where it can."""
+def date_error(member: Member, kind: str, day: date) -> str:
+    """Return the reason why a step of this kind cannot be dated `day`, or an empty string if it can."""
     today = timezone.localdate()
-    if kind == Kind.END and Departure.waiting_of(member):
+    if pending_departure(member, kind):
         if day > today + Departure.AHEAD:
             return _("Choose a day no later than a year from now.")
     elif kind == Kind.END and day > today:
@@ -398,9 +499,8 @@ def wrong_day(member: Member, kind: str, day: date) -> str:
     elif day > today:
         return _("The date cannot be in the future.")
     if member.joined_on and day < member.joined_on:
-        return _("The member joined on %(day)s: enter that date or a later one.") % {
-            "day": short_date(member.joined_on)
-        }
+        message = _("The member joined on %(day)s: enter that date or a later one.")
+        return message % {"day": short_date(member.joined_on)}
     last = member.steps.filter(kind__in=MembershipStep.OF_STATUS).first()
     if last and day < last.day:
         return _("The previous step is dated %(day)s: enter that date or a later one.") % {"day": short_date(last.day)}

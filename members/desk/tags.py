@@ -1,6 +1,6 @@
-"""Tags at the desk: their names in both languages, and merging those that mean the same."""
+"""The desk's pages for naming tags in both languages and merging synonyms."""
 
-from typing import Any
+from typing import TYPE_CHECKING, Any, TypedDict
 
 from django import forms
 from django.contrib import admin, messages
@@ -14,9 +14,18 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Member, Tag
 
+if TYPE_CHECKING:
+    from django_stubs_ext import WithAnnotations
+
+
+class MemberCount(TypedDict):
+    """The annotation that `TagAdmin.get_queryset` adds to each tag."""
+
+    number: int | None
+
 
 class TagForm(EditForm):
-    """A name that another tag has already is refused: the two are to be merged."""
+    """The form for a tag's names. It rejects a name that another tag has, because those tags should be merged."""
 
     class Meta:
         model = Tag
@@ -33,26 +42,30 @@ class TagForm(EditForm):
 
 
 class TagFormSet(RecordRows):
-    """The tags of one page of the list: no two get one name at once."""
+    """The formset for one page of the tag list. It rejects giving the same English name to two tags."""
 
     def clean(self) -> None:
         super().clean()
-        names = [name.casefold() for form in self.forms if (name := form.cleaned_data.get("name_en"))]
+        english_names = [form.cleaned_data.get("name_en") for form in self.forms]
+        names = [name.casefold() for name in english_names if name]
         if len(set(names)) < len(names):
             raise forms.ValidationError(_("Two tags cannot have the same name: merge the two in the list."))
 
 
 @admin.register(Tag)
 class TagAdmin(DeskAdmin):
-    """What members offer and seek: the coordinator gives tags their names and merges those that mean the same.
+    """The admin for tags, which say what members offer and look for.
 
-    Tags come from what people type and import, in Lithuanian alone; their English names are filled in on the list.
+    Tags are created from what people type or import, in Lithuanian only. Staff fill in the English names in the list
+    and merge synonyms.
     """
 
-    section, area = "settings", DeskArea.MEMBERS
+    section = "settings"
+    area = DeskArea.MEMBERS
     purpose = _("What members offer and look for: names, and merging those that mean the same")
     form = TagForm
-    list_title, change_title = _("Tags"), _("Names of the tag")
+    list_title = _("Tags")
+    change_title = _("Names of the tag")
     list_display = ["name_lt", "name_en", "members_with"]
     list_editable = ["name_en"]
     list_filter = [("name_en", admin.EmptyFieldListFilter)]
@@ -62,27 +75,25 @@ class TagAdmin(DeskAdmin):
     actions = ["merge"]
 
     def lock(self, object_id: str | None) -> None:
-        """The members first, in which the tag is renamed as well."""
+        """Lock the member table, because renaming a tag also updates the members that use it."""
         lock_table(Member)
 
-    def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        """A tag appears with the first member that names it."""
+    def has_add_permission(self, request: HttpRequest, obj: Tag | None = None) -> bool:
+        """Return False, because a tag is created automatically when a member first uses it."""
         return False
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
-        carriers = (
-            Member.objects.unmerged()
-            .order_by()
-            .filter(
-                models.Q(offers__contains=[models.OuterRef("name_lt")])
-                | models.Q(seeks__contains=[models.OuterRef("name_lt")])
-            )
-        )
-        number = carriers.annotate(one=models.Value(1)).values("one").annotate(all=models.Count("pk")).values("all")
-        return super().get_queryset(request).annotate(number=models.Subquery(number))
+        """Annotate each tag with `number`, the count of members that offer or look for it."""
+        tag_name = models.OuterRef("name_lt")
+        uses_tag = models.Q(offers__contains=[tag_name]) | models.Q(seeks__contains=[tag_name])
+        members = Member.objects.unmerged().order_by().filter(uses_tag)
+        # Grouping by a constant makes the subquery return one row with the total.
+        count = members.annotate(group=models.Value(1)).values("group").annotate(total=models.Count("pk"))
+        return super().get_queryset(request).annotate(number=models.Subquery(count.values("total")))
 
     @admin.display(description=_("members"), ordering="number")
-    def members_with(self, tag: Any) -> int:
+    def members_with(self, tag: "WithAnnotations[Tag, MemberCount]") -> int:
+        """Return the number of members that use the tag."""
         return tag.number or 0
 
     def save_model(self, request: HttpRequest, obj: Tag, form: forms.ModelForm, change: bool) -> None:
@@ -93,7 +104,7 @@ class TagAdmin(DeskAdmin):
 
     @admin.action(description=_("Merge the chosen tags into one"), permissions=["change"])
     def merge(self, request: HttpRequest, queryset: models.QuerySet) -> HttpResponse | None:
-        """Asks which name stays, then makes all the chosen tags that one."""
+        """Ask which of the selected tags should remain, then merge the others into it."""
         tags = list(queryset)
         kept = next((tag for tag in tags if str(tag.pk) == request.POST.get("kept")), None)
         if len(tags) < 2:
