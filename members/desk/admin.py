@@ -49,7 +49,6 @@ from members.directory.views import EXPORTS
 from members.files.downloads import DownloadForm, chosen_filters
 from members.mailings import new_mailing
 from members.models import Member, MemberInvitation, Representative, Transfer
-from members.models.member import MemberQuerySet
 from members.organisation.forms import MemberForm
 from members.organisation.history import revisions
 from members.organisation.logo import scale_logo
@@ -212,14 +211,14 @@ class MemberAdmin(CertificateSteps):
         return found or Member.with_mistakes.filter(pk=parse_pk(Member, object_id)).first()
 
     def get_search_results(
-        self, request: HttpRequest, queryset: MemberQuerySet, search_term: str
-    ) -> tuple[MemberQuerySet, bool]:
+        self, request: HttpRequest, queryset: models.QuerySet[Member], search_term: str
+    ) -> tuple[models.QuerySet[Member], bool]:
         """Search like the public directory, and also by part of a name or of the contact's name or email address.
 
         Former members are included. If nothing matches, the search is repeated with corrected spelling.
         """
         if request.GET.get("status__exact") != Member.Status.MERGED:
-            queryset = queryset.unmerged()
+            queryset = queryset.exclude(status=Member.Status.MERGED)
         text, _too_long = searched(search_term)
         if not text:
             return queryset, False

@@ -1,4 +1,4 @@
-"""Areas of activity at the desk: their names and order, and the one way to remove one."""
+"""The desk's pages for adding, renaming, ordering and removing areas of activity."""
 
 from typing import Any
 
@@ -24,7 +24,7 @@ from members.models import Area, User
 
 
 class AreaForm(EditForm):
-    """An area is called something in both languages."""
+    """The form for an area of activity, which needs a name in both languages."""
 
     prompts = {
         "name_lt": gettext_lazy("Enter the name in Lithuanian."),
@@ -80,15 +80,17 @@ class RemoveArea(Step[Area]):
 
 @admin.register(Area)
 class AreaAdmin(DeskAdmin):
-    """Areas are added, renamed and put in order; one that nothing uses can be removed.
+    """The admin for areas of activity. An area can only be removed while nothing uses it.
 
-    An area's address is made from its first name and stays: links to the list of its members are in use.
+    An area's slug is made from its first Lithuanian name and never changes, so that links to its members keep working.
     """
 
-    section, area = "settings", DeskArea.MEMBERS
+    section = "settings"
+    area = DeskArea.MEMBERS
     purpose = gettext_lazy("The fields by which the directory sorts members")
     form = AreaForm
-    list_title, add_title = gettext_lazy("Areas of activity"), gettext_lazy("New area of activity")
+    list_title = gettext_lazy("Areas of activity")
+    add_title = gettext_lazy("New area of activity")
     change_title = gettext_lazy("The area of activity")
     list_display = ["name_lt", "name_en", "position"]
     list_editable = ["position"]
@@ -96,17 +98,20 @@ class AreaAdmin(DeskAdmin):
     actions = None
 
     def lock(self, object_id: str | None) -> None:
+        """Lock the whole table, because a new area's slug and position depend on all other areas."""
         lock_table(Area)
 
-    def get_fields(self, request: HttpRequest, obj: Area | None = None) -> list[Any]:
-        texts = ["name_lt", "name_en", "description_lt", "description_en"]
-        return [*texts, "position", "slug"] if obj else texts
+    def get_fields(self, request: HttpRequest, obj: Area | None = None) -> list[str]:
+        fields = ["name_lt", "name_en", "description_lt", "description_en"]
+        if obj:
+            fields += ["position", "slug"]
+        return fields
 
     def has_delete_permission(self, request: HttpRequest, obj: models.Model | None = None) -> bool:
         return works_on(request.user, DeskArea.MEMBERS)
 
     def save_model(self, request: HttpRequest, obj: Area, form: forms.ModelForm, change: bool) -> None:
-        """A new area gets an address, and comes last. Its form has locked the table."""
+        """Save the area. A new one gets a slug and the last position, under the table lock that `lock` took."""
         if not change:
             obj.slug = free_slug(Area, obj.name_lt, Area.SLUG)
             obj.position = number_after_the_last(Area, "position")

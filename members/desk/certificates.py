@@ -1,4 +1,4 @@
-"""Certificates of membership at the desk: issued and revoked from the member's page."""
+"""The desk steps that issue and revoke membership certificates from a member's page."""
 
 from typing import Any
 
@@ -30,13 +30,14 @@ class IssueCertificate(Step[Member]):
 
     def preview(self) -> Preview:
         member = self.record
+        message = gettext("%(name)s gets a certificate with today’s date and the next number.")
         sentences = [
-            gettext("%(name)s gets a certificate with today’s date and the next number.")
-            % {"name": member.legal_name or member.name},
+            message % {"name": member.legal_name or member.name},
             gettext("Its representatives can download it from the page of their organisation; no email is sent."),
         ]
-        if present := member.certificates.filter(revoked_at=None).first():
-            sentences.append(gettext("The present certificate, no. %(number)s, will be revoked.") % {"number": present})
+        current = member.certificates.filter(revoked_at=None).first()
+        if current:
+            sentences.append(gettext("The present certificate, no. %(number)s, will be revoked.") % {"number": current})
         return Preview(sentences)
 
     def take(self, by: User) -> str:
@@ -81,7 +82,7 @@ class RevokeCertificate(Step[Member]):
 
 
 class CertificateSteps(DeskAdmin):
-    """What the members' page adds for them."""
+    """A base class of `MemberAdmin` that adds the views for issuing and revoking certificates."""
 
     def get_urls(self) -> list[URLPattern]:
         wrap = self.admin_site.admin_view

@@ -37,7 +37,6 @@ from members.models import (
     User,
     YearlyConfirmation,
 )
-from members.models.member import MemberQuerySet
 from members.organisation.forms import TAGS_MAX, refuse_joining_too_late
 from members.people.shutting_out import contact_replaced
 
@@ -101,7 +100,7 @@ def obstacles(kept: Member, other: Member) -> list[str]:
     return found
 
 
-def with_similar_name(others: MemberQuerySet, member: Member) -> MemberQuerySet:
+def with_similar_name(others: models.QuerySet[Member], member: Member) -> models.QuerySet[Member]:
     """Filter `others` to the members whose name resembles this member's, most similar first."""
     likeness = TrigramSimilarity("search_name", member.search_name)
     return others.annotate(likeness=likeness).filter(likeness__gt=SIMILAR_NAME_THRESHOLD).order_by("-likeness", "pk")

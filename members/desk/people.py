@@ -1,4 +1,4 @@
-"""People's accounts at the desk, and erasing a person."""
+"""The desk's pages for people's accounts."""
 
 from typing import Any
 from urllib.parse import urlencode
@@ -36,40 +36,46 @@ from members.privacy.erasure import obstacles, open_request
 
 
 class RoleInline(RepresentativeInline):
-    """The same roles from the person's side."""
+    """The inline that lists a person's roles on that person's page."""
 
-    verbose_name, verbose_name_plural = _("add a member"), _("acts for")
+    verbose_name = _("add a member")
+    verbose_name_plural = _("acts for")
     autocomplete_fields = ["member"]
 
 
 @admin.register(User)
 class UserAdmin(DeskAdmin):
-    """People sign up themselves or are added here; here they get roles, and an account is closed.
+    """The admin for accounts. Staff add people, give them roles and close accounts here.
 
-    Who works at this desk `colleagues` say; only a superuser closes the account of one who does. Nobody here sets
-    another's password, nor changes the address by which a person has logged in.
+    Desk access is managed in `colleagues.py`, and only a superuser can close a staff account. Nobody can set another
+    person's password, or change an email address with which the person has logged in.
     """
 
     section = "members"
     takes_notes = True
     form = PersonForm
-    list_title, add_title, change_title = _("People"), _("New person"), _("The person’s account")
+    list_title = _("People")
+    add_title = _("New person")
+    change_title = _("The person’s account")
     list_display = ["shown_address", "first_name", "last_name", "acts_for", "last_login"]
     list_filter = [RoleFilter, MemberFilter, LastLogInFilter, "is_active", "is_staff"]
-    search_fields = ["email", "first_name", "last_name"]  # searched by `search_people`
+    search_fields = ["email", "first_name", "last_name"]  # This only turns the search box on. See `get_search_results`.
     search_help_text = _("Search by name or email address")
     ordering = ["email"]
     inlines = [RoleInline]
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """Saved filters may still ask for the language."""
+        """Return the allowed URL filter parameters, including the language, which saved filters may still use."""
         return super().lookups(request) | {"language__exact"}
 
     def lock(self, object_id: str | None) -> None:
-        """The tables first: who is changing a role may be waiting for this account, to see that it still has its
-        rights.
+        """Lock the tables of members and roles, and only then the account's row.
+
+        This order avoids a deadlock with a request that changes roles, which may need this account's row to check its
+        user's permissions again.
         """
-        lock_table(Member)  # a removal may clear a contact entry, and members are always locked before roles
+        # Removing a role may clear a member's contact person. Members are always locked before roles.
+        lock_table(Member)
         lock_table(Representative)
         super().lock(object_id)
 
@@ -78,57 +84,73 @@ class UserAdmin(DeskAdmin):
 
     @admin.display(description=_("acts for"))
     def acts_for(self, person: User) -> str:
+        """Return the list column that names the members the person represents, each with the role."""
         return ", ".join(f"{role.member} ({role.get_role_display()})" for role in person.representations.all())
 
     @admin.display(description=_("email address"), ordering="email")
     def shown_address(self, person: User) -> str:
-        """The address, or in its place who it was."""
+        """Return the person's email address, or a placeholder if their data were erased."""
         return person.address or str(person)
 
     def label(self, record: User) -> str:
-        """With the address, which tells two of one name from each other."""
+        """Return the person's label in autocomplete fields. The email address distinguishes people of one name."""
         name = record.get_full_name()
-        return f"{name} ({record.address})" if name and record.address else str(record)
+        if name and record.address:
+            return f"{name} ({record.address})"
+        return str(record)
 
-    def get_search_results(self, request: HttpRequest, queryset: Any, search_term: str) -> tuple[Any, bool]:
-        """By any part of a name or address, with or without diacritics."""
+    def get_search_results(
+        self, request: HttpRequest, queryset: QuerySet[User], search_term: str
+    ) -> tuple[QuerySet[User], bool]:
+        """Search by any part of a name (ignoring diacritics) or of an email address."""
         text, _too_long = searched(search_term)
         if not text:
             return queryset, False
-        found = search_people(text) if query_words(text) else User.objects.none()
-        return queryset.filter(pk__in=found.values("pk")), False
+        if not query_words(text):
+            return queryset.none(), False
+        return queryset.filter(pk__in=search_people(text).values("pk")), False
 
-    def get_fieldsets(self, request: HttpRequest, obj: User | None = None) -> Any:
-        """What is seldom asked for stays closed."""
+    def get_fieldsets(self, request: HttpRequest, obj: User | None = None) -> list[tuple[Any, Any]]:
+        """Show the name and email address first, and the rarely needed account fields in a collapsed section."""
         if obj and obj.is_erased:
             return [(None, {"fields": ["language", "is_active", "date_joined"]})]
         person = (None, {"fields": ["email", ("first_name", "last_name"), "language"]})
         if obj is None:
             return [person]
-        account = ["is_active", "date_joined", "last_login", *(["desk_work"] if obj.desk_work else [])]
+        account = ["is_active", "date_joined", "last_login"]
+        if obj.desk_work:
+            account.append("desk_work")
         return [person, (_("Account"), {"fields": account, "classes": ["collapse"]})]
 
     @admin.display(description=_("works on"))
     def desk_work(self, person: User) -> str:
+        """Return the desk areas that the person works on, and their last day if they have one."""
         return person.desk_work
 
     def has_change_permission(self, request: HttpRequest, obj: User | None = None) -> bool:
-        """Staff do not touch a superuser's account, and nobody one that has been anonymised."""
+        """Make erased accounts read-only, and let only superusers change a superuser's account."""
         if obj and (obj.is_erased or (obj.is_superuser and not request.user.is_superuser)):
             return False
         return super().has_change_permission(request, obj)
 
     def get_readonly_fields(self, request: HttpRequest, obj: User | None = None) -> list[str]:
-        """Nobody closes their own account by mistake, nor staff a colleague's."""
+        """Stop users from closing their own account, and all but superusers from closing a colleague's.
+
+        The email address is read-only too if only the person may change it.
+        """
         if obj is None:
             return []
-        stays_open = obj.pk == request.user.pk or (obj.is_staff and not request.user.is_superuser)
-        fixed = [*([] if may_be_corrected(obj) else ["email"]), *(["is_active"] if stays_open else [])]
-        return ["date_joined", "last_login", "desk_work", *fixed]
+        fields = ["date_joined", "last_login", "desk_work"]
+        if not may_be_corrected(obj):
+            fields.append("email")
+        if obj.pk == request.user.pk or (obj.is_staff and not request.user.is_superuser):
+            fields.append("is_active")
+        return fields
 
     def save_model(self, request: HttpRequest, obj: User, form: forms.ModelForm, change: bool) -> None:
-        """Who is new, or has a corrected address, gets an email that says how to log in; there is no password until
-        they choose one.
+        """Save the account, and send log-in instructions to a new or corrected email address.
+
+        A new account has no password until its owner chooses one.
         """
         if not change:
             obj.set_unusable_password()
@@ -139,8 +161,10 @@ class UserAdmin(DeskAdmin):
             emails.account_made(obj)
 
     def save_related(self, request: HttpRequest, form: Any, formsets: Any, change: bool) -> None:
-        """Who closes a founder's voter's account takes its vote away: as of every such change the founders are told,
-        and the vote does not come back unnoticed.
+        """Save the roles. If the account is closed, end its access to members and delete its voter role.
+
+        Deleting the role notifies the founders, like any change of voters. It also stops the vote from coming back
+        unnoticed if the account is reopened.
         """
         super().save_related(request, form, formsets, change)
         for formset in formsets:
@@ -167,32 +191,38 @@ class UserAdmin(DeskAdmin):
             path("<int:pk>/data/", wrap(refused_while_busy(self.data_view)), name="members_user_data"),
             path("<int:pk>/anonymise/", wrap(self.anonymise_view), name="members_user_anonymise"),
             path("<int:pk>/reset-second-factor/", wrap(self.reset_view), name="members_user_reset_second_factor"),
-            path("<int:pk>/superuser/", wrap(self.superuser_view), {"gives": True}, "members_user_superuser"),
-            path("<int:pk>/no-superuser/", wrap(self.superuser_view), {"gives": False}, "members_user_no_superuser"),
+            path("<int:pk>/superuser/", wrap(self.superuser_view), {"gives": True}, name="members_user_superuser"),
+            path(
+                "<int:pk>/no-superuser/", wrap(self.superuser_view), {"gives": False}, name="members_user_no_superuser"
+            ),
             *super().get_urls(),
         ]
 
     def address_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """To where an address that takes no email is changed: the page of its person, or of the member whose contact it
-        is.
+        """Redirect from an undeliverable email address (a `BadAddress`) to the page where it can be changed.
+
+        That is the page of the person or member that has it, or else the desk's search.
         """
         address = get_object_or_404(BadAddress, pk=pk).address
-        if person := User.objects.filter(email__iexact=address).first():
+        person = User.objects.filter(email__iexact=address).first()
+        if person:
             if not may_be_corrected(person):
-                words = gettext(
+                message = gettext(
                     "Only the person changes the address, in their own account. If they can no longer log in, add a"
                     " person with the new address and give them the roles."
                 )
-                messages.info(request, words)
+                messages.info(request, message)
             return redirect("admin:members_user_change", person.pk)
-        if member := Member.objects.filter(Q(contact_email__iexact=address) | Q(email__iexact=address)).first():
+        member = Member.objects.filter(Q(contact_email__iexact=address) | Q(email__iexact=address)).first()
+        if member:
             field = "contact_email" if member.contact_email.lower() == address else "email"
             return redirect(f"{reverse('admin:members_member_change', args=[member.pk])}#id_{field}")
         return redirect(f"{reverse('admin:search')}?{urlencode({'q': address})}")
 
     def data_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """The person's own download, for who asks the coordinator for it; who took it is on record. It has something of
-        every area.
+        """Download all the data stored about a person who has asked the coordinator for it, and log the download.
+
+        The file contains data from every desk area, so the user must work on all of them.
         """
         if not works_on(request.user, *DeskArea.values):
             raise PermissionDenied
@@ -203,10 +233,10 @@ class UserAdmin(DeskAdmin):
         return file
 
     def anonymise_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """GET says what is erased and what stays, POST does it."""
-        erased = self.get_object(request, str(pk))
-        if erased and erased.is_erased:
-            messages.info(request, " ".join(obstacles(erased)))
+        """Run the step that erases a person's data. If it is already erased, say so and redirect."""
+        account = self.get_object(request, str(pk))
+        if account and account.is_erased:
+            messages.info(request, " ".join(obstacles(account)))
             return redirect("admin:members_user_change", pk)
         person = self.get_editable_or_404(request, pk)
         erasure_request = open_request(person, lock=request.method == "POST")

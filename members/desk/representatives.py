@@ -1,6 +1,6 @@
 """The inline that edits representatives' roles on the desk pages of members and people."""
 
-from typing import Any, cast
+from typing import Any, ClassVar, cast
 
 from django.contrib import admin, messages
 from django.db import models
@@ -47,7 +47,8 @@ class RepresentativeInline(StaffOnly, admin.TabularInline):
     verbose_name_plural = _("representatives")
     extra = 0
     autocomplete_fields = ["user"]
-    readonly_fields = [may_vote_from]
+    # The annotation is needed because Django's type stubs do not allow functions here.
+    readonly_fields: ClassVar[list] = [may_vote_from]
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Representative]:
         return super().get_queryset(request).select_related("user", "member")
