@@ -72,7 +72,7 @@ def test_the_operations_guide_has_the_records_by_which_emails_are_known_as_genui
 
 
 def test_the_guide_to_a_clusters_file_has_every_field():
-    sections = re.split(r"^\| (.+) \| takes \|$", DOCUMENTS["docs/identity.md"], flags=re.M)[1:]
+    sections = re.split(r"^\| (.+) \| Meaning \|.*$", DOCUMENTS["docs/identity.md"], flags=re.M)[1:]
     explained = {}
     for heading, rows in zip(sections[::2], sections[1::2], strict=True):
         names = re.findall(r"`([\w*]+)`", " ".join(re.findall(r"^\| (.+?) \|", rows, re.M)))
@@ -113,7 +113,7 @@ ASVS = """
 12.1.1-3 12.2.1-2 12.3.1-4 13.1.1 13.2.1-5 13.3.1-2 13.4.1-5 14.1.1-2 14.2.1-4 14.3.1-3 15.1.1-3 15.2.1-3
 15.3.1-7 16.1.1 16.2.1-5 16.3.1-4 16.4.1-3 16.5.1-3 17.1.1 17.2.1-4 17.3.1-2
 """
-REASONS = ("Does not apply", "For whoever runs the portal", "Accepted")
+REASONS = ("Does not apply", "Operator's responsibility", "Accepted risk")
 
 
 def requirements() -> set[str]:
