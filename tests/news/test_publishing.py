@@ -73,8 +73,8 @@ def test_a_post_is_published_without_emails(desk, readers):
 def test_a_scheduled_post_appears_by_itself_and_no_time_is_in_the_past(desk, client, readers):
     address = f"{PUBLISH}?post={post().pk}"
     past = desk.post(address, {"at": "2026-01-02T10:00"})
-    assert past.context["form"].errors["at"][0].startswith("Šis laikas jau praėjo.")
-    assert past.context["form"]["is_mailed"].value() is False  # what was chosen stays
+    assert past.context["step"].errors["at"][0].startswith("Šis laikas jau praėjo.")
+    assert past.context["step"]["is_mailed"].value() is False  # what was chosen stays
     tomorrow = timezone.now() + timedelta(days=1)
     desk.post(address, {"at": typed(tomorrow), "is_mailed": "on"})
     assert "suplanuota" in desk.get("/admin/news/post/?state=scheduled").content.decode()
@@ -156,7 +156,7 @@ def test_a_step_for_no_post_is_not_found(desk, address, chosen):
 def test_what_another_writes_meanwhile_is_not_published_unseen(desk, readers):
     draft = post()
     page = f"{PUBLISH}?post={draft.pk}"
-    seen = desk.get(page).context["form"]["seen"].value()
+    seen = desk.get(page).context["step"]["seen"].value()
     Post.objects.update(body_lt="Pusė minties")
     tomorrow = typed(timezone.now() + timedelta(days=1))
     refused = desk.post(page, {"is_mailed": "on", "at": tomorrow, "seen": seen})
@@ -171,7 +171,7 @@ def test_who_gives_a_scheduled_post_another_time_keeps_it_without_emails(desk, r
     draft = post()
     page = f"{PUBLISH}?post={draft.pk}"
     desk.post(page, {"at": typed(timezone.now() + timedelta(days=1))})
-    assert desk.get(page).context["form"]["is_mailed"].value() is False
+    assert desk.get(page).context["step"]["is_mailed"].value() is False
 
 
 def test_one_tick_emails_the_members_too_when_the_post_appears_and_nobody_twice(desk, coordinator, readers):
@@ -185,10 +185,10 @@ def test_one_tick_emails_the_members_too_when_the_post_appears_and_nobody_twice(
     assert "po vieną laišką kiekvienam (gavėjų: 1)" in desk.get(page).content.decode()
     done = desk.post(page, {"is_mailed": "on", "to_members": "on", "at": tomorrow}, follow=True)
     assert "Tada bus išsiųsti ir laiškai." in done.content.decode()
-    assert desk.get(page).context["form"]["to_members"].value() is True
+    assert desk.get(page).context["step"]["to_members"].value() is True
     # Who does not work on the members neither writes to them nor keeps another from it.
     desk.force_login(factories.person(is_staff=True, desk_areas=["news"]), backend=BACKEND)
-    assert "to_members" not in desk.get(page).context["form"].fields
+    assert "to_members" not in desk.get(page).context["step"].fields
     desk.post(page, {"is_mailed": "on", "at": tomorrow})
     assert (mailed(), Mailing.objects.count()) == ([], 0)
     admit("rasa")
@@ -250,7 +250,7 @@ def test_enter_presses_schedule_which_needs_a_time(desk):
     buttons = html.fromstring(desk.get(page).text).xpath("//form[.//input[@name='at']]//button")
     assert [button.text for button in buttons] == ["Suplanuoti", "Paskelbti dabar", "Atsiųsti man bandomąjį laišką"]
     schedule = {buttons[0].get("name"): ""}
-    assert list(desk.post(page, {**schedule, "at": ""}).context["form"].errors) == ["at"]
+    assert list(desk.post(page, {**schedule, "at": ""}).context["step"].errors) == ["at"]
     assert Post.objects.get().status == "draft"
     desk.post(page, {**schedule, "at": typed(in_days(3))})
     assert Post.objects.scheduled().get().published_at == in_days(3)
@@ -274,4 +274,4 @@ def test_an_event_is_not_scheduled_for_when_nobody_can_register(desk, last_day, 
     answer = desk.post(f"{PUBLISH}?post={event.pk}", {"_schedule": "", "at": typed(in_days(days))})
     assert Post.objects.scheduled().exists() == (not fault)
     if fault:
-        assert fault in answer.context["form"].errors["at"][0]
+        assert fault in answer.context["step"].errors["at"][0]
