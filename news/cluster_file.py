@@ -1,4 +1,4 @@
-"""The news' part of a cluster's file: the first posts."""
+"""The part of a cluster's data file that holds its first posts."""
 
 from datetime import date, datetime, time
 from typing import Any
@@ -11,18 +11,21 @@ from cluster_portal.identity.cluster_file import TYPE_FAULTS, File, Table
 from members.models import Member
 from news.models import Post
 
-NOON = time(12)  # a post of a day whose hour nobody knows
+# The file gives only the day of a post, so this is used as its time.
+NOON = time(12)
 
 
 class PostsTable(Table):
-    """Published posts; the key is the address."""
+    """Loads published posts. The key of each entry is the post's slug."""
 
-    name, model = "posts", Post
+    name = "posts"
+    model = Post
     fields = ("title_lt", "title_en", "summary_lt", "summary_en", "body_lt", "body_en")
     notes = {"published_on": date, "member": str}
     refers_to = {"member": ("members", "founders")}
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Post:
+        """Build an unsaved, published post from the entry. Raises ValidationError if its day is missing or invalid."""
         post = super().record(key, entry, file)
         day = entry.get("published_on")
         if day is None:
@@ -32,9 +35,11 @@ class PostsTable(Table):
         except ValidationError as error:
             raise ValidationError({"published_on": error}) from error
         post.published_at = datetime.combine(day, NOON, timezone.get_default_timezone())
-        post.slug, post.status = key, Post.Status.PUBLISHED
+        post.slug = key
+        post.status = Post.Status.PUBLISHED
         return post
 
     def save(self, record: Post, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
+        """Link the post to the member that the entry names, and save it."""
         record.member = Member.objects.filter(pk__in=self.referred("member", entry, loaded)).first()
         super().save(record, key, entry, loaded)

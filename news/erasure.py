@@ -1,4 +1,4 @@
-"""What the news keep of people, for the download of their data and its erasing; and for how long."""
+"""The personal data in registrations and answers: their download, their erasure and their retention period."""
 
 from datetime import timedelta
 
@@ -18,29 +18,46 @@ from news.models import CallAnswer, Registration
 from news.respondents import Respondent
 
 
-def old_registrations(kept: timedelta) -> QuerySet[Registration]:
-    """Those for events that ended so long ago, as far as they still name somebody."""
-    before = timezone.now() - kept
-    is_old = Q(post__ends_at__lt=before) | Q(post__is_event=False, created_at__lt=before)
+def old_registrations(retention: timedelta) -> QuerySet[Registration]:
+    """Return the registrations that still name a person although their event ended more than `retention` ago.
+
+    If the post has stopped being an event, the period also counts from the time of the registration.
+    """
+    cutoff = timezone.now() - retention
+    is_old = Q(post__ends_at__lt=cutoff) | Q(post__is_event=False, created_at__lt=cutoff)
     return Registration.objects.filter(is_old).exclude(name="")
 
 
-def old_answers(kept: timedelta) -> QuerySet[CallAnswer]:
-    """Likewise those to calls whose last day was so long ago."""
-    before = timezone.now() - kept
-    is_old = Q(post__answer_by__lt=before.date()) | Q(post__is_call=False, changed_at__lt=before)
+def old_answers(retention: timedelta) -> QuerySet[CallAnswer]:
+    """Return the answers that still hold personal data although their call's last day was more than `retention` ago.
+
+    If the post has stopped being a call, the period also counts from the answer's last change.
+    """
+    cutoff = timezone.now() - retention
+    is_old = Q(post__answer_by__lt=cutoff.date()) | Q(post__is_call=False, changed_at__lt=cutoff)
     return CallAnswer.objects.filter(is_old).exclude(email="", text="")
 
 
-def erase_old(kept: timedelta) -> int:
-    """The outbox forgets to whom it wrote so long ago as well, also about posts that have been deleted."""
+def count_old(retention: timedelta) -> int:
+    """Return how many registrations and answers `erase_old` would erase."""
+    return old_registrations(retention).count() + old_answers(retention).count()
+
+
+def erase_old(retention: timedelta) -> int:
+    """Erase the personal data in registrations and answers older than `retention`, and return how many there were.
+
+    The recipients of equally old emails about events and calls are erased too, even if the post has been deleted.
+    """
     mails = OutgoingMail.objects.filter(Q(series__startswith="event:") | Q(series__startswith="call:"))
-    forget_mails(mails.filter(created_at__lt=timezone.now() - kept), FORGOTTEN)
-    return erase(old_registrations(kept)) + upkeep.erase(old_answers(kept))
+    forget_mails(mails.filter(created_at__lt=timezone.now() - retention), FORGOTTEN)
+    return erase(old_registrations(retention)) + upkeep.erase(old_answers(retention))
 
 
 def forget(address: str) -> int:
-    """For a guest or a member's contact person, who has no account to erase."""
+    """Erase the registrations and answers of an email address, and return how many there were.
+
+    This serves a guest or a member's contact person, who has no account that could be erased.
+    """
     person = Respondent(address.lower())
     registrations = forgetting.forget([person.email], person.known_name())
     return registrations + upkeep.erase(CallAnswer.objects.filter(email=person.email))
@@ -48,47 +65,47 @@ def forget(address: str) -> int:
 
 TABLES = [
     PersonalDataTable(
-        "registrations",
-        "news.Registration",
-        _("Your registrations for events"),
-        "created_at post__title_lt name email member__name organisation status attended",
-        addressed("email"),
+        key="registrations",
+        model="news.Registration",
+        title=_("Your registrations for events"),
+        fields="created_at post__title_lt name email member__name organisation status attended",
+        of=addressed("email"),
         erase=lambda user: forgetting.forget(addresses(user), user.get_full_name()),
         effects=lambda user: forgetting.effects(addresses(user), user.get_full_name()),
     ),
     PersonalDataTable(
-        "call_answers",
-        "news.CallAnswer",
-        _("Your answers to calls"),
-        "changed_at post__title_lt member__name name email text is_shared is_withdrawn",
-        addressed("email"),
+        key="call_answers",
+        model="news.CallAnswer",
+        title=_("Your answers to calls"),
+        fields="changed_at post__title_lt member__name name email text is_shared is_withdrawn",
+        of=addressed("email"),
         erase=lambda user: upkeep.erase(CallAnswer.objects.filter(addressed("email")(user))),
     ),
 ]
 OF_MEMBER = Excerpt(
-    "call_answers",
-    "news.CallAnswer",
-    _("Answers to calls"),
-    "changed_at post__title_lt text is_shared is_withdrawn",
-    "member",
+    key="call_answers",
+    model="news.CallAnswer",
+    title=_("Answers to calls"),
+    fields="changed_at post__title_lt text is_shared is_withdrawn",
+    of="member",
 )
-WHY = "Who is to email a post to the members is in no history, and forgotten once it is done."
 WITHOUT_PERSONAL_DATA = {
-    **dict.fromkeys(["news.Post", "news.PostEvent"], WHY),
-    "news.Document": "A file of the coordinator's, who takes it off its post.",
+    "news.Post": "`to_members_by` names a user only until the post has been emailed to the members.",
+    "news.PostEvent": "The history of posts does not record `to_members_by`.",
+    "news.Document": "The files belong to the coordinator, who can remove them from their post.",
 }
 RULES = [
     Rule(
-        "registrations",
-        _("Registrations for events and answers to calls"),
-        _(
+        name="registrations",
+        title=_("Registrations for events and answers to calls"),
+        effect=_(
             "Counted from the end of the event or call. Names, addresses and answers are erased; which members took"
             " part stays."
         ),
-        730,
-        30,
-        3650,
-        lambda kept: old_registrations(kept).count() + old_answers(kept).count(),
-        erase_old,
+        days=730,
+        least=30,
+        most=3650,
+        count=count_old,
+        erase=erase_old,
     )
 ]

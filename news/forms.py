@@ -20,7 +20,7 @@ from members.organisation.forms import TagsField
 from news.documents import DocumentsField, as_choice, refuse_too_many
 from news.kinds import registered_kinds
 from news.models import Document, Post
-from news.pictures import keep_picture, put_into, refuse_missing, resize_upload
+from news.pictures import insert_picture, refuse_missing, resize_upload, store_picture
 from news.text import refuse_foreign_pictures
 
 DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
@@ -262,10 +262,10 @@ class PostForm(EditForm):
         data = self.cleaned_data
         post = self.instance
         if data.get("picture"):
-            picture = keep_picture(data["picture"], data["picture_alt_lt"], data["picture_alt_en"])
-            post.body_lt = put_into(post.body_lt, picture, picture.alt_lt)
+            picture = store_picture(data["picture"], data["picture_alt_lt"], data["picture_alt_en"])
+            post.body_lt = insert_picture(post.body_lt, picture, picture.alt_lt)
             if post.body_en:
-                post.body_en = put_into(post.body_en, picture, picture.alt_en)
+                post.body_en = insert_picture(post.body_en, picture, picture.alt_en)
         saved: Post = super().save(commit)
         return saved
 

@@ -1,92 +1,112 @@
-"""The pictures of posts: kept in two sizes, as long as a post shows them."""
+"""Resizes and stores the pictures of posts, and deletes those that no post shows."""
 
 import re
 from collections.abc import Iterable
-from typing import Any
 from uuid import uuid4
 
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.core.files.images import get_image_dimensions
+from django.core.files.uploadedfile import UploadedFile
 from django.db import models
 from django.utils.translation import gettext
 
+from cluster_portal.base.required import required
 from cluster_portal.base.uploads.pictures import redrawn
 from news.models import Picture, Post, PostQuerySet
 from news.text import SMALL_SIDE, pictures_in, small_copy
 
-LARGE_SIDE = 2 * SMALL_SIDE  # pixels, for screens with two in each of the page's
-QUALITY = 82  # of WebP: nobody sees a difference
+# The longer side of a stored picture in pixels. It is twice the small copy's, for high-density screens.
+LARGE_SIDE = 2 * SMALL_SIDE
+# At this WebP quality the compression is not visible.
+QUALITY = 82
 
 
-def resize_upload(upload: Any) -> ContentFile:
-    """The picture that was chosen, of at most LARGE_SIDE, under the name that it will have. Raises ValidationError in
-    words.
+def resize_upload(upload: UploadedFile) -> ContentFile:
+    """Scale an uploaded picture down to at most `LARGE_SIDE` pixels and give it its final file name.
+
+    Raises ValidationError with a message for the user if the file is too large or is not a valid picture.
     """
-    if upload.size > settings.PICTURE_MAX_BYTES:
-        size = {"max": settings.PICTURE_MAX_BYTES // 1024**2}
-        raise ValidationError(gettext("The file is larger than %(max)d MB."), "too_big", size)
-    picture = scaled(upload.read(), LARGE_SIDE)
-    dimensions: Any = get_image_dimensions(picture)
-    width, height = dimensions
+    if required(upload.size) > settings.PICTURE_MAX_BYTES:
+        raise ValidationError(
+            gettext("The file is larger than %(max)d MB."),
+            code="too_big",
+            params={"max": settings.PICTURE_MAX_BYTES // 1024**2},
+        )
+    picture = scale_to_webp(upload.read(), LARGE_SIDE)
+    width, height = get_image_dimensions(picture)
     picture.name = f"{uuid4().hex[:16]}-{width}x{height}.webp"
     return picture
 
 
-def keep_picture(picture: ContentFile, alt_lt: str, alt_en: str) -> Picture:
-    """Store a resized picture, a large one with its small copy."""
-    kept = Picture(file=picture, alt_lt=alt_lt, alt_en=alt_en)
-    picture.seek(0)
-    sides: Any = get_image_dimensions(picture)
-    if max(sides) > SMALL_SIDE:
-        picture.seek(0)
-        kept.small = scaled(picture.read(), SMALL_SIDE)
-        kept.small.name = small_copy(str(picture.name))
-    picture.seek(0)
-    kept.save()
-    return kept
+def store_picture(file: ContentFile, alt_lt: str, alt_en: str) -> Picture:
+    """Save a resized picture with its descriptions. A large picture also gets a small copy."""
+    picture = Picture(file=file, alt_lt=alt_lt, alt_en=alt_en)
+    file.seek(0)
+    width, height = get_image_dimensions(file)
+    if max(required(width), required(height)) > SMALL_SIDE:
+        file.seek(0)
+        picture.small = scale_to_webp(file.read(), SMALL_SIDE)
+        picture.small.name = small_copy(str(file.name))
+    file.seek(0)
+    picture.save()
+    return picture
 
 
-def scaled(content: bytes, side: int) -> ContentFile:
-    """The picture as a WebP that fits a square. Raises ValidationError in words for the person."""
+def scale_to_webp(content: bytes, side: int) -> ContentFile:
+    """Convert a picture to a WebP that fits a square of `side` pixels. Raises ValidationError if it is invalid."""
     return ContentFile(redrawn(content, settings.PICTURE_MAX_BYTES, side, QUALITY), name="picture.webp")
 
 
-def put_into(text: str, picture: Picture, alt: str) -> str:
-    """The text with a picture: its first one at the head, others at the end."""
-    escaped = re.sub(r"[\[\]\\]", r"\\\g<0>", alt)  # A bracket would end the description.
-    line = f"![{escaped}]({picture.file.url})"
-    return f"{text}\n\n{line}" if pictures_in([text]) else f"{line}\n\n{text}"
+def insert_picture(text: str, picture: Picture, alt: str) -> str:
+    """Return the Markdown text with the picture added: at the top if it is the first one, otherwise at the end."""
+    # An unescaped bracket would end the description.
+    escaped_alt = re.sub(r"[\[\]\\]", r"\\\g<0>", alt)
+    line = f"![{escaped_alt}]({picture.file.url})"
+    if pictures_in([text]):
+        return f"{text}\n\n{line}"
+    return f"{line}\n\n{text}"
 
 
-def shown() -> set[str]:
-    """The names of the pictures that posts show."""
+def pictures_in_use() -> set[str]:
+    """Return the file names of the pictures that the text of any post refers to."""
     posts = Post.objects.filter(models.Q(body_lt__contains=".webp") | models.Q(body_en__contains=".webp"))
-    return pictures_in(text for texts in posts.values_list("body_lt", "body_en") for text in texts)
+    names = set()
+    for texts in posts.values_list("body_lt", "body_en"):
+        names |= pictures_in(texts)
+    return names
 
 
 def is_shown(name: str, posts: PostQuerySet) -> bool:
-    """Whether one of these posts shows the picture of this name, or of which this is the small copy."""
+    """Return whether one of `posts` shows the picture with this file name, which may be that of its small copy."""
     large = name.replace("-small.webp", ".webp")
     return posts.filter(models.Q(body_lt__contains=large) | models.Q(body_en__contains=large)).exists()
 
 
 def remove_unshown(texts: Iterable[str]) -> None:
-    """Delete the pictures of these former texts that no post shows, or is being saved with, any more."""
-    former = Picture.objects.filter(file__in=pictures_in(texts))
-    left = list(former.exclude(file__in=shown()).select_for_update(skip_locked=True))
-    still_shown = shown() if left else set()  # by what was saved before they were locked
-    for picture in left:
-        if picture.name not in still_shown:
+    """Delete the pictures in these former texts of a post, unless a post still shows them.
+
+    A picture that another transaction has locked is skipped, because a post is being saved with it.
+    """
+    candidates = Picture.objects.filter(file__in=pictures_in(texts))
+    unused = list(candidates.exclude(file__in=pictures_in_use()).select_for_update(skip_locked=True))
+    if not unused:
+        return
+    # A post may have been saved with one of them just before the rows were locked, so the check is repeated.
+    in_use = pictures_in_use()
+    for picture in unused:
+        if picture.name not in in_use:
             picture.delete()
 
 
 def refuse_missing(text: str) -> None:
-    """Raises ValidationError where the text shows a picture that was removed; keeps the others until the commit."""
+    """Raise ValidationError if the text refers to a deleted picture, and lock its other pictures until the commit."""
     names = pictures_in([text])
-    kept = Picture.objects.select_for_update().filter(file__in=names).values_list("file", flat=True) if names else []
-    if names.difference(kept):
+    if not names:
+        return
+    stored = Picture.objects.select_for_update().filter(file__in=names).values_list("file", flat=True)
+    if names.difference(stored):
         raise ValidationError(
-            gettext("A picture in this text has been removed from the portal. Choose it again."), "missing"
+            gettext("A picture in this text has been removed from the portal. Choose it again."), code="missing"
         )

@@ -262,7 +262,7 @@ def notes_by_kind(posts: Sequence[Post]) -> list[str]:
     notes = []
     for kind in [*registered_kinds(), NewsKind]:
         for post in posts:
-            if post.kind.name == kind.name:
+            if type(post.kind) is kind:
                 notes += post.kind.publishing_notes()
     return notes
 

@@ -1,4 +1,4 @@
-"""What the start page of the desk shows of posts: what waits, what appears when, and what a search finds."""
+"""What the news add to the desk's start page: things to do, coming dates, and records for its search."""
 
 from datetime import timedelta
 
@@ -13,116 +13,141 @@ from members.models import Member
 from news.models import CallAnswer, Post, Registration
 from news.models.event import ONLINE_VENUE
 
-PAGE = "admin:news_post_change"
+POST_URL_NAME = "admin:news_post_change"
 
 
-def found(words: str) -> QuerySet:
-    return Post.objects.filter(search_title__contains=bare(Value(words)))
+def search_posts(query: str) -> QuerySet:
+    """Return the posts whose title or summary contains `query`, ignoring case and accents."""
+    return Post.objects.filter(search_title__contains=bare(Value(query)))
 
 
-def registrations_found(words: str) -> QuerySet:
-    rows = Registration.objects.alias(bare_name=bare("name"))
-    return rows.filter(Q(bare_name__contains=bare(Value(words))) | Q(email__icontains=words))
+def search_registrations(query: str) -> QuerySet:
+    """Return the registrations whose name or email address contains `query`."""
+    registrations = Registration.objects.alias(bare_name=bare("name"))
+    return registrations.filter(Q(bare_name__contains=bare(Value(query))) | Q(email__icontains=query))
 
 
-def unticked() -> QuerySet:
-    """Events that are over, with people on their list and nobody marked as present."""
-    expected, present = Registration.objects.coming().exclude(name=""), Registration.objects.filter(attended=True)
-    over = Post.objects.held().filter(ends_at__lte=timezone.now())
-    return over.filter(pk__in=expected.values("post")).exclude(pk__in=present.values("post"))
+def events_without_attendance() -> QuerySet:
+    """Return the past events that had registered participants, but where nobody is marked as present."""
+    expected = Registration.objects.coming().exclude(name="")
+    present = Registration.objects.filter(attended=True)
+    past_events = Post.objects.held().filter(ends_at__lte=timezone.now())
+    return past_events.filter(pk__in=expected.values("post")).exclude(pk__in=present.values("post"))
 
 
 def coming_events() -> QuerySet:
-    """Each has a `label`, which reminds the coordinator of an online event's missing link."""
+    """Return the upcoming events, each with a `label`: its title, plus a reminder if its online link is missing."""
     lacks_link = Q(online_url="") & (Q(venue="") | Q(venue__iregex=ONLINE_VENUE))
-    words = _("the link to join is missing")
-    reminder = Case(When(lacks_link, then=Value(f" – {words}")), default=Value(""))
+    message = _("the link to join is missing")
+    reminder = Case(When(lacks_link, then=Value(f" – {message}")), default=Value(""))
     return Post.objects.live().upcoming().annotate(label=Concat("title_lt", reminder, output_field=TextField()))
 
 
-def answered() -> QuerySet:
-    """Calls with answers and no outcome. One that was marked as seen comes back with each answer, and after its last
-    day.
+def calls_with_answers() -> QuerySet:
+    """Return the calls that have answers but no outcome.
+
+    Each is annotated with `moved_at`, the time of its latest answer or of its closing. A call that was marked as seen
+    therefore comes back after each new answer, and after its last day.
     """
     answers = CallAnswer.objects.filter(post=OuterRef("pk")).order_by("-changed_at")
-    ended = Case(
-        When(answer_by__lt=timezone.localdate(), then=Cast(F("answer_by") + timedelta(days=1), DateTimeField()))
-    )
+    end_of_last_day = Cast(F("answer_by") + timedelta(days=1), DateTimeField())
+    closed_at = Case(When(answer_by__lt=timezone.localdate(), then=end_of_last_day))
     calls = Post.objects.live().filter(Exists(answers.standing()), is_call=True, outcome="")
-    return calls.annotate(moved_at=Greatest(Subquery(answers.values("changed_at")[:1]), ended))
+    return calls.annotate(moved_at=Greatest(Subquery(answers.values("changed_at")[:1]), closed_at))
+
+
+def scheduled_about_inactive_members() -> QuerySet:
+    """Return the scheduled posts about an organisation that is not an active member."""
+    return Post.objects.scheduled().exclude(member=None).exclude(member__status=Member.Status.ACTIVE)
 
 
 WAITING = [
     Source(
-        "calls-answered",
-        _("Calls with answers"),
-        lambda person: answered(),
-        PAGE,
+        name="calls-answered",
+        title=_("Calls with answers"),
+        records=lambda user: calls_with_answers(),
+        page=POST_URL_NAME,
         label="title_lt",
         moment="moved_at",
         hint=_("Read the answers. In the end write what came of it, or mark it as seen if nothing did"),
     ),
     Source(
-        "events-unticked",
-        _("Events without attendance"),
-        lambda person: unticked(),
-        PAGE,
+        name="events-unticked",
+        title=_("Events without attendance"),
+        records=lambda user: events_without_attendance(),
+        page=POST_URL_NAME,
         label="title_lt",
         moment="ends_at",
         hint=_("Mark who was there: the yearly report counts them"),
     ),
     Source(
-        "posts-without-english",
-        _("News posts without English"),
-        lambda person: Post.objects.published().filter(Q(title_en="") | Q(body_en="")),
-        PAGE,
+        name="posts-without-english",
+        title=_("News posts without English"),
+        records=lambda user: Post.objects.published().filter(Q(title_en="") | Q(body_en="")),
+        page=POST_URL_NAME,
         label="title_lt",
         moment="published_at",
         hint=_("English pages show the Lithuanian text until there is one"),
     ),
     Source(
-        "posts-misnamed",
-        _("News posts with a member’s former name"),
-        lambda person: Post.objects.misnamed(),
-        PAGE,
+        name="posts-misnamed",
+        title=_("News posts with a member’s former name"),
+        records=lambda user: Post.objects.misnamed(),
+        page=POST_URL_NAME,
         label="title_lt",
         moment="renamed_at",
         hint=_("The member has another name now: correct the post, or mark it as seen if the old name is right there"),
     ),
     Source(
-        "posts-of-gone",
-        _("Scheduled posts about organisations that are not active members"),
-        lambda person: Post.objects.scheduled().exclude(member=None).exclude(member__status=Member.Status.ACTIVE),
-        PAGE,
+        name="posts-of-gone",
+        title=_("Scheduled posts about organisations that are not active members"),
+        records=lambda user: scheduled_about_inactive_members(),
+        page=POST_URL_NAME,
         label="title_lt",
         moment="updated_at",
         hint=_("Unpublish the post, or mark it as seen if it should appear"),
     ),
 ]
 DATES = [
-    Source("events", _("Event"), lambda person: coming_events(), PAGE, label="label", moment="starts_at"),
     Source(
-        "calls",
-        _("Last day of a call"),
-        lambda person: Post.objects.live().open_calls(),
-        PAGE,
+        name="events",
+        title=_("Event"),
+        records=lambda user: coming_events(),
+        page=POST_URL_NAME,
+        label="label",
+        moment="starts_at",
+    ),
+    Source(
+        name="calls",
+        title=_("Last day of a call"),
+        records=lambda user: Post.objects.live().open_calls(),
+        page=POST_URL_NAME,
         label="title_lt",
         moment="answer_by",
     ),
     Source(
-        "posts-scheduled",
-        _("Appears in the news"),
-        lambda person: Post.objects.scheduled(),
-        PAGE,
+        name="posts-scheduled",
+        title=_("Appears in the news"),
+        records=lambda user: Post.objects.scheduled(),
+        page=POST_URL_NAME,
         label="title_lt",
         moment="published_at",
     ),
 ]
-SEARCHED = [Source("posts", _("News posts"), found, PAGE, label="title_lt", moment="published_at")]
+SEARCHED = [
+    Source(
+        name="posts",
+        title=_("News posts"),
+        records=search_posts,
+        page=POST_URL_NAME,
+        label="title_lt",
+        moment="published_at",
+    )
+]
 REGISTRATIONS = Source(
-    "registrations",
-    _("Registrations for events"),
-    registrations_found,
-    "admin:news_registration_change",
+    name="registrations",
+    title=_("Registrations for events"),
+    records=search_registrations,
+    page="admin:news_registration_change",
     label=Concat("name", Value(" – "), "post__title_lt", output_field=TextField()),
 )
