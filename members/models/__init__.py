@@ -1,6 +1,6 @@
-"""The register of members: organisations, the people who act for them, and the words that describe them."""
+"""Models of the member register: organisations, the people who represent them, and their tags."""
 
-from typing import Any
+from typing import TYPE_CHECKING
 
 from members.models.certificates import Certificate
 from members.models.files import Transfer, Upload
@@ -23,12 +23,15 @@ from members.models.register import MemberAddress, MembershipStep
 from members.models.requests import Departure, MemberRequest, RecordChange, YearlyConfirmation
 from members.models.tags import SearchWord, Tag, TagName
 
-# Made by pghistory
-AreaEvent: Any
-MemberAreaEvent: Any
-MemberEvent: Any
-RepresentativeEvent: Any
-VoterEvent: Any
+if TYPE_CHECKING:
+    from members.models.history_types import HistoryRow, MemberAreaRow, RoleRow, VoterRow
+
+# pghistory creates these models at run time and adds them to this module.
+AreaEvent: "type[HistoryRow]"
+MemberAreaEvent: "type[MemberAreaRow]"
+MemberEvent: "type[HistoryRow]"
+RepresentativeEvent: "type[RoleRow]"
+VoterEvent: "type[VoterRow]"
 
 __all__ = [
     "Access",

@@ -1,7 +1,6 @@
 """Certificates of membership."""
 
 import secrets
-from typing import Any
 
 from django.conf import settings
 from django.db import models
@@ -16,14 +15,17 @@ from members.models.member import Member
 
 
 def new_token() -> str:
-    """What the QR code's address ends in: not to be guessed, so nobody lists the certificates by it."""
+    """Return a random token for the URL in a certificate's QR code, so that nobody can enumerate certificates."""
     return secrets.token_urlsafe(12)
 
 
 class Certificate(models.Model):
-    """Says that an organisation is a member, with the names that it had then. A member has one that is not revoked."""
+    """A certificate that an organisation is a member, with its name and code at the time of issue.
 
-    member: Any = models.ForeignKey(Member, models.PROTECT, related_name="certificates", verbose_name=_("member"))
+    A member has at most one certificate that is not revoked.
+    """
+
+    member = models.ForeignKey(Member, models.PROTECT, related_name="certificates", verbose_name=_("member"))
     year = models.PositiveSmallIntegerField(_("year"))
     sequence = models.PositiveIntegerField(_("number in the year"))
     token = models.CharField(max_length=32, unique=True, default=new_token, editable=False)
@@ -57,13 +59,17 @@ class Certificate(models.Model):
 
     @property
     def number(self) -> str:
-        """As it is cited: "2026-03"."""
+        """Return the certificate's number in the form "2026-03": the year and the number within it."""
         return f"{self.year}-{self.sequence:02}"
 
     @property
     def is_valid(self) -> bool:
-        """Whether it says the truth today; one from before the member left and came back does not."""
-        joined_on, issued_on = self.member.joined_on, timezone.localdate(self.issued_at)
+        """Return whether the certificate is not revoked and its member is active.
+
+        A certificate that was issued before the member left and rejoined is not valid.
+        """
+        joined_on = self.member.joined_on
+        issued_on = timezone.localdate(self.issued_at)
         is_of_this_membership = joined_on is None or joined_on <= issued_on
         return self.revoked_at is None and self.member.status == Member.Status.ACTIVE and is_of_this_membership
 

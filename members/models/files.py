@@ -1,4 +1,4 @@
-"""Files by which members come into the register and leave it."""
+"""Models for importing members from files and for logging imports and downloads."""
 
 from django.conf import settings
 from django.db import models
@@ -9,13 +9,16 @@ from cluster_portal.base.text.cleaning import LineField
 
 
 class Upload(models.Model):
-    """A file of members that somebody has given to the desk: it waits for that person alone, until it is imported or
-    forgotten.
+    """A spreadsheet of members that a staff user has uploaded for import.
+
+    Only that user can see it. It is stored until it is imported or discarded.
     """
 
     class State(models.TextChoices):
-        MATCHING = "matching"  # the person says which column is which
-        CHECKING = "checking"  # of version 1.0.0, as is "importing"
+        # In the state MATCHING the user assigns the file's columns to fields.
+        MATCHING = "matching"
+        # CHECKING and IMPORTING are states of version 1.0.0, which processed files in a background task.
+        CHECKING = "checking"
         CHECKED = "checked"
         IMPORTING = "importing"
         IMPORTED = "imported"
@@ -24,10 +27,10 @@ class Upload(models.Model):
     name = LineField(max_length=200)
     encoding = models.CharField(max_length=20, blank=True)
     titles = models.JSONField()
-    columns = models.JSONField()  # for each title the member's field, or an empty text
-    rows = models.JSONField()  # each with its number and its cells
+    columns = models.JSONField()  # For each title, the name of the Member field, or an empty string.
+    rows = models.JSONField()  # Each row has its number and its cells.
     state = models.CharField(max_length=10, choices=State)
-    outcome = models.JSONField(default=dict)  # of checking
+    outcome = models.JSONField(default=dict)  # The result of checking the rows.
     changed_at = models.DateTimeField(auto_now=True, db_index=True)
 
     class Meta:
@@ -43,12 +46,12 @@ class Upload(models.Model):
 
     @property
     def is_at_work(self) -> bool:
-        """Whether the file waits for the task `take_up_uploads`, as files did in version 1.0.0."""
+        """Return whether the upload is waiting for the task `take_up_uploads`, as uploads did in version 1.0.0."""
         return self.state in (Upload.State.CHECKING, Upload.State.IMPORTING)
 
 
 class Transfer(models.Model):
-    """That somebody brought members in by a file, or took data out: personal data leave the portal there."""
+    """A log entry for an import or a download of members. Downloads are logged because they contain personal data."""
 
     class What(models.TextChoices):
         IMPORT = "import", _("members imported")

@@ -1,9 +1,10 @@
-"""How somebody comes to act for an organisation: members and applications have a pair of models each. The rules are in
-`members/people/invitations.py`.
+"""Invitations and access requests, the two ways to get a role in an organisation.
+
+Members and applications each have one concrete model of both. The rules are in `members/people/invitations.py`.
 """
 
 from datetime import datetime, timedelta
-from typing import Any, ClassVar, Self
+from typing import TYPE_CHECKING, Any, ClassVar, Never, Self
 
 from django.conf import settings
 from django.db import models
@@ -17,71 +18,83 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField
 from cluster_portal.desk.permissions import DeskArea
 from members.models.member import Member, Representative
+from members.models.organisation import Organisation
 from members.models.people import User
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
 
 
 class Access(models.Model):
-    """Somebody's way to act for an organisation, in a role. What differs between members and applications is in their
-    mixins.
+    """The base of invitations and access requests: both lead to a role in an organisation.
+
+    The mixins `ForMember` and `ForApplication` supply what differs between members and applications.
     """
 
-    AREA: ClassVar[DeskArea]  # whose staff decide where none of the organisation's own people do
-    organisation: Any
-    role: Any
+    # The staff of this desk area decide on access if the organisation has no hosts.
+    AREA: ClassVar[DeskArea]
+    # The mixins define both fields. Only a mixin knows which model may be assigned to `organisation`.
+    organisation: "models.ForeignKey[Never, Organisation]"
+    role: "models.CharField[str, str]"
 
     class Meta:
         abstract = True
 
     def lock(self) -> None:
-        """Let nobody else change who acts for the organisation until the transaction ends."""
+        """Block other changes to the organisation's roles until the transaction ends."""
         raise NotImplementedError
 
     def locked(self) -> Self:
-        """This row as it is now, after `lock`."""
+        """Call `lock`, then return a fresh copy of this row with a row lock."""
         self.lock()
-        rows: Any = type(self)._base_manager
+        rows = type(self)._base_manager
         return rows.select_for_update(of=("self",)).select_related("organisation").get(pk=self.pk)
 
     def hosts(self) -> models.QuerySet[User]:
-        """Return the organisation's people who decide who else acts for it."""
+        """Return the organisation's users who decide who else gets a role in it."""
         raise NotImplementedError
 
     def obstacle(self, person: User) -> str:
-        """Tell the person and the hosts why the role cannot be given. The text is empty if it can."""
+        """Return a message that says why the person cannot get the role, or an empty string if they can.
+
+        The message is shown to the person and to the hosts.
+        """
         raise NotImplementedError
 
     def take_in(self, person: User) -> None:
         """Give the person the role."""
         raise NotImplementedError
 
-    def outcome(self, person: User) -> list[tuple[User, list[Any]]]:
-        """Return the people whose roles change when this person is taken in, each with their new roles."""
+    def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
+        """Return the users whose roles change when `person` gets the role, each with their new role labels."""
         raise NotImplementedError
 
     @property
     def abilities(self) -> str:
-        """Tell the future holder of the role what it allows."""
+        """Return a sentence that explains to the future holder of the role what it allows."""
         raise NotImplementedError
 
     @property
-    def people_page(self) -> tuple[str, Any]:
-        """The name and argument of the address where the hosts see who acts for the organisation."""
+    def people_page(self) -> tuple[str, str | int]:
+        """Return the URL name and URL argument of the page that lists the organisation's people."""
         raise NotImplementedError
 
     @property
-    def work_page(self) -> tuple[str, Any]:
-        """The same of the page where whoever has the role begins."""
+    def work_page(self) -> tuple[str, str | int]:
+        """Return the URL name and URL argument of the page on which a holder of the role starts work."""
         raise NotImplementedError
 
 
 class Invitation(Access):
-    """An email address is invited. Only an account with that mailbox accepts."""
+    """An invitation sent to an email address. Only an account that has verified the address can accept it."""
 
     VALID = timedelta(days=7)
-    IS_THE_RIGHT: ClassVar[bool] = False  # whether an accepted one is the right itself, until it is revoked
+    # True if an accepted invitation itself grants access until it is revoked. False if accepting creates a role.
+    IS_THE_RIGHT: ClassVar[bool] = False
 
     email = AddressField(gettext_lazy("email address"))
-    mailbox = models.CharField(max_length=254, editable=False)  # see `base/text/cleaning.mailbox`
+    # The email address in the normalised form of `cleaning.mailbox`, for finding duplicates.
+    mailbox = models.CharField(max_length=254, editable=False)
     invited_by = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, related_name="+")
     invited_at = models.DateTimeField(default=timezone.now)
     accepted_by = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, null=True, related_name="+")
@@ -118,19 +131,18 @@ class Invitation(Access):
 
     @property
     def is_waiting(self) -> bool:
-        """Whether it can still be accepted, as far as its own row tells."""
+        """Return whether the invitation is neither accepted, revoked nor expired."""
         return self.accepted_at is None and self.revoked_at is None and timezone.now() < self.expires_at
 
 
 class AccessRequest(Access):
-    """A person says that this is their organisation, and asks to act for it. Without a role in the end it
-    was declined.
-    """
+    """A user's request for a role in an organisation. An answered request without a role was declined."""
 
-    TIME_TO_ANSWER = timedelta(days=7)  # after which the coordinator answers
+    TIME_TO_ANSWER = timedelta(days=7)  # After this time the request is passed to the coordinator.
 
     person = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, related_name="+")
-    # What the person called the organisation. Its page and emails tell the person nothing else of it.
+    # The organisation's name as the user entered it. The request's page and emails reveal nothing else about the
+    # organisation to that user.
     asked_for = LineField(gettext_lazy("organisation"), max_length=200)
     message = LongTextField(gettext_lazy("message"), max_length=1000, blank=True)
     asked_at = models.DateTimeField(default=timezone.now)
@@ -152,7 +164,7 @@ class AccessRequest(Access):
         """Return the URL of the page on which the person follows the request and others answer it."""
         raise NotImplementedError
 
-    def roles(self) -> list[tuple[str, Any]]:
+    def roles(self) -> "list[tuple[str, StrOrPromise]]":
         """Return the roles that may be given, each with its label."""
         raise NotImplementedError
 
@@ -163,12 +175,12 @@ class AccessRequest(Access):
 
     @classmethod
     def late(cls, hosts: Exists) -> Q:
-        """Which wait for the coordinator: where there are no `hosts`, or none of them has answered in time."""
+        """Return a filter for unanswered requests that are overdue, or whose organisation has no `hosts`."""
         return Q(answered_at=None) & (~hosts | Q(asked_at__lt=timezone.now() - cls.TIME_TO_ANSWER))
 
 
 class MemberRole(models.TextChoices):
-    """What somebody may be invited to: a representative's roles, and to take the place of whoever invites."""
+    """The roles that an invitation can offer: those of a representative, and successor to the inviting user."""
 
     EDITOR = Representative.Role.EDITOR.value, Representative.Role.EDITOR.label
     OWNER = Representative.Role.OWNER.value, Representative.Role.OWNER.label
@@ -177,7 +189,7 @@ class MemberRole(models.TextChoices):
 
 
 class ForMember(Access):
-    """To act for a member: its owners decide."""
+    """The mixin for access to a member. The member's main representatives are the hosts."""
 
     AREA = DeskArea.MEMBERS
 
@@ -197,15 +209,19 @@ class ForMember(Access):
 
     @property
     def gives(self) -> str:
-        """The representative's role that it leads to."""
-        return Representative.Role.OWNER if self.role == MemberRole.SUCCESSOR else self.role
+        """Return the `Representative.Role` that the person gets. A successor becomes a main representative."""
+        if self.role == MemberRole.SUCCESSOR:
+            return Representative.Role.OWNER
+        return self.role
 
     def obstacle(self, person: User) -> str:
         if self.organisation.status not in (Member.Status.ACTIVE, Member.Status.SUSPENDED):
             return _("This organisation is no longer a member of the cluster.")
         roles = Representative.objects.filter(user=person)
-        has = set(roles.filter(member=self.organisation).values_list("role", flat=True))
-        if self.gives in has or (self.gives == Representative.Role.EDITOR and Representative.Role.OWNER in has):
+        current_roles = set(roles.filter(member=self.organisation).values_list("role", flat=True))
+        # A main representative can already do everything that an editor can.
+        is_included = self.gives == Representative.Role.EDITOR and Representative.Role.OWNER in current_roles
+        if self.gives in current_roles or is_included:
             return _("%(person)s already has this role.") % {"person": person}
         if self.gives == Representative.Role.VOTER:
             if not self.organisation.is_founder:
@@ -218,12 +234,12 @@ class ForMember(Access):
         return ""
 
     def take_in(self, person: User) -> None:
-        """An editor who becomes the owner is no editor besides."""
+        """Give the person the role. An editor who becomes a main representative loses the editor role."""
         if self.gives == Representative.Role.OWNER:
             self.organisation.representatives.filter(user=person, role=Representative.Role.EDITOR).delete()
         Representative.objects.create(member=self.organisation, user=person, role=self.gives)
 
-    def outcome(self, person: User) -> list[tuple[User, list[Any]]]:
+    def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
         return [(person, [Representative.Role(self.gives).label])]
 
     @property
@@ -243,12 +259,14 @@ class ForMember(Access):
         }[self.role]
 
     @property
-    def people_page(self) -> tuple[str, Any]:
+    def people_page(self) -> tuple[str, str]:
         return "organisation-people", self.organisation.slug
 
     @property
-    def work_page(self) -> tuple[str, Any]:
-        return ("organisation-people" if self.role == MemberRole.VOTER else "edit-organisation"), self.organisation.slug
+    def work_page(self) -> tuple[str, str]:
+        if self.role == MemberRole.VOTER:
+            return "organisation-people", self.organisation.slug
+        return "edit-organisation", self.organisation.slug
 
 
 class MemberInvitation(ForMember, Invitation):
@@ -261,16 +279,18 @@ class MemberInvitation(ForMember, Invitation):
         return _("Invitation to act for “%(organisation)s”") % {"organisation": self.organisation}
 
     def take_in(self, person: User) -> None:
-        """Whoever hands the organisation over remains its editor."""
+        """Give the person the role. If they are a successor, the inviting main representative becomes an editor."""
         super().take_in(person)
         if self.role == MemberRole.SUCCESSOR:
             roles = self.organisation.representatives.filter(user=self.invited_by)
             roles.filter(role=Representative.Role.EDITOR).delete()
             roles.filter(role=Representative.Role.OWNER).update(role=Representative.Role.EDITOR)
 
-    def outcome(self, person: User) -> list[tuple[User, list[Any]]]:
-        before = [(self.invited_by, [Representative.Role.EDITOR.label])] if self.role == MemberRole.SUCCESSOR else []
-        return [*super().outcome(person), *before]
+    def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
+        changes = super().outcome(person)
+        if self.role == MemberRole.SUCCESSOR:
+            changes.append((self.invited_by, [Representative.Role.EDITOR.label]))
+        return changes
 
 
 class MemberAccessRequest(ForMember, AccessRequest):
@@ -278,7 +298,7 @@ class MemberAccessRequest(ForMember, AccessRequest):
         verbose_name = gettext_lazy("request for access")
         verbose_name_plural = gettext_lazy("requests for access")
 
-    def roles(self) -> list[tuple[str, Any]]:
+    def roles(self) -> "list[tuple[str, StrOrPromise]]":
         return [(role.value, role.label) for role in (MemberRole.EDITOR, MemberRole.OWNER)]
 
     def get_absolute_url(self) -> str:

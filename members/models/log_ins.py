@@ -1,4 +1,4 @@
-"""The record of log-ins."""
+"""The log of successful and refused log-ins."""
 
 from django.conf import settings
 from django.db import models
@@ -10,10 +10,10 @@ from cluster_portal.base.dates import short_date
 
 
 class LogIn(models.Model):
-    """A log-in, or an attempt at one that was refused. Kept for a limited time (`members/retention.py`)."""
+    """A successful log-in or a refused attempt. `members/retention.py` deletes old rows."""
 
     class Means(models.TextChoices):
-        """By allauth's names."""
+        """The first step of a log-in. The values are allauth's method names, except for our own "link"."""
 
         PASSWORD = "password", _("password")
         CODE = "code", _("code from an email")
@@ -35,7 +35,7 @@ class LogIn(models.Model):
     user = models.ForeignKey(
         settings.AUTH_USER_MODEL, models.CASCADE, null=True, related_name="log_ins", verbose_name=_("person")
     )
-    # Where there is no account: a hash of the address that was typed
+    # A hash of the email address that was entered, if it belongs to no account.
     typed = models.CharField(max_length=64, blank=True)
     client = models.GenericIPAddressField(_("IP address"))
     browser = models.CharField(_("browser"), max_length=60, blank=True)

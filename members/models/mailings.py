@@ -11,10 +11,10 @@ from members.models.member import Representative
 
 
 class Mailing(models.Model):
-    """One email to many: a draft until it is sent, then a record of what was sent to whom."""
+    """A bulk email to members. It is a draft until it is sent, and then a record of what was sent to whom."""
 
     class Untranslated(models.TextChoices):
-        """What those get for whose language there is no text."""
+        """What to send to recipients in whose language the mailing has no text."""
 
         OTHER = "other", _("send them the text in the other language")
         NOTHING = "nothing", _("send them nothing")
@@ -56,8 +56,10 @@ class Mailing(models.Model):
 
     @property
     def topic(self) -> str:
+        """Return the outbox topic under which this mailing's emails are queued."""
         return f"mailing:{self.pk}"
 
     @property
     def languages(self) -> list[str]:
+        """Return the codes of the languages in which the mailing has a text."""
         return [language for language in ("lt", "en") if getattr(self, f"text_{language}")]

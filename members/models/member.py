@@ -1,7 +1,7 @@
-"""A member of the cluster, and the people who act for it."""
+"""Members of the cluster and their representatives."""
 
 from datetime import date, datetime, timedelta
-from typing import Any, Self
+from typing import TYPE_CHECKING, Self
 
 import pghistory
 import pgtrigger
@@ -28,7 +28,12 @@ from cluster_portal.country.lt.sorting import sort_key_field
 from members.models.organisation import Organisation
 from members.models.people import User
 
-# What a member may lack, as the desk's filter calls it (see `MemberQuerySet.lacking`).
+if TYPE_CHECKING:
+    from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
+
+    from members.models.history_types import HistoryRow, VoterRow
+
+# The arguments of `MemberQuerySet.lacking`, each with its label in the desk's filter.
 LACKS = {
     "english": _("an English summary"),
     "logo": _("a logo"),
@@ -43,19 +48,21 @@ class MemberQuerySet(SearchQuerySet):
     title_field = "search_name"
 
     def public(self) -> Self:
-        """Those that the directory shows: all but former and suspended ones."""
+        """Return the active members, which are those that the public directory shows."""
         return self.filter(status="active")
 
     def unmerged(self) -> Self:
+        """Exclude the records that were merged into another member."""
         return self.exclude(status="merged")
 
     def called(self, name: str) -> Self:
-        """Those that have the name, in any case and with or without diacritics."""
+        """Return the unmerged members with exactly this name, ignoring case and diacritics."""
         return self.unmerged().annotate(bare_name=bare("name")).filter(bare_name=bare(Value(name)))
 
     def named(self, text: str) -> Self:
-        """Those with the text in a name that they have or had, in any case and with or without diacritics, or as
-        company code.
+        """Return the members whose current or former name contains `text`, or whose company code equals it.
+
+        Names are compared without case and diacritics.
         """
         typed = bare(Value(text))
         return self.alias(former=bare("former_names")).filter(
@@ -63,29 +70,34 @@ class MemberQuerySet(SearchQuerySet):
         )
 
     def sought(self, text: str) -> Self:
-        """At the desk: those `named` so, and those whose contact person has the text in the name or the
-        email address.
+        """Return the members that match a search at the desk.
+
+        These are the results of `named`, plus the members whose contact person's name or email address contains `text`.
         """
         person = Q(person__contains=bare(Value(text))) | Q(contact_email__icontains=text)
         return self.named(text) | self.alias(person=bare("contact_name")).filter(person)
 
     def founders(self) -> Self:
+        """Return the active founders."""
         return self.public().filter(is_founder=True)
 
     def on(self, day: date | Combinable) -> Self:
-        """Those that were members on that day, suspended ones too; where the day of joining is not known, by when the
-        member was entered.
+        """Return the organisations that were members on `day`, including suspended ones.
+
+        If the joining date is unknown, the date on which the record was created is used.
         """
-        entered = Q(created_at__date__lte=day)
-        present = Q(joined_on__lte=day) | Q(joined_on=None) & entered
-        left = Q(steps__joined_on__lte=day) | Q(steps__joined_on=None) & entered
-        return self.filter(
-            present & Q(status__in=["active", "suspended"]) | left & Q(steps__kind="end", steps__day__gt=day)
-        ).distinct()
+        created = Q(created_at__date__lte=day)
+        current_began = Q(joined_on__lte=day) | (Q(joined_on=None) & created)
+        past_began = Q(steps__joined_on__lte=day) | (Q(steps__joined_on=None) & created)
+        in_current_membership = current_began & Q(status__in=["active", "suspended"])
+        in_past_membership = past_began & Q(steps__kind="end", steps__day__gt=day)
+        return self.filter(in_current_membership | in_past_membership).distinct()
 
     def joined(self, first: date, last: date) -> Self:
-        """Those whose membership began in these days, also if it has ended since; of a record merged into the member
-        only where that was none by then.
+        """Return the members whose membership began between `first` and `last`, even if it has ended since.
+
+        An ended membership counts only if the organisation was not already a member the day before. It can have been
+        one if the membership came from a record that was merged into it.
         """
         day_before = OuterRef("steps__joined_on") - timedelta(days=1)
         ended = Q(steps__kind="end", steps__joined_on__range=(first, last))
@@ -93,15 +105,16 @@ class MemberQuerySet(SearchQuerySet):
         return self.unmerged().filter(Q(joined_on__range=(first, last)) | began).distinct()
 
     def left(self, first: date, last: date) -> Self:
-        """Those whose membership ended in these days, and who were no members on that day: an end may have
-        been undone.
+        """Return the members whose membership ended between `first` and `last`.
+
+        An ending that was undone does not count, because the organisation was still a member on that day.
         """
-        there = Member.objects.on(OuterRef("steps__day")).filter(pk=OuterRef("pk"))
+        still_member = Member.objects.on(OuterRef("steps__day")).filter(pk=OuterRef("pk"))
         ended = Q(steps__kind="end", steps__day__range=(first, last))
-        return self.unmerged().filter(ended, ~Exists(there)).distinct()
+        return self.unmerged().filter(ended, ~Exists(still_member)).distinct()
 
     def lacking(self, what: str) -> Self:
-        """Those without something that most members have: a key of LACKS."""
+        """Return the members that lack `what`, a key of LACKS such as "logo" or "owner"."""
         acting = Representative.objects.filter(member=OuterRef("pk"), user__is_active=True)
         if what == "english":
             return self.filter(summary_en="").exclude(summary_lt="")
@@ -115,12 +128,12 @@ class MemberQuerySet(SearchQuerySet):
         return self.filter(is_founder=True).exclude(Exists(acting.filter(role=Representative.Role.VOTER)))
 
     def rewrite_tags(self, names: list[str]) -> None:
-        """Let the database's trigger put the tags' present names in place of `names`, which members carry."""
+        """Update the members that use one of the tag `names`, so that a trigger writes the tags' current names."""
         self.filter(Q(offers__overlap=names) | Q(seeks__overlap=names)).update(search_vector=None)
 
 
 class _WithoutMistakes(models.Manager["Member"]):
-    """Leaves out the records that were entered by mistake, so that no query has to remember them."""
+    """A manager that excludes records entered by mistake, so that no query has to exclude them itself."""
 
     def get_queryset(self) -> models.QuerySet["Member"]:
         return super().get_queryset().exclude(status="mistake")
@@ -141,9 +154,10 @@ MemberManager = _WithoutMistakes.from_queryset(MemberQuerySet)
         "updated_at",
         "edited_at",
         "confirmed_on",
+        # The contact person's details must be erasable, and history rows are not.
         "contact_name",
         "contact_email",
-        "contact_phone",  # a person's, which must be erasable
+        "contact_phone",
     ],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
@@ -175,21 +189,22 @@ class Member(Organisation):
     created_at = models.DateTimeField(_("created"), auto_now_add=True)
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
     edited_at = models.DateTimeField(_("changed by its representatives"), null=True, editable=False)
-    confirmed_on = models.DateField(  # by its representatives, yearly
-        _("data confirmed on"), null=True, editable=False, validators=[day_until_now]
-    )
+    # The date of the representatives' last yearly confirmation.
+    confirmed_on = models.DateField(_("data confirmed on"), null=True, editable=False, validators=[day_until_now])
     sort_key = sort_key_field("name", LEGAL_FORMS)
     search_name = search_name_field()
-    # One a line, by the trigger of this name: those of its history, and of the records merged into it.
+    # One name on each line. The trigger `former_names` collects them from the history of this member and of the records
+    # merged into it.
     former_names = models.TextField(default="", db_default="", editable=False)
-    # Written by the database's trigger `member_lay_out`, whoever writes.
+    # The database trigger `member_lay_out` writes this on every save.
     search_vector = SearchVectorField(null=True, editable=False)
 
-    SLUG = "narys"  # of a name without a letter of the alphabet
+    SLUG = "narys"  # The fallback slug for a name that has no usable letters.
 
     objects = MemberManager()
     with_mistakes = MemberQuerySet.as_manager()
-    events: Any  # its history, made by pghistory
+    # pghistory adds this manager of the member's history rows.
+    events: "ReverseManyToOneDescriptor[HistoryRow]"
 
     class Meta:
         verbose_name = _("member")
@@ -237,7 +252,7 @@ class Member(Organisation):
                     RETURN NULL;
                 """,
             ),
-            # Triggers fire in the order of their names: this one after `member_lay_out`.
+            # Triggers fire in alphabetical order of their full names, so this one runs after `member_lay_out`.
             pgtrigger.Trigger(
                 name="former_names",
                 when=pgtrigger.Before,
@@ -258,7 +273,8 @@ class Member(Organisation):
                     RETURN NEW;
                 """,  # noqa: E501
             ),
-            # The day of joining is another one: a correction, unless the member has come back.
+            # Copy a corrected joining date to the membership steps. If the status changes too, the member has rejoined,
+            # and the earlier steps keep their date.
             pgtrigger.Trigger(
                 name="joining_corrected",
                 when=pgtrigger.After,
@@ -279,21 +295,25 @@ class Member(Organisation):
 
     @property
     def is_active_founder(self) -> bool:
-        """Whether it may vote now; on a ballot, where it is entitled as well."""
+        """Return whether the member is a founder and active. To vote on a ballot it must also be entitled to it."""
         return self.is_founder and self.status == Member.Status.ACTIVE
 
     @property
     def initials(self) -> str:
-        """What stands in for a missing logo: the first letters of the name's first two words, without its legal form
-        and „“.
+        """Return the initials that are shown in place of a missing logo.
+
+        They are the first letters of the name's first two words, ignoring the legal form and punctuation.
         """
-        words = [word for word in ("".join(filter(str.isalnum, part)) for part in self.name.split()) if word]
-        words = [word for word in words if word.lower() not in LEGAL_FORMS] or words
+        parts = ["".join(filter(str.isalnum, part)) for part in self.name.split()]
+        words = [part for part in parts if part]
+        without_legal_form = [word for word in words if word.lower() not in LEGAL_FORMS]
+        if without_legal_form:
+            words = without_legal_form
         return "".join(word[0] for word in words[:2]).upper()
 
     @property
     def beginning(self) -> str:
-        """Of its description, for whoever shares its page."""
+        """Return the start of the description as plain text, for the page's meta description."""
         return rendering.beginning(rendering.render(self.description, rendering.PLAIN))
 
     @property
@@ -301,28 +321,35 @@ class Member(Organisation):
         return logo_url(self.logo.name)
 
     def owners(self) -> models.QuerySet[User]:
-        """Its main representatives whose accounts are open."""
+        """Return the main representatives whose accounts are active."""
         roles = self.representatives.filter(role=Representative.Role.OWNER)
         return User.objects.filter(pk__in=roles.values("user"), is_active=True)
 
     @staticmethod
     def free_slug(name: str, used: set[str] | None = None) -> str:
-        """An address for `name` that no member has or had."""
+        """Return a slug for `name` that no member has or ever had.
+
+        To assign many slugs at once, pass all existing slugs as `used`. The new slug is added to that set.
+        """
         return free_slug(apps.get_model("members.MemberAddress"), name, Member.SLUG, used)
 
 
 def logo_url(logo: str | None) -> str:
-    """The address on this site of a logo by its file's name, or an empty string."""
+    """Return the URL path of the logo with this file name, or an empty string if there is no logo."""
     return address("media", logo) if logo else ""
 
 
-MadeByDjango: Any = Member.areas.through
+# The type checker cannot follow a base class that Django creates at run time.
+if TYPE_CHECKING:
+    AreasThroughModel = models.Model
+else:
+    AreasThroughModel = Member.areas.through
 
 
-# By statement: an import writes many rows at once.
+# The triggers run once for each statement, not for each row, because an import writes many rows at once.
 @pghistory.track(pghistory.InsertEvent(), pghistory.DeleteEvent(), obj_field=None, level=pghistory.Statement)
-class MemberArea(MadeByDjango):
-    """A member's area of activity, named here for its history."""
+class MemberArea(AreasThroughModel):
+    """A proxy of the through model of `Member.areas`. It exists so that pghistory can track that table."""
 
     class Meta:
         proxy = True
@@ -334,7 +361,8 @@ class MemberArea(MadeByDjango):
     pghistory.DeleteEvent(),
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
-# A founder's voters, whoever appoints or removes them: others are told (see `people/voters.py`).
+# A second history records every appointment and removal of a voter, however it was made. `people/voters.py` sends
+# notifications from it.
 @pghistory.track(
     pghistory.InsertEvent("appointed", condition=pgtrigger.Q(new__role="voter")),
     pghistory.UpdateEvent(
@@ -366,9 +394,11 @@ class Representative(models.Model):
         settings.AUTH_USER_MODEL, models.CASCADE, related_name="representations", verbose_name=_("person")
     )
     role = models.CharField(_("role"), max_length=8, choices=Role)
-    # Written by the trigger `voter_waits`; empty for other roles, and for voters from before there was a wait.
+    # The trigger `voter_waits` sets this. It is null for other roles, and for voters who were appointed before the
+    # waiting period was introduced.
     votes_from = models.DateTimeField(_("may vote from"), null=True, blank=True, editable=False)
-    voter_events: Any  # made by pghistory
+    # pghistory adds this manager of the role's rows in the history of voters.
+    voter_events: "ReverseManyToOneDescriptor[VoterRow]"
 
     class Meta:
         verbose_name = _("representative")
@@ -379,8 +409,8 @@ class Representative(models.Model):
             CheckConstraint(condition=Q(role__in=["owner", "editor", "voter"]), name="representative_role_known"),
         ]
         triggers = [
-            # Whoever else is put into the row, or gets another founder's vote by it, waits again; nothing shortens a
-            # wait.
+            # A new voter waits 24 hours. The wait starts again if the row's user, member or role changes, and no update
+            # can shorten it.
             pgtrigger.Trigger(
                 name="voter_waits",
                 when=pgtrigger.Before,
@@ -405,12 +435,14 @@ class Representative(models.Model):
 
     @property
     def waits_until(self) -> datetime | None:
-        """When a newly appointed voter may vote for the first time; None for who may vote now, and who is no voter."""
-        return self.votes_from if self.votes_from and self.votes_from > timezone.now() else None
+        """Return the time from which a newly appointed voter may vote, or None if there is no wait."""
+        if self.votes_from and self.votes_from > timezone.now():
+            return self.votes_from
+        return None
 
 
 class VoterNotice(models.Model):
-    """That people have been told of a change of a founder's voters."""
+    """A marker that the notifications about one change of a founder's voters have been queued."""
 
     event = models.OneToOneField("members.VoterEvent", models.CASCADE, primary_key=True, related_name="notice")
 

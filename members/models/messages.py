@@ -1,4 +1,4 @@
-"""Messages that members get through the portal are counted, not kept."""
+"""A count of the messages that members receive through the portal. Their content is not stored here."""
 
 from django.db import models
 from django.utils import timezone
@@ -9,8 +9,9 @@ from members.models.member import Member
 
 
 class ReceivedMessage(models.Model):
-    """That a member got a message: neither from whom nor what it said. The key is worked out of the form, so that a
-    second click sends nothing.
+    """A record that a member received a message, without its sender or text.
+
+    The primary key is derived from the submitted form, so submitting it twice sends one message.
     """
 
     id = models.UUIDField(primary_key=True, editable=False)

@@ -1,7 +1,7 @@
-"""What is known of an organisation, applicant and member alike."""
+"""The fields that applicants and members share, and the areas of activity."""
 
 from collections.abc import Collection
-from typing import Any
+from typing import TYPE_CHECKING
 
 import pghistory
 from django.contrib.postgres.fields import ArrayField
@@ -21,11 +21,16 @@ from cluster_portal.country.lt.codes import CodeField, VatCodeField
 from cluster_portal.country.lt.search import domain_of, key_name_field
 from members.models.places import Municipality
 
-TAG_LENGTH = 60  # characters of what is offered or needed
+if TYPE_CHECKING:
+    from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
+
+    from members.models.history_types import HistoryRow
+
+TAG_LENGTH = 60  # The maximum number of characters in an offer or a need.
 
 
 class Kind(models.TextChoices):
-    """What a participant is; the cluster's founding documents know these three."""
+    """The three types of organisation that the cluster's founding documents define."""
 
     COMPANY = "company", _("Company")
     INSTITUTION = "institution", _("Research or higher education institution")
@@ -39,6 +44,8 @@ class Kind(models.TextChoices):
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
 class Area(models.Model):
+    """An area of activity, by which the directory groups members."""
+
     slug = models.SlugField(_("address in the directory"), unique=True)
     name_lt = LineField(_("name (Lithuanian)"), max_length=100)
     name_en = LineField(_("name (English)"), max_length=100)
@@ -46,9 +53,10 @@ class Area(models.Model):
     description_en = LongTextField(_("description (English)"), blank=True)
     position = models.PositiveSmallIntegerField(_("position"), default=0)
 
-    SLUG = "sritis"  # of a name without a letter of the alphabet
+    SLUG = "sritis"  # The fallback slug for a name that has no usable letters.
 
-    events: Any  # its history, made by pghistory
+    # pghistory adds this manager of the area's history rows.
+    events: "ReverseManyToOneDescriptor[HistoryRow]"
     name = Bilingual()
     description = Bilingual()
 
@@ -61,7 +69,10 @@ class Area(models.Model):
         return self.name
 
     def validate_unique(self, exclude: Collection[str] | None = None) -> None:
-        """No other area has the name in either language, in any case. Whoever saves a form locks the table first."""
+        """Also reject a Lithuanian or English name that another area has, ignoring case.
+
+        Code that saves a form must lock the table first.
+        """
         super().validate_unique(exclude)
         names = {field: getattr(self, field) for field in ("name_lt", "name_en") if field not in (exclude or ())}
         if refusals := self._refusals(names, self.pk):
@@ -79,14 +90,18 @@ class Area(models.Model):
 
     @classmethod
     def _refusals(cls, names: dict[str, str], but: int | None) -> dict[str, str]:
-        others = cls.objects.all() if but is None else cls.objects.exclude(pk=but)
+        """Return an error message for each of `names` that is in use, ignoring the area with primary key `but`."""
+        others = cls.objects.all()
+        if but is not None:
+            others = others.exclude(pk=but)
         in_use = [field for field, name in names.items() if others.filter(**{f"{field}__iexact": name}).exists()]
         return dict.fromkeys(in_use, gettext("Another area has this name."))
 
 
 class Organisation(models.Model):
-    """What is known of an organisation, applicant and member alike; `admit` copies these fields from one to
-    the other.
+    """The abstract base of `Application` and `Member`.
+
+    On admission, `admit` copies the fields in COPIED from the application to the new member.
     """
 
     COPIED: tuple[str, ...] = (
@@ -151,7 +166,7 @@ class Organisation(models.Model):
     class Meta:
         abstract = True
         indexes = [
-            # Nothing needs these for some hundred rows; a migration may drop them.
+            # A table of a few hundred rows does not need these indexes, so a migration may drop them.
             GinIndex(fields=["key_name"], opclasses=["gin_trgm_ops"], name="%(class)s_key_name"),
             Index(fields=["company_code"], name="%(class)s_company_code"),
             Index(fields=["vat_code"], name="%(class)s_vat_code"),

@@ -1,4 +1,4 @@
-"""People with an account."""
+"""User accounts, changes to their credentials, and requests to erase them."""
 
 from datetime import datetime, timedelta
 from typing import Any
@@ -22,7 +22,7 @@ from cluster_portal.desk.permissions import DeskArea, is_coordinator
 
 
 class UserManager(BaseUserManager["User"]):
-    """Makes users known by their email address, kept in lower case."""
+    """Creates users, who are identified by their email address in lower case."""
 
     def create_user(self, email: str, password: str | None = None, **fields: Any) -> "User":
         user = self.model(email=email.lower(), **fields)
@@ -32,8 +32,9 @@ class UserManager(BaseUserManager["User"]):
 
     @transaction.atomic
     def create_superuser(self, email: str, password: str | None = None, **fields: Any) -> "User":
-        """One whose address needs no email to be confirmed: the portal may have no mail server yet."""
-        from allauth.account.models import EmailAddress  # its models come after ours
+        """Create a superuser whose email address counts as verified, since there may be no mail server yet."""
+        # allauth's models are loaded after ours, so this import cannot be at the top of the module.
+        from allauth.account.models import EmailAddress
 
         user = self.create_user(email, password, is_staff=True, is_superuser=True, desk_areas=DeskArea.values, **fields)
         EmailAddress.objects.create(user=user, email=user.email, verified=True, primary=True)
@@ -43,13 +44,13 @@ class UserManager(BaseUserManager["User"]):
 @pghistory.track(
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
-    # Rights only: a person's name and address must be erasable, and history rows are not.
+    # Only permissions are tracked. A user's name and email address must be erasable, and history rows are not.
     fields=["is_active", "is_staff", "is_superuser", "desk_areas", "desk_until"],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
     model_name="UserEvent",
 )
 class User(AbstractBaseUser, PermissionsMixin):
-    """A person with an account, known by email; `language` is the one the portal writes to them in."""
+    """A person with an account, identified by email address. `language` is the language of their emails."""
 
     first_name = LineField(_("first name"), max_length=150, blank=True)
     last_name = LineField(_("last name"), max_length=150, blank=True)
@@ -62,7 +63,7 @@ class User(AbstractBaseUser, PermissionsMixin):
     date_joined = models.DateTimeField(_("date joined"), default=timezone.now)
     email = AddressField(_("email address"), unique=True)
     language = models.CharField(_("language"), max_length=2, choices=settings.LANGUAGES, default=settings.LANGUAGE_CODE)
-    # Its password is published, so it opens only where DEMO=1 (`AccountAdapter.pre_login`).
+    # A demo account's password is published, so it can log in only with DEMO=1 (see `AccountAdapter.pre_login`).
     is_demo = models.BooleanField(_("demo account"), default=False, editable=False)
 
     USERNAME_FIELD = "email"
@@ -74,7 +75,8 @@ class User(AbstractBaseUser, PermissionsMixin):
         verbose_name_plural = _("people")
         constraints = [UniqueConstraint(Lower("email"), name="user_email_unique")]
         triggers = [
-            # Others were told of a new voter by the address; with another one it may be somebody else.
+            # Others were notified of a new voter by email address. With another address the account may belong to
+            # someone else, so a wait that is still running starts again.
             pgtrigger.Trigger(
                 name="voter_waits_again",
                 when=pgtrigger.After,
@@ -98,20 +100,23 @@ class User(AbstractBaseUser, PermissionsMixin):
 
     @property
     def is_erased(self) -> bool:
+        """Return whether the user's personal data have been erased."""
         return erased.is_erased(self.email)
 
     @property
     def address(self) -> str:
-        """The email address as people read it; empty once it is erased."""
+        """Return the email address for display, or an empty string if the user's data have been erased."""
         return "" if self.is_erased else self.email
 
     @property
     def desk_work(self) -> str:
-        """What the person works on at the desk, and until when; empty for who does not."""
+        """Describe the user's desk areas and last day at the desk. Return an empty string for other users."""
         if not is_coordinator(self):
             return ""
-        everything = len(self.desk_areas) == len(DeskArea)
-        work = gettext("everything") if everything else ", ".join(str(DeskArea(area).label) for area in self.desk_areas)
+        if len(self.desk_areas) == len(DeskArea):
+            work = gettext("everything")
+        else:
+            work = ", ".join(str(DeskArea(area).label) for area in self.desk_areas)
         if self.desk_until is None:
             return work
         return gettext("%(work)s, until %(day)s") % {"work": work, "day": short_date(self.desk_until)}
@@ -121,12 +126,13 @@ class User(AbstractBaseUser, PermissionsMixin):
 
 
 class AccountChange(models.Model):
-    """A change to how a person logs in: the address that the account had until then may stop it
-    (`accounts/changes.py`).
+    """A change to a user's email addresses, password or second factor.
+
+    The account's previous email address gets a link that undoes the change (see `accounts/changes.py`).
     """
 
     class What(models.TextChoices):
-        """By the names of the emails that tell of them."""
+        """The kinds of change. Each value is the name of the email template that reports it."""
 
         EMAIL_ADDED = "email_added", _("an email address was added")
         EMAIL_CHANGED = "email_changed", _("the email address was changed")
@@ -141,8 +147,10 @@ class AccountChange(models.Model):
         RECOVERY_CODES = "recovery_codes_generated", _("new recovery codes were created")
         SECOND_FACTOR_RESET = "second_factor_reset", _("two-factor authentication was reset")
 
+    # How long the emailed link can undo the change.
     STOPPABLE = timedelta(hours=72)
-    KEPT = timedelta(days=180)  # as the page on personal data says
+    # How long the row is stored. The privacy page states this period.
+    KEPT = timedelta(days=180)
 
     user = models.ForeignKey(User, models.CASCADE, related_name="account_changes")
     what = models.CharField(max_length=30, choices=What)
@@ -159,17 +167,17 @@ class AccountChange(models.Model):
 
     @property
     def stoppable_until(self) -> datetime:
+        """Return the time until which the emailed link can undo the change."""
         return self.changed_at + self.STOPPABLE
 
     @property
     def can_be_stopped(self) -> bool:
+        """Return whether the emailed link can still undo the change."""
         return self.stopped_at is None and timezone.now() < self.stoppable_until
 
 
 class ErasureRequest(models.Model):
-    """That a person asks for their data to be erased, which the coordinator does within a month
-    (`privacy/erasure.py`).
-    """
+    """A user's request to have their data erased. The coordinator has a month (see `privacy/erasure.py`)."""
 
     class Outcome(models.TextChoices):
         TAKEN_BACK = "taken_back", _("withdrawn")

@@ -1,4 +1,4 @@
-"""Counties and municipalities, which migrations create."""
+"""Lithuania's counties and municipalities. Migrations create their rows."""
 
 from django.core.exceptions import ValidationError
 from django.db import models
@@ -11,7 +11,7 @@ from cluster_portal.country.lt.sorting import sort_key_field
 
 
 class Region(models.Model):
-    """By its ISO 3166-2 code: the counties as in LT-MR, the municipalities as in LT-25."""
+    """The base of counties and municipalities. The primary key is the ISO 3166-2 code: LT-MR, LT-25."""
 
     code = models.CharField(_("code"), max_length=5, primary_key=True)
     name_lt = models.CharField(_("name (Lithuanian)"), max_length=50)
@@ -43,10 +43,13 @@ class Municipality(Region):
 
 
 def municipality_named(text: str, places: Places[Municipality]) -> Municipality | None:
-    """The one that a list of members or a cluster's file means; None where the text is empty. Raises ValidationError
-    where there is none.
+    """Return the municipality that `text` from an imported file names, or None if `text` is empty.
+
+    Raises ValidationError if no municipality matches.
     """
-    place = places.find(text) if text else None
-    if text and place is None:
+    if not text:
+        return None
+    place = places.find(text)
+    if place is None:
         raise ValidationError(gettext("“%(cell)s” is not a municipality of Lithuania.") % {"cell": text})
     return place

@@ -1,6 +1,4 @@
-"""What the register keeps of a member beside its record: the steps of its membership, and every address that it has
-had.
-"""
+"""The steps of each membership, and every slug that a member has had."""
 
 from django.conf import settings
 from django.db import models
@@ -15,14 +13,17 @@ from members.models.member import Member
 
 
 class MembershipStep(models.Model):
-    """A step in a membership: from which day, why, and by whom; made by the steps in `members/desk/`.
+    """An event in a membership, such as a suspension, with its date, reason and author.
 
-    `joined_on` is the day on which the membership began that the step was about: the member's own is another one once
-    it has left and come back. The trigger `joining_corrected` keeps it right.
+    The steps in `members/desk/` create these rows.
+
+    `joined_on` is the start of the membership that the step belongs to. It differs from `Member.joined_on` once the
+    member has left and rejoined. The trigger `joining_corrected` copies corrections of the date here.
     """
 
     class Kind(models.TextChoices):
-        ADMIT = "admit", _("Admitted to the cluster")  # by a decision outside the portal, on the day of that
+        # ADMIT records a decision that was made outside the portal. Its `day` is the date of that decision.
+        ADMIT = "admit", _("Admitted to the cluster")
         SUSPEND = "suspend", _("Suspended")
         RETURN = "return", _("Returned after a suspension")
         END = "end", _("Left the cluster")
@@ -32,7 +33,9 @@ class MembershipStep(models.Model):
         COORDINATE = "coordinate", _("Became the coordinator")
         MISTAKE = "mistake", _("Entered by mistake")
 
+    # The kinds that change the member's status.
     OF_STATUS = (Kind.SUSPEND, Kind.RETURN, Kind.END, Kind.READMIT)
+    # The kinds that require a reason.
     WITH_REASON = (Kind.SUSPEND, Kind.END)
 
     member = models.ForeignKey(Member, models.CASCADE, related_name="steps")
@@ -66,7 +69,7 @@ class MembershipStep(models.Model):
             CheckConstraint(
                 condition=Q(joined_on=None) | Q(day__gte=F("joined_on")), name="membership_step_after_joining"
             ),
-            # What was done outside the portal's pages has neither a person nor a reason.
+            # A step that was not made on the portal's pages has no author, and needs no reason.
             CheckConstraint(
                 condition=~Q(kind__in=["suspend", "end"]) | ~Q(reason="") | Q(by=None),
                 name="membership_step_has_reason",
@@ -78,8 +81,9 @@ class MembershipStep(models.Model):
 
 
 class MemberAddress(models.Model):
-    """An address in the directory that leads to this member for ever. Written by the trigger `address_kept`, which
-    refuses one that another member has had.
+    """A current or former slug of a member. It leads to that member permanently.
+
+    The trigger `address_kept` writes these rows. It rejects a slug that another member has had.
     """
 
     slug = models.SlugField(max_length=80, primary_key=True)

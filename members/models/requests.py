@@ -1,12 +1,9 @@
-"""What waits between a member's people and the coordinator: a change of its record, its leaving, the yearly
-confirmation.
-"""
+"""Requests between a member and the coordinator: record changes, departures and yearly confirmations."""
 
 from datetime import timedelta
-from typing import Any, Self
+from typing import Self
 
 from django.conf import settings
-from django.contrib.auth.base_user import AbstractBaseUser
 from django.db import models
 from django.db.models import CheckConstraint, Q, UniqueConstraint
 from django.utils import timezone
@@ -18,15 +15,17 @@ from cluster_portal.base.forms.changes import Change, changes, own_field
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowImageField
 from members.models.member import Member, logo_url
+from members.models.people import User
 
 
 class RequestQuerySet(models.QuerySet):
     def waiting(self) -> Self:
+        """Return the requests that have not been decided or withdrawn."""
         return self.filter(outcome="waiting")
 
 
 class MemberRequest(models.Model):
-    """What a member's people ask of the coordinator; of each kind a member has one that waits."""
+    """The base of requests from a member to the coordinator. A member has at most one waiting request of each kind."""
 
     class Outcome(models.TextChoices):
         WAITING = "waiting", _("needs the coordinator’s approval")
@@ -57,24 +56,31 @@ class MemberRequest(models.Model):
 
     @classmethod
     def waiting_of(cls, member: Member) -> Self | None:
-        return cls.objects.waiting().filter(member=member.pk).select_related("member", "asked_by").first()
+        """Return the member's waiting request of this kind, or None."""
+        waiting = cls._default_manager.filter(outcome=cls.Outcome.WAITING, member=member.pk)
+        return waiting.select_related("member", "asked_by").first()
 
-    def decide(self, outcome: str, by: Any) -> None:
-        """Say what has become of it, without saving."""
-        self.outcome, self.decided_by, self.decided_at = outcome, by, timezone.now()
+    def decide(self, outcome: str, by: User | None) -> None:
+        """Set the outcome, the deciding user and the time of the decision, without saving."""
+        self.outcome = outcome
+        self.decided_by = by
+        self.decided_at = timezone.now()
 
-    def withdraw(self, by: Any) -> None:
+    def withdraw(self, by: User | None) -> None:
+        """Mark the request as withdrawn and save it."""
         self.decide(self.Outcome.TAKEN_BACK, by)
         self.save()
 
-    def take_back(self, by: AbstractBaseUser) -> None:
-        """Withdraw the request. Version 1.0.0 released this name."""
+    def take_back(self, by: User) -> None:
+        """Withdraw the request. This alias of `withdraw` is part of the interface of version 1.0.0."""
         self.withdraw(by)
 
 
 class RecordChange(MemberRequest):
-    """New values of the member's record, `before` and `after` by field as `base/forms/changes.values` gives them; a new
-    logo's file is here until it is the member's.
+    """A request to change fields of a member that need the coordinator's approval.
+
+    `before` and `after` map field names to values, in the format of `base.forms.changes.values`. `logo` stores a new
+    logo until the request is decided.
     """
 
     FIELDS = ("name", "legal_name", "kind", "company_code", "vat_code", "municipality", "logo")
@@ -82,7 +88,7 @@ class RecordChange(MemberRequest):
     before = models.JSONField(default=dict)
     after = models.JSONField(default=dict)
     logo = RowImageField(upload_to="logos/", blank=True)
-    answer = LineField(max_length=500, blank=True)  # the coordinator's word
+    answer = LineField(max_length=500, blank=True)  # The coordinator's comment on the decision.
 
     class Meta(MemberRequest.Meta):
         verbose_name_plural = _("changes that its representatives have asked for")
@@ -90,18 +96,19 @@ class RecordChange(MemberRequest):
     def __str__(self) -> str:
         return ", ".join(str(capfirst(own_field(Member, name).verbose_name)) for name in self.asked)
 
-    def decide(self, outcome: str, by: Any) -> None:
-        """A new logo that does not become the member's goes."""
+    def decide(self, outcome: str, by: User | None) -> None:
+        """Set the outcome and clear the request's logo, without saving. A logo that no member uses is deleted."""
         super().decide(outcome, by)
         self.logo = ""
 
     @property
     def asked(self) -> list[str]:
-        """The names of the fields, in the order of the form: the database keeps another one."""
+        """Return the names of the fields to change, in form order. The JSON column does not preserve order."""
         return [name for name in self.FIELDS if name in self.after]
 
     @property
     def changes(self) -> list[Change]:
+        """Return the old and new value of each field to change."""
         return changes(Member, {name: self.before.get(name) for name in self.asked}, self.after)
 
     @property
@@ -110,13 +117,13 @@ class RecordChange(MemberRequest):
 
 
 class Departure(MemberRequest):
-    """A member's people say that it leaves the cluster: from which day, and why.
+    """A member's notice that it is leaving the cluster, with the date and the reason.
 
-    The coordinator may confirm it ahead, with what the register is to say. It waits until that day, on which the
-    scheduled task ends the membership, and may be withdrawn until then.
+    The coordinator may confirm it in advance, with the date and reason to record in the register. It then remains
+    waiting, and can be withdrawn, until a scheduled task ends the membership on that date.
     """
 
-    AHEAD = timedelta(days=366)  # what is announced for later is forgotten
+    AHEAD = timedelta(days=366)  # The furthest ahead that a departure can be announced. A later one would be forgotten.
 
     day = models.DateField()
     reason = LineField(max_length=500)
@@ -142,37 +149,42 @@ class Departure(MemberRequest):
 
     @classmethod
     def announced_by(cls, member: Member) -> Self | None:
-        """Return the member's waiting announcement, if it has one. Version 1.0.0 released this name."""
+        """Return the member's waiting departure, or None. This alias of `waiting_of` dates from version 1.0.0."""
         return cls.waiting_of(member)
 
 
 class ConfirmationQuerySet(models.QuerySet):
     def open(self) -> Self:
+        """Return the confirmations that nobody has answered yet."""
         return self.filter(confirmed_at=None)
 
     def left_alone(self) -> Self:
-        """Open ones whose owners have had time to answer."""
+        """Return the open confirmations of active members that were last requested TIME_TO_ANSWER ago or earlier."""
         return self.open().filter(
             member__status=Member.Status.ACTIVE, asked_at__lte=timezone.now() - YearlyConfirmation.TIME_TO_ANSWER
         )
 
     def to_ask(self) -> Self:
-        """Those whose owners are to be asked now."""
-        return self.open().filter(member__status=Member.Status.ACTIVE, times_asked=0) | self.left_alone().filter(
-            times_asked__lt=YearlyConfirmation.ASKED_MOST
-        )
+        """Return the open confirmations for which a first email or a reminder is due."""
+        never_asked = self.open().filter(member__status=Member.Status.ACTIVE, times_asked=0)
+        to_remind = self.left_alone().filter(times_asked__lt=YearlyConfirmation.ASKED_MOST)
+        return never_asked | to_remind
 
     def silent(self) -> Self:
-        """Those whose owners were asked as often as we ask."""
+        """Return the confirmations that are still unanswered after the last reminder."""
         return self.left_alone().filter(times_asked=YearlyConfirmation.ASKED_MOST)
 
 
 class YearlyConfirmation(models.Model):
-    """A member's owners are asked whether its data and people still hold: once, and twice more where nobody answers."""
+    """A yearly request to a member's main representatives to confirm its data and its list of people.
+
+    If nobody answers, they get two reminders.
+    """
 
     ASKED_MOST = 3
-    TIME_TO_ANSWER = timedelta(days=14)  # until they are asked again, and in the end until the coordinator sees it
-    PATIENCE = TIME_TO_ANSWER  # Version 1.0.0 released this name.
+    # The wait before each reminder. After the last one, it is the wait before the desk shows the member.
+    TIME_TO_ANSWER = timedelta(days=14)
+    PATIENCE = TIME_TO_ANSWER  # This alias is part of the interface of version 1.0.0.
 
     member = models.ForeignKey(Member, models.CASCADE, related_name="confirmations")
     times_asked = models.PositiveSmallIntegerField(default=0)

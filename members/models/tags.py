@@ -1,8 +1,7 @@
-"""What members offer and seek, under one name in each language; and the words that a search may have meant."""
+"""Tags for members' offers and needs, and the word list for correcting typos in searches."""
 
 import re
 from collections.abc import Iterable
-from typing import Any
 
 import pghistory
 from django.contrib.postgres.indexes import GinIndex
@@ -17,26 +16,34 @@ from cluster_portal.country.lt.sorting import sort_key_field
 from members.models.member import Member
 from members.models.organisation import TAG_LENGTH
 
-# A tag as people write it in a list: plain, or in quotation marks where a mark of the list is part of it.
+# One tag in a typed list. It is either plain, or in double quotes if it contains a separator.
 LISTED = re.compile(r'\s*(?:"((?:[^"]|"")*)"\s*(?=[,;\n|]|\Z)|([^,;\n|]*))(?:[,;\n|]|\Z)')
 NEEDS_QUOTES = re.compile(r'"|.*[,;\n|]')
 
 
 def split_tags(text: str) -> list[str]:
-    """The tags in a list with commas, semicolons, line breaks or bars between them; one that has such a
-    mark is in "…".
+    """Split a text into tags at commas, semicolons, line breaks and vertical bars.
+
+    A tag in double quotes may contain these separators.
     """
     tags = (clean_line(quoted.replace('""', '"') or plain) for quoted, plain in LISTED.findall(text))
     return [tag for tag in tags if tag]
 
 
 def join_tags(tags: Iterable[str], mark: str = ", ") -> str:
-    """The list that `split_tags` reads back unchanged, with a comma or a bar between the tags."""
-    return mark.join('"{}"'.format(tag.replace('"', '""')) if NEEDS_QUOTES.match(tag) else tag for tag in tags)
+    """Join tags with the separator `mark`, quoting them where needed so that `split_tags` restores them."""
+    items = []
+    for tag in tags:
+        if NEEDS_QUOTES.match(tag):
+            escaped = tag.replace('"', '""')
+            items.append(f'"{escaped}"')
+        else:
+            items.append(tag)
+    return mark.join(items)
 
 
 def tag_key(name: str) -> Func:
-    """`name` in the shape in which names of tags are compared, worked out by the database."""
+    """Return a database expression that normalises a tag name for comparison (see `TagName`)."""
     return Func(Value(name), function="tag_key", output_field=models.TextField())
 
 
@@ -49,10 +56,10 @@ def tag_key(name: str) -> Func:
     model_name="TagEvent",
 )
 class Tag(models.Model):
-    """A thing that members offer or seek, under one name in each language.
+    """A product or service that members offer or seek, with one name in each language.
 
-    Members' `offers` and `seeks` hold `name_lt`. People type freely; the database's trigger on members turns what they
-    typed into the tag's own name, and makes a tag of a word that is new (`canonical_tags` in the migrations).
+    `Member.offers` and `Member.seeks` contain `name_lt`. Users type freely. A trigger on the member table replaces what
+    they typed with the tag's name, and creates a tag for a new word (see `canonical_tags` in the migrations).
     """
 
     name_lt = LineField(_("name (Lithuanian)"), max_length=TAG_LENGTH, unique=True)
@@ -60,6 +67,8 @@ class Tag(models.Model):
     sort_key = sort_key_field("name_lt")
 
     name = Bilingual()
+    # The word that led to this tag. Only the query in `meant_by` sets it.
+    typed: str
 
     class Meta:
         verbose_name = _("tag")
@@ -71,25 +80,28 @@ class Tag(models.Model):
 
     @classmethod
     def meant_by(cls, words: Iterable[str]) -> "dict[str, Tag]":
-        """The tags that `words` mean (any of a tag's names, in any case, with or without diacritics), by the word."""
-        if not (words := list(words)):
+        """Return a dictionary from each of `words` to the tag that it names. Unknown words are left out.
+
+        A word may be any of a tag's names. Case and diacritics are ignored.
+        """
+        words = list(words)
+        if not words:
             return {}
         query = """
             SELECT typed, tag.id, tag.name_lt, tag.name_en FROM unnest(%s::text[]) AS typed
             JOIN members_tagname AS name ON name.key = tag_key(typed) JOIN members_tag AS tag ON tag.id = name.tag_id
         """
-        found: Any = cls.objects.raw(query, [words])
-        return {tag.typed: tag for tag in found}
+        return {tag.typed: tag for tag in cls.objects.raw(query, [words])}
 
     @classmethod
     def introduce(cls, names: dict[str, str]) -> None:
-        """Make tags of these names, Lithuanian → English; what means a tag already stays as people left it."""
+        """Create a tag for each pair of Lithuanian and English name, unless either name already belongs to a tag."""
         for name_lt, name_en in names.items():
             if not TagName.objects.filter(key__in=[tag_key(name_lt), tag_key(name_en)]).exists():
                 cls.objects.create(name_lt=name_lt, name_en=name_en).known_as(name_lt, name_en)
 
     def known_as(self, *names: str) -> None:
-        """From now on `names` mean this tag, whichever tag they meant before."""
+        """Make `names` aliases of this tag, even if they belonged to another tag."""
         for name in filter(None, names):
             TagName.objects.bulk_create(
                 [TagName(key=tag_key(name), tag=self)],
@@ -100,17 +112,19 @@ class Tag(models.Model):
 
     @transaction.atomic
     def rename(self, name_lt: str, name_en: str) -> None:
-        """Give the tag these names, in every member as well; its old names still mean it where they are typed."""
-        lock_table(Member)  # who saves a member holds it, and may be adding the same names
+        """Rename the tag, also in every member that uses it. The old names remain as aliases."""
+        # Wait for transactions that are saving a member: they may be adding the same names.
+        lock_table(Member)
         old = Tag.objects.select_for_update().get(pk=self.pk).name_lt
-        self.name_lt, self.name_en = name_lt, name_en
+        self.name_lt = name_lt
+        self.name_en = name_en
         self.save()
         self.known_as(name_lt, name_en)
         Member.objects.rewrite_tags([old])
 
     @transaction.atomic
     def absorb(self, others: "models.QuerySet[Tag]") -> None:
-        """Merge `others` into this tag: whatever they were called means this one, in every member as well."""
+        """Merge the `others` into this tag, also in every member. Their names become aliases of this tag."""
         lock_table(Member)
         merged = list(others.exclude(pk=self.pk).select_for_update().order_by("pk"))
         TagName.objects.filter(tag__in=merged).update(tag=self)
@@ -119,7 +133,7 @@ class Tag(models.Model):
 
 
 class TagName(models.Model):
-    """One way in which a tag is called, in the shape of `tag_key`: lower case, no diacritics."""
+    """One name or alias of a tag, normalised by `tag_key` to lower case without diacritics."""
 
     key = models.CharField(max_length=120, primary_key=True)
     tag = models.ForeignKey(Tag, models.CASCADE, related_name="names")
@@ -129,7 +143,7 @@ class TagName(models.Model):
 
 
 class SearchWord(models.Model):
-    """A word of some member or post, bare: what a typo may have been meant to be. The triggers add to it."""
+    """A normalised word from a member or a post, used to correct typos in searches. Triggers add the rows."""
 
     word = models.CharField(max_length=60, primary_key=True)
 
