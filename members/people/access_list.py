@@ -1,4 +1,4 @@
-"""Everybody who has access for a member, and why, as the member's People page and the desk show it."""
+"""The list of everyone who has access for a member, as shown on its People page and at the desk."""
 
 from typing import NamedTuple
 
@@ -11,45 +11,60 @@ from members.people.shutting_out import Loss, loss_of_membership, preview
 
 
 class AccessHolder(NamedTuple):
+    """A person or email address with access for a member. `why` names their roles or another reason."""
+
     name: str
     address: str
     why: str
 
 
 def listed_access(member: Member) -> AccessHolder | None:
-    """The address that has access without being a representative's, if there is one."""
+    """Return the member's listed email address (see `represented.py`), unless it belongs to a representative."""
     address = listed_address(member)
     if not address or member.representatives.filter(user__email__iexact=address).exists():
         return None
     if address == member.contact_email:
-        return AccessHolder(member.contact_name, address, _("contact address"))
-    return AccessHolder("", address, _("public email, used while there is no representative and no contact address"))
+        return AccessHolder(name=member.contact_name, address=address, why=_("contact address"))
+    why = _("public email, used while there is no representative and no contact address")
+    return AccessHolder(name="", address=address, why=why)
 
 
 def everybody_with_access(member: Member) -> list[AccessHolder]:
+    """Return the active representatives and the listed email address. An inactive member has neither."""
     if member.status != Member.Status.ACTIVE:
         return []
-    found = []
-    for one in people_of(member):
-        person = one["person"]
+    holders = []
+    for entry in people_of(member):
+        person = entry["person"]
         if person.is_active:
-            roles = ", ".join(role.get_role_display() for role in one["roles"])
-            found.append(AccessHolder(person.get_full_name(), person.email, roles))
+            roles = ", ".join(role.get_role_display() for role in entry["roles"])
+            holders.append(AccessHolder(name=person.get_full_name(), address=person.email, why=roles))
     if listed := listed_access(member):
-        found.append(listed)
-    return found
+        holders.append(listed)
+    return holders
 
 
 def losses_on_removal(member: Member, holders: list[AccessHolder]) -> list[tuple[AccessHolder, list[str]]]:
-    """Say what each person would lose with their access. The desk's form has no preview, so its page shows this."""
+    """Return the holders who would lose something with their access, each with sentences that say what.
+
+    The desk's form has no preview step, so its page shows this in advance.
+    """
+    # Usually nobody has anything to lose, and checking that once saves several queries for each person.
     if not preview(loss_of_membership(member)):
-        return []  # Usually nobody has anything to lose, and asking once saves several queries for each person.
-    losses = [(one, preview(Loss(member, {one.address.lower()}, one.name))) for one in holders]
-    return [(one, sentences) for one, sentences in losses if sentences]
+        return []
+    losses = []
+    for holder in holders:
+        sentences = preview(Loss(member, addresses={holder.address.lower()}, name=holder.name))
+        if sentences:
+            losses.append((holder, sentences))
+    return losses
 
 
 def why_without_access(member: Member) -> list[str]:
-    """Explain to the coordinator why the record's addresses have no access, where that is a surprise."""
+    """Return messages that explain to the coordinator why the member's email addresses have no access.
+
+    The list is empty if access works as the coordinator would expect.
+    """
     if member.status != Member.Status.ACTIVE:
         return [_("Nobody has access, because the membership is not active.")]
     sentences = []

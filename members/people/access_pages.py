@@ -1,7 +1,7 @@
-"""The page of an invitation and that of a request for access, the same for members and applications."""
+"""Views and forms for invitations and access requests, shared by members and applications."""
 
 from collections.abc import Iterable
-from typing import Any
+from typing import TYPE_CHECKING, Any, cast
 
 from django import forms
 from django.contrib import messages
@@ -20,19 +20,21 @@ from members.people import invitations
 from members.people.forms import NameForm
 from members.permissions import signed_in
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
 TOO_MANY_EMAILS = gettext_lazy("This address has been sent too many emails. Please try again in an hour.")
 
 
-def offer(form: forms.BaseForm, roles: Iterable[tuple[str, Any]]) -> None:
-    """Let the form's field `role` have these choices, of which one must be made."""
-    field: Any = form.fields["role"]
-    field.choices, field.required = list(roles), True
+def offer(form: forms.BaseForm, roles: "Iterable[tuple[str, StrOrPromise]]") -> None:
+    """Set the choices of the form's `role` field and make the field required."""
+    field = cast(forms.ChoiceField, form.fields["role"])
+    field.choices = list(roles)
+    field.required = True
 
 
 class InvitationForm(Prompts, forms.ModelForm):
-    """Whom to invite, and to what. Its instance names the organisation, and the role that is chosen when the page
-    opens.
-    """
+    """The email address and role of an invitation. The instance supplies the organisation and the initial role."""
 
     prompts = {
         "email": gettext_lazy("Enter an email address, for example, vardas@example.org."),
@@ -45,8 +47,9 @@ class InvitationForm(Prompts, forms.ModelForm):
 
 
 def invite(request: HttpRequest, form: InvitationForm) -> bool:
-    """Send the invitation of a valid form, and tell the person; false where something is in the way, which the form
-    says.
+    """Send the invitation from a valid form and show a success message.
+
+    If the invitation is refused, add the error to the form and return False.
     """
     address = form.cleaned_data["email"]
     try:
@@ -61,6 +64,7 @@ def invite(request: HttpRequest, form: InvitationForm) -> bool:
 
 
 def send_again(request: HttpRequest, invitation: Invitation) -> None:
+    """Email the invitation again, within the rate limit, and show the result as a message."""
     if not may_write_to(invitation.email, request):
         messages.warning(request, TOO_MANY_EMAILS)
     elif invitations.send_again(invitation, signed_in(request)):
@@ -70,7 +74,10 @@ def send_again(request: HttpRequest, invitation: Invitation) -> None:
 
 
 def revoke(request: HttpRequest, invitation: MemberInvitation) -> None:
-    """Revoke an invitation that waits, or send it again where that was pressed; a GET (after a log-in) does nothing."""
+    """Handle the buttons of a pending invitation: revoke it, or send it again.
+
+    A GET request, which arrives when a log-in redirects back to this URL, does nothing.
+    """
     if request.method != "POST":
         return
     if "again" in request.POST:
@@ -85,38 +92,57 @@ def revoke(request: HttpRequest, invitation: MemberInvitation) -> None:
 
 @by_emailed_link
 def invitation(request: HttpRequest, token: str) -> HttpResponse:
-    """The link in the email leads here; only the button accepts, for mail programs look at links by themselves."""
+    """Show the invitation from an emailed link, and accept it on POST.
+
+    Only a POST accepts it, because email programs open links automatically.
+    """
     found = invitations.invitation_of(token)
     if found is None:
-        return render(
-            request, "members/people/invitation.html", {"why": NOT_VALID if token else OPEN_AGAIN}, status=404
-        )
+        why = NOT_VALID if token else OPEN_AGAIN
+        return render(request, "members/people/invitation.html", {"why": why}, status=404)
     person = request.user if request.user.is_authenticated else None
     is_mine = person is not None and invitations.is_for(found, person)
-    form = NameForm(request.POST if request.method == "POST" else None, instance=person) if is_mine else None
-    if request.method == "POST" and person and form and form.is_valid():
-        form.save()
-        if invitations.accept(found, person):
-            messages.success(
-                request, _("The invitation is accepted: “%(organisation)s”.") % {"organisation": found.organisation}
-            )
-            page, argument = found.work_page
-            return redirect(page, argument)
+    form = None
+    if person and is_mine:
+        form = NameForm(request.POST if request.method == "POST" else None, instance=person)
+        if request.method == "POST" and form.is_valid():
+            form.save()
+            if invitations.accept(found, person):
+                messages.success(
+                    request, _("The invitation is accepted: “%(organisation)s”.") % {"organisation": found.organisation}
+                )
+                page, argument = found.work_page
+                return redirect(page, argument)
+
     accepted_by_me = person is not None and found.accepted_by_id == person.pk and found.revoked_at is None
-    why = invitations.refusal(found) or (found.obstacle(person) if person and is_mine else "")
-    context: dict[str, Any] = {
+    refusal = invitations.refusal(found)
+    if not refusal and person and is_mine:
+        refusal = found.obstacle(person)
+    if refusal:
+        form = None
+
+    if accepted_by_me:
+        status = 200
+    elif refusal:
+        status = 410
+    elif form and form.errors:
+        status = 422
+    else:
+        status = 200
+    context = {
         "invitation": found,
-        "why": why,
-        "form": None if why else form,
+        "why": refusal,
+        "form": form,
         "is_mine": is_mine,
         "accepted_by_me": accepted_by_me,
         "work_page": found.work_page,
     }
-    status = 410 if why else 422 if form and form.errors else 200
-    return render(request, "members/people/invitation.html", context, status=200 if accepted_by_me else status)
+    return render(request, "members/people/invitation.html", context, status=status)
 
 
 class RoleAnswerForm(Prompts, forms.Form):
+    """The answer to an access request: a role to give, or a refusal."""
+
     DECLINE = "none"
     prompts = {"role": gettext_lazy("Choose an answer.")}
 
@@ -124,14 +150,15 @@ class RoleAnswerForm(Prompts, forms.Form):
 
     def __init__(self, *args: Any, asked: AccessRequest, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        given = [(role, _("Give access: %(role)s") % {"role": words}) for role, words in asked.roles()]
-        offer(self, [*given, (self.DECLINE, _("Decline"))])
+        choices = [(role, _("Give access: %(role)s") % {"role": label}) for role, label in asked.roles()]
+        offer(self, [*choices, (self.DECLINE, _("Decline"))])
 
 
 @asks_staff
 def access_request(request: HttpRequest, pk: int, model: type[AccessRequest] = MemberAccessRequest) -> HttpResponse:
-    """To who asked: how the request stands. To who decides: who asks, and the answer."""
-    asked, person = get_object_or_404(model._base_manager, pk=pk), signed_in(request)
+    """Show an access request: its status to the user who made it, or an answer form to those who may decide."""
+    asked = get_object_or_404(model._base_manager, pk=pk)
+    person = signed_in(request)
     if asked.person == person:
         page, argument = asked.work_page
         return render(
@@ -142,8 +169,10 @@ def access_request(request: HttpRequest, pk: int, model: type[AccessRequest] = M
     form = RoleAnswerForm(request.POST if request.method == "POST" else None, asked=asked)
     if request.method == "POST" and form.is_valid():
         role = form.cleaned_data["role"]
+        if role == RoleAnswerForm.DECLINE:
+            role = ""
         try:
-            if invitations.answer(asked, person, "" if role == RoleAnswerForm.DECLINE else role):
+            if invitations.answer(asked, person, role):
                 messages.success(request, _("Your answer has been sent to %(person)s.") % {"person": asked.person})
             return redirect(request.path)
         except ValidationError as refusal:

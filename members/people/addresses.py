@@ -1,5 +1,7 @@
-"""Whose an email address is: nobody's before it is confirmed. So nobody gains by adding another's to their
-own account.
+"""Which account an email address belongs to.
+
+An additional email address counts only once it is verified, so nobody gains anything by adding someone else's address
+to their own account.
 """
 
 from collections.abc import Callable
@@ -9,24 +11,27 @@ from django.db.models import Q, QuerySet
 
 from members.models import Representative, User
 
-# What is kept by address and follows its person to a new one; each is given the old and the new (see `contents.py`).
+# Hooks that move data stored by email address to a user's new address. Each is called with the old and the new address.
+# `contents.py` fills the list.
 MOVED_ALONG: list[Callable[[str, str], None]] = []
 
 
 def move_along(old: str, new: str) -> None:
+    """Move data stored under the email address `old`, such as subscriptions, to the address `new`."""
     for move in MOVED_ALONG:
         move(old, new)
 
 
 def people_with(address: str) -> QuerySet[User]:
-    """Whose account has the address, as its own or as another confirmed one."""
+    """Return the users who have this email address as their primary or as another verified address."""
     confirmed = EmailAddress.objects.filter(email__iexact=address, verified=True)
     return User.objects.filter(Q(email__iexact=address) | Q(pk__in=confirmed.values("user")))
 
 
 def addresses_ever(user: User) -> set[str]:
-    """The person's confirmed addresses and those that the account had earlier, unless another representative has them
-    now.
+    """Return the user's primary, verified and earlier email addresses, in lower case.
+
+    An earlier address is left out if it has become the primary address of another representative.
     """
     confirmed = EmailAddress.objects.filter(user=user, verified=True).values_list("email", flat=True)
     in_use = Representative.objects.exclude(user=user).values("user__email")
@@ -35,15 +40,21 @@ def addresses_ever(user: User) -> set[str]:
 
 
 def release(address: str) -> None:
-    """Take the address from the accounts to which it was added and not confirmed: whoever comes with it now may be its
-    owner.
+    """Remove an email address from the accounts that added it as an extra address but never verified it.
+
+    The person who is entering the address now may be its real owner.
     """
     EmailAddress.objects.filter(email=address.lower(), verified=False).exclude(user__email=address.lower()).delete()
 
 
 def may_be_corrected(user: User) -> bool:
-    """Whether the desk may put another address in the account's place: nobody has come by it yet, or was told of it as
-    a voter's, nor does it open the desk.
+    """Return whether staff may replace the user's email address at the desk.
+
+    They may not if the user has logged in or verified an address, or is staff. Nor may they if the user is a voter,
+    because others were notified of the voter by that address.
     """
-    is_claimed = user.last_login or EmailAddress.objects.filter(user=user, verified=True).exists()
-    return not (is_claimed or user.is_staff or user.representations.filter(role=Representative.Role.VOTER).exists())
+    if user.last_login or EmailAddress.objects.filter(user=user, verified=True).exists():
+        return False
+    if user.is_staff:
+        return False
+    return not user.representations.filter(role=Representative.Role.VOTER).exists()

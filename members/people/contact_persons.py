@@ -1,4 +1,4 @@
-"""Inviting the contact persons of members that have no main representative, many at once."""
+"""Bulk invitations to the contact persons of members that have no main representative."""
 
 from contextlib import suppress
 
@@ -13,11 +13,11 @@ from members.models import Member, MemberInvitation, MemberRole, Representative,
 from members.people.invitations import invite
 from members.people.represented import is_out
 
-AT_ONCE = 100  # invitations by one press, which nobody then waits for long
+AT_ONCE = 100  # The most invitations that one request sends, so that the response does not take long.
 
 
 def open_invitations() -> QuerySet[MemberInvitation]:
-    """Those that the desk has sent and that can still be accepted."""
+    """Return the invitations that staff have sent and that are not accepted, revoked or expired."""
     return MemberInvitation.objects.filter(
         invited_by__in=staff(DeskArea.MEMBERS).order_by(),
         invited_at__gt=timezone.now() - MemberInvitation.VALID,
@@ -27,30 +27,38 @@ def open_invitations() -> QuerySet[MemberInvitation]:
 
 
 def outdated(former: dict[int, str]) -> list[MemberInvitation]:
-    """Open invitations to what was the contact person's address, by the key of the member that now has another one."""
-    return [
-        invitation
-        for invitation in open_invitations().filter(organisation__in=former).select_related("organisation")
-        if invitation.email.lower() == former[invitation.organisation_id].lower()
-        and invitation.email.lower() != invitation.organisation.contact_email.lower()
-    ]
+    """Return the open invitations that went to a member's previous contact email address.
+
+    `former` maps the primary key of each member to its previous contact email address.
+    """
+    invitations = []
+    for invitation in open_invitations().filter(organisation__in=former).select_related("organisation"):
+        address = invitation.email.lower()
+        was_contact = address == former[invitation.organisation_id].lower()
+        if was_contact and address != invitation.organisation.contact_email.lower():
+            invitations.append(invitation)
+    return invitations
 
 
 def unrepresented() -> QuerySet[Member]:
-    """Active members, no examples, without a main representative whose contact person has not been invited, or too long
-    ago.
+    """Return the active members with no main representative and no open invitation to their contact person.
+
+    Example members are left out.
     """
     invited = open_invitations().filter(organisation=OuterRef("pk"), email__iexact=OuterRef("contact_email"))
     return Member.objects.public().filter(is_example=False).lacking("owner").exclude(Exists(invited))
 
 
 def with_contact(members: QuerySet[Member]) -> QuerySet[Member]:
-    """Those that have a contact person to invite. Somebody who was removed is invited again only by name."""
+    """Filter `members` to those that have a contact person who can be invited.
+
+    A person who was removed or whose account is closed is left out. They can only be invited individually.
+    """
     return members.exclude(contact_email="").filter(~is_out("contact_email"))
 
 
 def to_invite() -> dict[str, QuerySet[Member]]:
-    """What `templates/admin/members/member/invite.html` names."""
+    """Return the context of `admin/members/member/invite.html`: who can and who cannot be invited."""
     members = unrepresented()
     with_address = with_contact(members)
     without_address = members.exclude(pk__in=with_address.values("pk"))
@@ -59,13 +67,15 @@ def to_invite() -> dict[str, QuerySet[Member]]:
 
 @transaction.atomic
 def invite_contacts(members: QuerySet[Member], by: User) -> int:
-    """Invite the contact persons of up to `AT_ONCE` members as their main representatives; returns how many. Raises
-    PermissionDenied.
+    """Invite the contact persons of up to AT_ONCE members as main representatives, and return how many.
+
+    Raises PermissionDenied if `by` may not invite them.
     """
     lock_table(Representative)
     count = 0
     for member in with_contact(members)[:AT_ONCE]:
-        with suppress(ValidationError):  # the mailbox has been invited under another spelling
+        # Skip a refused invitation, for example if the mailbox was already invited under another spelling.
+        with suppress(ValidationError):
             invite(MemberInvitation(organisation=member, email=member.contact_email, role=MemberRole.OWNER), by)
             count += 1
     return count

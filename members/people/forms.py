@@ -1,4 +1,4 @@
-"""Forms of people: their own details, their accounts and roles."""
+"""Forms for a user's own details, and for accounts and roles at the desk."""
 
 from typing import Any, ClassVar
 
@@ -18,6 +18,8 @@ from members.people.voters import ask_about_voters, left_without_voter
 
 
 class DetailsForm(EditForm):
+    """The user's own name and language."""
+
     class Meta:
         model = User
         fields = ("first_name", "last_name", "language")
@@ -35,11 +37,12 @@ class DetailsForm(EditForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["first_name"].required = self.fields["last_name"].required = True
+        self.fields["first_name"].required = True
+        self.fields["last_name"].required = True
 
 
 class NameForm(Prompts, forms.ModelForm):
-    """Asks a person who has no name in the portal yet for it; others see no field."""
+    """Asks for the user's first and last name. A name that the account already has gets no field."""
 
     prompts = DetailsForm.prompts
 
@@ -56,14 +59,15 @@ class NameForm(Prompts, forms.ModelForm):
                 del self.fields[name]
 
     def save(self, commit: bool = True) -> User:
-        """Save the names that were given here, and nothing else of the person."""
+        """Save only the name fields that the form showed."""
         self.instance.save(update_fields=[name for name in self.Meta.fields if name in self.fields])
         return self.instance
 
 
 class RepresentativeForm(EditForm):
-    """A person's role in a member. The caller locks the table of roles: two who give the same person a vote come one
-    after the other.
+    """A user's role in a member.
+
+    The caller must lock the roles table, so that two concurrent requests cannot both make the same user a voter.
     """
 
     class Meta:
@@ -93,56 +97,69 @@ class RepresentativeForm(EditForm):
         others = Representative.objects.exclude(pk=self.instance.pk).filter(user=user.pk, role=role)
         if others.filter(member=member).exists():
             raise forms.ValidationError(gettext("This person already has this role in this organisation."))
-        if role == Representative.Role.VOTER and not member.is_founder:
-            self.add_error("role", gettext("Only a founder has a vote; choose another role."))
-        elif role == Representative.Role.VOTER and (other := others.select_related("member").first()):
-            self.add_error("user", gettext("This person already votes for %(name)s.") % {"name": other.member})
+        if role == Representative.Role.VOTER:
+            if not member.is_founder:
+                self.add_error("role", gettext("Only a founder has a vote; choose another role."))
+            elif other := others.select_related("member").first():
+                self.add_error("user", gettext("This person already votes for %(name)s.") % {"name": other.member})
         return cleaned
 
     def validate_constraints(self) -> None:
-        """`clean` has checked them, in words that people understand; the database keeps them all the same."""
+        """Skip Django's constraint check, because `clean` does it with clearer messages.
+
+        The database still enforces the constraints.
+        """
 
 
 class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
-    """The roles on one page: no person votes twice. Those whom a change concerns get the email that members' own
-    changes bring.
+    """The inline roles of a member or a user at the desk.
+
+    Saving sends the same notifications as when a member's representatives change the roles themselves.
     """
 
-    by: ClassVar[User]  # who saves the page
-    consequences: list[str]  # what saving did to those who were removed
+    by: ClassVar[User]  # The user who saves the page.
+    consequences: list[str]  # Messages that say what saving did to the people who were removed.
 
     def add_fields(self, form: forms.ModelForm, index: int | None) -> None:
-        """Each row shows the person or member that was read with it."""
+        """Give each row's select widget the related object that is already loaded, which saves a query."""
         super().add_fields(form, index)
         for field in form.fields.values():
-            box = getattr(field.widget, "widget", None)
-            if isinstance(box, RecordSelect) and form.instance.pk:
-                box.chosen = getattr(form.instance, box.field.name)
+            widget = getattr(field.widget, "widget", None)
+            if isinstance(widget, RecordSelect) and form.instance.pk:
+                widget.chosen = getattr(form.instance, widget.field.name)
 
     def clean(self) -> None:
-        """Asks once whether a founder may be left without a voter; who comes in place of another is on the
-        same page.
+        """Reject a user who would vote twice, and ask for confirmation if a founder would lose its last voter.
+
+        No confirmation is needed if another row of the formset gives that founder a new voter.
         """
         super().clean()
-        voting = [
+        voter_forms = [
             form
             for form in self.forms
             if form.cleaned_data.get("role") == Representative.Role.VOTER and not form.cleaned_data.get("DELETE")
         ]
-        if len({(form.cleaned_data.get("user") or self.instance).pk for form in voting}) < len(voting):
+        # The formset is an inline of a user or of a member. Its rows lack that field, so `self.instance` supplies it.
+        voter_pks = {(form.cleaned_data.get("user") or self.instance).pk for form in voter_forms}
+        if len(voter_pks) < len(voter_forms):
             raise forms.ValidationError(gettext("A person votes for one founder only, and once."))
-        unchanged = {form.instance.pk for form in voting if not {"role", "user", "member"} & {*form.changed_data}}
+        unchanged = {
+            form.instance.pk for form in voter_forms if {"role", "user", "member"}.isdisjoint(form.changed_data)
+        }
         gone = {form.instance.pk for form in self.initial_forms} - unchanged
-        founders = {form.cleaned_data.get("member") or self.instance for form in voting}
-        ask_about_voters(self.data, [one for one in left_without_voter(gone) if one not in founders])
+        with_voter = {form.cleaned_data.get("member") or self.instance for form in voter_forms}
+        ask_about_voters(self.data, [founder for founder in left_without_voter(gone) if founder not in with_voter])
 
-    def save(self, commit: bool = True) -> Any:
+    def save(self, commit: bool = True) -> list[Representative]:
+        """Save the roles, notify the people affected, and shut out those who have no role left."""
         roles = Representative.objects.filter(**{self.fk.name: self.instance})
         with announcing(roles, self.by), removing(roles) as self.consequences:
             return super().save(commit)
 
 
 class PersonForm(EditForm):
+    """A user's account, as staff edit it at the desk."""
+
     class Meta:
         model = User
         fields = ("email", "first_name", "last_name", "language", "is_active")
@@ -168,7 +185,8 @@ class PersonForm(EditForm):
 
     def clean_email(self) -> str:
         email = self.cleaned_data["email"].lower()
-        lock_table(User)  # two who add the same person at once come one after the other
+        # The lock stops two concurrent requests from adding the same person.
+        lock_table(User)
         if email != self.instance.email and people_with(email).exists():
             raise forms.ValidationError(gettext("There is already an account with this address."))
         return email

@@ -1,15 +1,17 @@
-"""How somebody comes to act for an organisation: its people invite others, or answer who asks for access, where they do
-not the coordinator.
+"""The rules for invitations and access requests.
+
+An organisation's hosts (see `Access.hosts`) invite people and answer requests for access. The coordinator's staff can
+always answer requests, and can invite people if the organisation has no hosts.
 """
 
 from datetime import timedelta
-from typing import Any
 
 from allauth.account.models import EmailAddress
 from django.apps import apps
 from django.core import signing
 from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import transaction
+from django.db.models import Q
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
@@ -22,38 +24,45 @@ from members import emails
 from members.models import Access, AccessRequest, Invitation, Member, MemberAccessRequest, User
 from members.people.addresses import people_with
 
-INVITED_A_DAY = 20  # by one person, who is not of the coordinator's staff: strangers get them
-ASKED_A_DAY = 5  # by one person
-ASKING_ONE_A_DAY = 5  # people who ask one organisation, which gets an email of each
+# Invitations go to strangers, so each user may send only this many a day. Staff have no limit.
+INVITED_A_DAY = 20
+# The number of access requests that one user may make in a day.
+ASKED_A_DAY = 5
+# The number of access requests that one organisation may receive in a day. Each of them sends it an email.
+ASKING_ONE_A_DAY = 5
 SALT = "members.people.invitations"
 
 
 def is_host(access: Access, person: User) -> bool:
-    """Whether the person says who acts for the organisation: one of its own people, or of the staff where it has none
-    who does.
-    """
+    """Return whether the person may invite others: they are a host, or staff if the organisation has no hosts."""
     hosts = access.hosts()
-    return hosts.filter(pk=person.pk).exists() or (works_on(person, access.AREA) and not hosts.exists())
+    if hosts.filter(pk=person.pk).exists():
+        return True
+    return works_on(person, access.AREA) and not hosts.exists()
 
 
 def may_answer(access: Access, person: User) -> bool:
-    """The organisation's own people who decide, and the coordinator's staff."""
+    """Return whether the person may answer a request or manage an invitation: hosts and staff may."""
     return works_on(person, access.AREA) or access.hosts().filter(pk=person.pk).exists()
 
 
 @transaction.atomic
 def invite(invitation: Invitation, by: User) -> Invitation:
-    """Keep the invitation and email its link. Raises PermissionDenied, or ValidationError in words for who invites."""
+    """Save the invitation and email its link.
+
+    Raises PermissionDenied if `by` may not invite, or ValidationError with a message for `by`.
+    """
     invitation.lock()
     if not (is_host(invitation, by) and keeps_rights(by)):
         raise PermissionDenied
-    invitation.invited_by, invitation.mailbox = by, mailbox(invitation.email)
-    sent: Any = type(invitation)._base_manager
+    invitation.invited_by = by
+    invitation.mailbox = mailbox(invitation.email)
+    sent = type(invitation)._base_manager
     now = timezone.now()
-    earlier = sent.filter(
-        organisation=invitation.organisation, mailbox=invitation.mailbox, accepted_at=None, revoked_at=None
-    )
-    if (waiting := earlier.first()) and not refusal(waiting):
+    same_organisation = Q(organisation=invitation.organisation)
+    earlier = sent.filter(same_organisation, mailbox=invitation.mailbox, accepted_at=None, revoked_at=None)
+    waiting = earlier.first()
+    if waiting and not refusal(waiting):
         until = date_format(timezone.localtime(waiting.expires_at), "DATETIME_FORMAT")
         raise ValidationError(
             _(
@@ -69,8 +78,10 @@ def invite(invitation: Invitation, by: User) -> Invitation:
             _("You can send up to %(count)d invitations a day. Try again tomorrow.") % {"count": INVITED_A_DAY}
         )
     person = owner_of(invitation.email)
-    if person and (words := invitation.obstacle(person)):
-        raise ValidationError(words)
+    if person:
+        obstacle = invitation.obstacle(person)
+        if obstacle:
+            raise ValidationError(obstacle)
     invitation.save()
     emails.invited(invitation, person, token_of(invitation))
     return invitation
@@ -78,17 +89,21 @@ def invite(invitation: Invitation, by: User) -> Invitation:
 
 @transaction.atomic
 def revoke(invitation: Invitation, by: User) -> bool:
-    """Let the invitation open nothing any more; false where it was accepted and gave a role, which is taken away
-    elsewhere. Whoever accepted one may give it back.
+    """Revoke the invitation, and recall its emails if they have not been sent.
+
+    Return False if it was already accepted and created a role, which must be removed separately. Hosts, staff and the
+    user who accepted the invitation may revoke it. Raises PermissionDenied for anyone else.
     """
     invitation = invitation.locked()
     person = invitation.accepted_by
-    if not ((person == by or may_answer(invitation, by)) and keeps_rights(by)):
+    may_revoke = person == by or may_answer(invitation, by)
+    if not (may_revoke and keeps_rights(by)):
         raise PermissionDenied
     if person and not invitation.IS_THE_RIGHT:
         return False
     if invitation.revoked_at is None:
-        invitation.revoked_by, invitation.revoked_at = by, timezone.now()
+        invitation.revoked_by = by
+        invitation.revoked_at = timezone.now()
         invitation.save(update_fields=["revoked_by", "revoked_at"])
         OutgoingMail.objects.filter(series=emails.invitation_key(invitation)).recall()
         if person:
@@ -98,13 +113,15 @@ def revoke(invitation: Invitation, by: User) -> bool:
 
 @transaction.atomic
 def send_again(invitation: Invitation, by: User) -> bool:
-    """Email the link once more, valid as long as a new one; false where nobody could accept it. Raises
-    PermissionDenied.
+    """Email the invitation's link again and restart its period of validity.
+
+    Return False if it could not be accepted anyway. Raises PermissionDenied unless `by` is a host or staff.
     """
     invitation = invitation.locked()
     if not (may_answer(invitation, by) and keeps_rights(by)):
         raise PermissionDenied
-    invitation.invited_at, person = timezone.now(), owner_of(invitation.email)
+    invitation.invited_at = timezone.now()
+    person = owner_of(invitation.email)
     if refusal(invitation) or (person and invitation.obstacle(person)):
         return False
     invitation.save(update_fields=["invited_at"])
@@ -113,7 +130,7 @@ def send_again(invitation: Invitation, by: User) -> bool:
 
 
 def refusal(invitation: Invitation) -> str:
-    """Why nobody can accept the invitation now, with what to do; empty where it is valid."""
+    """Return a message that says why the invitation cannot be accepted, or an empty string if it is valid."""
     inviter = {"person": invitation.invited_by}
     if invitation.revoked_at:
         return _("It has been revoked. If you think this is a mistake, ask %(person)s to invite you again.") % inviter
@@ -136,8 +153,9 @@ def refusal(invitation: Invitation) -> str:
 
 
 def is_for(invitation: Invitation, person: User) -> bool:
-    """Whether a confirmed address of the account is invited. Not by `mailbox`: with another provider a dot makes it
-    somebody else's.
+    """Return whether the invitation was sent to one of the person's verified email addresses.
+
+    This must not compare by `mailbox`: with some providers, addresses that differ by a dot belong to different people.
     """
     addresses = EmailAddress.objects.filter(user=person, verified=True).values_list("email", flat=True)
     return ascii_address(invitation.email).lower() in {ascii_address(address).lower() for address in addresses}
@@ -145,12 +163,17 @@ def is_for(invitation: Invitation, person: User) -> bool:
 
 @transaction.atomic
 def accept(invitation: Invitation, person: User) -> bool:
-    """Give the person the role, once; false where that cannot be now, and the page says why."""
+    """Accept the invitation and give the person its role.
+
+    Return False if the invitation is not valid, is for someone else, or offers a role that the person cannot get.
+    Raises PermissionDenied if the account has lost its rights during the request.
+    """
     invitation = invitation.locked()
     if refusal(invitation) or not is_for(invitation, person) or invitation.obstacle(person):
         return False
     invitation.take_in(person)
-    invitation.accepted_by, invitation.accepted_at = person, timezone.now()
+    invitation.accepted_by = person
+    invitation.accepted_at = timezone.now()
     invitation.save(update_fields=["accepted_by", "accepted_at"])
     if not keeps_rights(person):
         raise PermissionDenied
@@ -159,15 +182,17 @@ def accept(invitation: Invitation, person: User) -> bool:
 
 
 def owner_of(address: str) -> User | None:
+    """Return the active user who has this email address, or None."""
     return people_with(address).filter(is_active=True).first()
 
 
 def token_of(invitation: Invitation) -> str:
-    """What the link in the email says. How long it holds is in the invitation's row."""
+    """Return the signed token for the invitation's link. The expiry is in the invitation, not in the token."""
     return signing.Signer(salt=SALT).sign_object([invitation._meta.label_lower, invitation.pk])
 
 
 def invitation_of(token: str) -> Invitation | None:
+    """Return the invitation that a signed token names, or None if the token is invalid or the row is gone."""
     try:
         label, pk = signing.Signer(salt=SALT).unsign_object(token)
     except signing.BadSignature:
@@ -176,19 +201,26 @@ def invitation_of(token: str) -> Invitation | None:
 
 
 def ask_for_access(person: User, member: Member, asked_for: str, message: str = "") -> AccessRequest:
-    """The person's request to act for the member, new or still waiting; `asked_for` is what the person called it.
-    Raises ValidationError in words for the person.
+    """Create the person's request for access to the member, or return the one that is still unanswered.
+
+    `asked_for` is the member's name as the person entered it. Raises ValidationError with a message for the person.
     """
     return ask(MemberAccessRequest(person=person, organisation=member, asked_for=asked_for, message=message))
 
 
 @transaction.atomic
 def ask(request: AccessRequest) -> AccessRequest:
-    """Keep the request and tell those who answer it. Raises ValidationError in words for the person."""
-    User.objects.select_for_update(no_key=True).get(pk=request.person.pk)  # the second of two clicks finds the first
-    rows: Any = type(request)._base_manager
+    """Save the access request and notify the people who can answer it.
+
+    If the person already has an unanswered request to this organisation, update its message and return it instead.
+    Raises ValidationError if a daily limit is reached.
+    """
+    # Lock the user, so that the second request of a double click finds the row of the first.
+    User.objects.select_for_update(no_key=True).get(pk=request.person.pk)
+    rows = type(request)._base_manager
     earlier = rows.filter(person=request.person)
-    if waiting := earlier.filter(organisation=request.organisation, answered_at=None).first():
+    same_organisation = Q(organisation=request.organisation)
+    if waiting := earlier.filter(same_organisation, answered_at=None).first():
         if request.message:
             waiting.message = request.message
             waiting.save(update_fields=["message"])
@@ -197,9 +229,8 @@ def ask(request: AccessRequest) -> AccessRequest:
         raise ValidationError(
             _("You can ask for access up to %(count)d times a day. Try again tomorrow.") % {"count": ASKED_A_DAY}
         )
-    if not count_and_allow(
-        "asking for access", f"{request._meta.label} {request.organisation.pk}", ASKING_ONE_A_DAY, 24 * 3600
-    ):
+    organisation_key = f"{request._meta.label} {request.organisation.pk}"
+    if not count_and_allow("asking for access", organisation_key, amount=ASKING_ONE_A_DAY, seconds=24 * 3600):
         raise ValidationError(
             _("Too many people have asked for access to this organisation today. Try again tomorrow.")
         )
@@ -210,18 +241,22 @@ def ask(request: AccessRequest) -> AccessRequest:
 
 @transaction.atomic
 def answer(request: AccessRequest, by: User, role: str) -> bool:
-    """Give the person the role, or with an empty one decline; false where somebody else has answered. Raises
-    PermissionDenied or ValidationError.
+    """Answer an access request: give the person `role`, or decline if `role` is empty.
+
+    Return False if the request was already answered. Raises PermissionDenied if `by` may not answer, or ValidationError
+    if the person cannot get the role.
     """
     request = request.locked()
     if not (may_answer(request, by) and keeps_rights(by)):
         raise PermissionDenied
     if request.answered_at:
         return False
-    request.role, request.answered_by, request.answered_at = role, by, timezone.now()
+    request.role = role
+    request.answered_by = by
+    request.answered_at = timezone.now()
     if role:
-        if words := request.obstacle(request.person):
-            raise ValidationError(words)
+        if obstacle := request.obstacle(request.person):
+            raise ValidationError(obstacle)
         request.take_in(request.person)
     request.save()
     if role:

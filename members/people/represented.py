@@ -1,10 +1,12 @@
-"""Who has access to what is for members: the one rule for pages and emails.
+"""The one rule that decides who has access to members-only pages and emails.
 
-A member's representatives have it, and so has its listed address. That is the contact address, or the public email
-where there is neither a representative nor a contact address. Two kinds of address are never listed:
+A member's representatives have access, and so does its "listed" email address. The listed address is the contact email
+address. If the member has neither a representative nor a usable contact address, it is the public email address.
 
-- the address of somebody who is out, because they were removed as a representative or their account is closed;
-- a public email that a representative typed in. Nobody approves it, so it could be a private address.
+Two kinds of email address are never listed:
+
+- The address of a person who is "out": they were removed as a representative, or their account is closed.
+- A public email address that a representative entered. Nobody approves it, so it could be a private address.
 """
 
 from django.apps import apps
@@ -17,13 +19,13 @@ from members.models import Member, Representative, User
 
 
 def represented_by(address: str) -> QuerySet[Member]:
-    """The active members for which the address has access."""
+    """Return the active members for which this email address has access, by a role or as the listed address."""
     if not address:
         return Member.objects.none()
     members = Member.objects.public()
     by_role = Q(pk__in=_open_roles().filter(user__email__iexact=address).values("member"))
     naming = members.filter(Q(contact_email__iexact=address) | Q(email__iexact=address)).exclude(by_role)
-    # Most people have access by a role. They are spared the long query, which takes a while to build.
+    # Most people have access through a role. Skip the query for listed addresses then, as it is slow to build.
     if not naming.exists():
         return members.filter(by_role)
     listing = naming.alias(listed=_listed_address()).filter(listed__iexact=address)
@@ -31,27 +33,29 @@ def represented_by(address: str) -> QuerySet[Member]:
 
 
 def members_addresses() -> set[str]:
-    """All addresses that have access for an active member, in lower case."""
+    """Return all email addresses that have access for an active member, in lower case."""
     members = Member.objects.public()
     representatives = _open_roles().filter(member__in=members).values_list("user__email", flat=True)
     return {address.lower() for address in [*representatives, *listed_addresses(members).values()]}
 
 
 def listed_addresses(members: QuerySet[Member]) -> dict[int, str]:
-    """The listed address of each of these members that has one, by the member's primary key."""
+    """Return the listed email address of each of `members` that has one, by the member's primary key."""
     return {key: address for key, address in members.values_list("pk", _listed_address()) if address}
 
 
 def listed_address(member: Member) -> str:
-    """The address that has access beside the member's representatives; empty where there is none."""
+    """Return the email address that has access in addition to the member's representatives, or an empty string."""
     return listed_addresses(Member.objects.filter(pk=member.pk)).get(member.pk, "")
 
 
 def is_out(address: str, member: str = "pk") -> Q:
-    """The condition that an address belongs to somebody who is out of a member. Both arguments name fields of the
-    query.
+    """Return a query condition: the email address belongs to a removed representative or a closed account.
 
-    The history of roles says who was removed. Their other and earlier addresses count too, so moving the account to
+    `address` and `member` name the fields of the outer query that contain the email address and the member's primary
+    key.
+
+    The history of roles shows who was removed. Their other and earlier addresses count too, so moving the account to
     another address does not let the old one back in.
     """
     wanted = Lower(OuterRef(address))
@@ -67,17 +71,18 @@ def is_out(address: str, member: str = "pk") -> Q:
 
 
 def was_removed(address: str, member: Member) -> bool:
-    """Whether the address belongs to somebody who is out of this member."""
+    """Return whether the email address belongs to a removed representative of the member or to a closed account."""
     asked = Member.objects.filter(pk=member.pk).annotate(asked=Value(address, TextField()))
     return asked.filter(is_out("asked")).exists()
 
 
 def _open_roles() -> QuerySet[Representative]:
+    """Return the roles of users whose accounts are active."""
     return Representative.objects.filter(user__is_active=True)
 
 
 def _listed_address() -> Case:
-    """The rule itself, as an expression over members."""
+    """Return a query expression for a member's listed email address, which is empty if it has none."""
     return Case(
         When(~Q(contact_email="") & ~is_out("contact_email"), then="contact_email"),
         When(Exists(_open_roles().filter(member=OuterRef("pk"))), then=Value("")),
@@ -88,16 +93,22 @@ def _listed_address() -> Case:
 
 
 def _is_typed_by_representative() -> Q:
-    """The condition that the public email was first saved on the member's own page, as its history records."""
-    folders = "|".join(address_in(language, "my-organisation") for language, _name in settings.LANGUAGES)
+    """Return a query condition: the member's public email address was entered by a representative.
+
+    That is the case if the history shows that the address was first saved on the "My organisation" page.
+    """
+    prefixes = "|".join(address_in(language, "my-organisation") for language, _name in settings.LANGUAGES)
     history = apps.get_model("members.MemberEvent").objects.filter(email__iexact=OuterRef("email"))
     earlier = history.filter(pgh_obj=OuterRef("pgh_obj"), pgh_id__lt=OuterRef("pgh_id"))
-    typed = history.filter(~Exists(earlier), pgh_context__metadata__url__regex=f"^({folders})[^/]+/$")
+    typed = history.filter(~Exists(earlier), pgh_context__metadata__url__regex=f"^({prefixes})[^/]+/$")
     return _in_history(typed, "pgh_obj", "pk")
 
 
 def _in_history(events: QuerySet, field: str, member: str) -> Q:
-    """The condition that one of the events concerns the member, or a record that was merged into it."""
+    """Return a query condition: one of the history `events` concerns the member or a record merged into it.
+
+    `field` is the events' foreign key to a member. `member` is the outer query's field with the member's primary key.
+    """
     direct = events.filter(**{field: OuterRef(member)})
     merged = events.filter(**{f"{field}__merged_into": OuterRef(member)})
     return Q(Exists(direct)) | Q(Exists(merged))

@@ -1,17 +1,20 @@
-"""The roles of a member's people, as its own main representatives change them; the coordinator's way is at the desk.
-Whoever changes them, those whom it concerns get an email (`announcing`).
+"""Changes that a member's own representatives make to its roles. Staff change roles at the desk instead.
 
-Nobody becomes a main representative by somebody else's decision alone: that takes an invitation, which both confirm.
+In both cases `announcing` emails the people affected.
+
+Nobody can be made a main representative here by someone else's decision alone. That takes an invitation, which the
+invited person must accept.
 """
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
-from typing import Any
+from typing import TYPE_CHECKING, TypedDict
 
 from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import transaction
 from django.db.models import QuerySet
+from django.http import QueryDict
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
@@ -23,13 +26,20 @@ from members.people.shutting_out import removing
 from members.people.voters import ask_about_voters, left_without_voter, tell_of_changes
 from members.permissions import is_owner
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
 Role = Representative.Role
 
 
-def people_of(member: Member) -> list[dict[str, Any]]:
-    """Everybody who acts for the member: the `person`, their `roles`, and whether emails to them come back
-    (`bounces`).
-    """
+class PersonWithRoles(TypedDict):
+    person: User
+    roles: list[Representative]
+    bounces: bool  # Whether emails to the person bounce.
+
+
+def people_of(member: Member) -> list[PersonWithRoles]:
+    """Return the member's representatives with their roles, ordered by highest role and then by name."""
     order = Role.values
     rows = member.representatives.select_related("user").order_by("user__last_name", "user__first_name", "user__email")
     found: dict[User, list[Representative]] = {}
@@ -40,55 +50,72 @@ def people_of(member: Member) -> list[dict[str, Any]]:
 
 
 def is_last_owner(member: Member, person: User) -> bool:
-    """Whether nobody could say who acts for the member without this person."""
+    """Return whether the person is the member's only active main representative."""
     return list(member.owners()) == [person]
 
 
 @contextmanager
 def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[None]:
-    """Email what the block changes in these roles to those whom it concerns; of voters others are told
-    (`people/voters.py`).
+    """Email the people affected by the changes that the `with` block makes to `roles`.
+
+    Changes of the voter role are left out, because `people/voters.py` reports them.
     """
 
     def current() -> set[tuple[Member, User, str]]:
+        """Return the roles as they are in the database, as (member, user, role) tuples."""
         return {(row.member, row.user, row.role) for row in roles.select_related("member", "user")}
 
     before = current()
     yield
-    now = current()
-    changes: dict[Member, dict[User, list[Any]]] = defaultdict(dict)
-    for member, person, changed in sorted(before ^ now, key=lambda one: one[1].pk):
-        if changed != Role.VOTER:
-            changes[member][person] = [role.label for role in Role if (member, person, role) in now]
+    after = current()
+    changes: dict[Member, dict[User, list[StrOrPromise]]] = defaultdict(dict)
+    added_or_removed = before ^ after
+    for member, person, changed_role in sorted(added_or_removed, key=lambda row: row[1].pk):
+        if changed_role != Role.VOTER:
+            changes[member][person] = [role.label for role in Role if (member, person, role) in after]
     for member, people in changes.items():
         emails.people_changed(MemberInvitation(organisation=member), list(people.items()), by)
 
 
 def end_roles(person: User, by: User | None) -> None:
-    """Let the person act for nobody any more, and tell those who decide there, and the founders of a voter. The caller
-    has locked the table of roles.
+    """Delete all of the person's roles, and notify the main representatives and, for a voter, the founders.
+
+    The caller must lock the roles table.
     """
     with announcing(person.representations.exclude(member__status=Member.Status.FORMER), by):
         person.representations.all().delete()
-    tell_of_changes()  # while it is known who the person is
+    # Notify now, because the caller may be about to erase the person's name.
+    tell_of_changes()
 
 
 @transaction.atomic
-def set_roles(member: Member, person: User, roles: Collection[str], by: User, sent: Any = None) -> None:
-    """Let the person have these roles and no others. `sent` is the page's form, in which somebody may agree to leave a
-    founder without a voter. Raises PermissionDenied or ValidationError.
+def set_roles(member: Member, person: User, roles: Collection[str], by: User, sent: QueryDict | None = None) -> None:
+    """Replace the person's roles in the member with `roles`, on behalf of the user `by`.
+
+    A main representative may change anyone's roles. Other users may only give up their own. The role of main
+    representative cannot be added here.
+
+    `sent` is the POST data. If it is given, leaving a founder without a voter needs a confirmation in it (see
+    `ask_about_voters`). Raises PermissionDenied or ValidationError.
     """
-    lock_table(Member)  # a removal may clear the contact entry, and members are always locked before roles
+    # A removal may clear the member's contact person, and the members table is always locked before the roles table.
+    lock_table(Member)
     lock_table(Representative)
-    Member.objects.select_for_update().get(pk=member.pk)  # A vote locks this row before the voter's role.
-    has = {row.role: row for row in member.representatives.select_for_update().filter(user=person)}
-    given, gone = set(roles) - has.keys(), [has[role] for role in has.keys() - set(roles)]
-    gives_up = by == person and (not given or (given == {Role.EDITOR} and Role.OWNER in has))
-    if not has or Role.OWNER in given or not (gives_up or is_owner(by, member)):
+    # Casting a vote locks the member's row before the voter's role, so use the same order.
+    Member.objects.select_for_update().get(pk=member.pk)
+    current = {row.role: row for row in member.representatives.select_for_update().filter(user=person)}
+    added = set(roles) - current.keys()
+    removed = [current[role] for role in current.keys() - set(roles)]
+
+    if not current or Role.OWNER in added:
         raise PermissionDenied
-    if not given and not gone:
+    owner_becomes_editor = added == {Role.EDITOR} and Role.OWNER in current
+    gives_up_roles = by == person and (not added or owner_becomes_editor)
+    if not (gives_up_roles or is_owner(by, member)):
+        raise PermissionDenied
+    if not added and not removed:
         return
-    if Role.OWNER in has and Role.OWNER not in roles and is_last_owner(member, person):
+    if Role.OWNER in current and Role.OWNER not in roles and is_last_owner(member, person):
         raise ValidationError(
             _(
                 "The organisation needs a main representative. Hand it over first: invite somebody as the main"
@@ -96,13 +123,16 @@ def set_roles(member: Member, person: User, roles: Collection[str], by: User, se
             )
         )
     if sent is not None:
-        ask_about_voters(sent, left_without_voter([row.pk for row in gone]))
-    if Role.VOTER in given and (words := MemberInvitation(organisation=member, role=Role.VOTER).obstacle(person)):
-        raise ValidationError(words)
-    theirs = member.representatives.filter(user=person)
-    with announcing(theirs, by), removing(theirs):
-        Representative.objects.filter(pk__in=[row.pk for row in gone]).delete()
-        for role in given:
+        ask_about_voters(sent, left_without_voter([row.pk for row in removed]))
+    if Role.VOTER in added:
+        obstacle = MemberInvitation(organisation=member, role=Role.VOTER).obstacle(person)
+        if obstacle:
+            raise ValidationError(obstacle)
+
+    persons_roles = member.representatives.filter(user=person)
+    with announcing(persons_roles, by), removing(persons_roles):
+        Representative.objects.filter(pk__in=[row.pk for row in removed]).delete()
+        for role in added:
             Representative.objects.create(member=member, user=person, role=role)
     if not keeps_rights(by):
         raise PermissionDenied

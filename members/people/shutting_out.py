@@ -1,8 +1,9 @@
-"""What follows when somebody loses access for a member (see `represented.py`).
+"""The consequences when someone loses access for a member (see `represented.py`).
 
-That happens when a membership stops being active, a representative is removed, or the contact address is replaced.
-The apps above free what these people held, through the two lists that `contents.py` fills. Whoever calls a function
-here that changes something has locked the table of members.
+That happens when a membership stops being active, a representative is removed, or the contact email address is
+replaced. Higher apps then free event places and recall emails, through the two lists of hooks that `contents.py` fills.
+
+Callers must lock the members table before they call a function here that changes data.
 """
 
 from collections.abc import Callable, Iterator
@@ -24,10 +25,10 @@ from members.people.represented import represented_by
 
 @dataclass(frozen=True)
 class Loss:
-    """These addresses, in lower case, lose their access for the member.
+    """A loss of access: these email addresses, in lower case, lose their access for the member.
 
-    They belong to one person, who is called `name`, unless the whole membership stops being active. If that person
-    keeps their access under a `new_address`, their places follow them there.
+    The addresses belong to one person, called `name`, unless the whole membership stops being active. If that person
+    keeps access under a `new_address`, their event places move to it.
     """
 
     member: Member
@@ -37,26 +38,30 @@ class Loss:
     new_address: str = ""
 
 
-# Each describes in sentences what a loss will do. It changes nothing.
+# Hooks that return sentences about what a loss will do. They change nothing.
 PREVIEWS: list[Callable[[Loss], list[str]]] = []
-# Each carries a loss out, in the transaction that causes it.
+# Hooks that apply a loss, in the transaction that causes it.
 CONSEQUENCES: list[Callable[[Loss], None]] = []
 
 
 def loss_of_membership(member: Member) -> Loss:
+    """Return the Loss for all of the member's email addresses when its membership stops being active."""
     named = [member.contact_email, member.email, *member.representatives.values_list("user__email", flat=True)]
     return Loss(member, {address.lower() for address in named if address}, is_whole_membership=True)
 
 
 def loss_of_person(member: Member, person: User) -> Loss:
+    """Return the Loss for one person, with all email addresses that they have or had."""
     return Loss(member, addresses_ever(person), person.get_full_name())
 
 
 def preview(loss: Loss) -> list[str]:
+    """Return sentences that describe what the loss will do, without changing anything."""
     return [sentence for describe in PREVIEWS for sentence in describe(loss)]
 
 
 def preview_of_removal(member: Member, person: User) -> list[str]:
+    """Return sentences that describe what removing the person from the member will do."""
     loss = loss_of_person(member, person)
     sentences = preview(loss)
     if member.contact_email.lower() in loss.addresses:
@@ -65,20 +70,23 @@ def preview_of_removal(member: Member, person: User) -> list[str]:
 
 
 def contact_cleared(member: Member) -> str:
-    words = _("This person’s name, email address and phone are cleared from the contact entry of “%(member)s”.")
-    return words % {"member": member}
+    """Return the message that a person's details are cleared from the member's contact fields."""
+    message = _("This person’s name, email address and phone are cleared from the contact entry of “%(member)s”.")
+    return message % {"member": member}
 
 
 def shut_out(loss: Loss) -> None:
-    # A registration that is under way holds this row. Waiting for it lets the consequences see that registration.
+    """Apply a loss of access by running the hooks that free event places and recall emails."""
+    # An event registration in progress has locked this row. Waiting for it lets the hooks see that registration.
     Member.objects.select_for_update().get(pk=loss.member.pk)
     for carry_out in CONSEQUENCES:
         carry_out(loss)
 
 
 def _person_removed(member: Member, person: User) -> list[str]:
-    """Clear the contact entry of a person who no longer acts for the member, and shut them out. Returns
-    what was done.
+    """Clean up after a person's removal from a member, and return sentences that say what was done.
+
+    This clears their contact details, revokes their pending invitations and applies the loss of access.
     """
     sentences = preview_of_removal(member, person)
     clear_contact(with_contact_person(person).filter(pk=member.pk))
@@ -94,7 +102,10 @@ def _person_removed(member: Member, person: User) -> list[str]:
 
 @contextmanager
 def removing(roles: QuerySet[Representative]) -> Iterator[list[str]]:
-    """Shut out those whom the block leaves without any of these roles. The list then says what was done."""
+    """Shut out the people who have none of `roles` left in a member after the `with` block.
+
+    The yielded list is filled on exit with sentences that say what was done.
+    """
     done: list[str] = []
     before = {(role.member, role.user) for role in roles.select_related("member", "user")}
     yield done
@@ -105,29 +116,37 @@ def removing(roles: QuerySet[Representative]) -> Iterator[list[str]]:
 
 
 def account_closed(person: User) -> list[str]:
-    """Shut the person out of every member that they represent or are the contact person of. Returns what was done."""
+    """Shut the person out of every member that has them as a representative or contact person.
+
+    Return sentences that say what was done.
+    """
     members = Member.objects.filter(pk__in=person.representations.values("member")) | with_contact_person(person)
     return [sentence for member in members for sentence in _person_removed(member, person)]
 
 
 def contact_replaced(member: Member, address: str, name: str) -> list[str]:
-    """Shut out the member's earlier contact person, unless their address still has access. Returns what was done."""
+    """Shut out the member's previous contact person, who had this email `address` and `name`.
+
+    Nothing happens if the address still has access. Return sentences that say what was done.
+    """
     if not address or represented_by(address).filter(pk=member.pk).exists():
         return []
-    if name and member.contact_email and bare_words(name) == bare_words(member.contact_name):
-        shut_out(Loss(member, {address.lower()}, name, new_address=member.contact_email.lower()))
+    is_same_person = name and member.contact_email and bare_words(name) == bare_words(member.contact_name)
+    if is_same_person:
+        shut_out(Loss(member, addresses={address.lower()}, name=name, new_address=member.contact_email.lower()))
         return []
-    loss = Loss(member, {address.lower()}, name)
+    loss = Loss(member, addresses={address.lower()}, name=name)
     sentences = preview(loss)
     shut_out(loss)
     return sentences
 
 
 def with_contact_person(person: User) -> QuerySet[Member]:
-    """The members whose contact address is, or once was, this person's."""
+    """Return the members whose contact email address is a current or earlier address of the person."""
     named = Member.objects.alias(contact=Lower("contact_email")).filter(contact__in=addresses_ever(person))
     return Member.objects.filter(pk__in=named.values("pk"))
 
 
 def clear_contact(members: QuerySet[Member]) -> None:
+    """Clear the contact person's name, email address and phone number in these members."""
     members.update(contact_name="", contact_email="", contact_phone="")

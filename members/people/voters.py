@@ -1,14 +1,16 @@
-"""A founder's voters: whoever appoints or removes one, those who could object hear of it before a new voter
-may vote.
+"""Notifications and checks for changes to a founder's voters.
+
+However a voter is appointed or removed, the people who could object are notified before a new voter may vote.
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
-from typing import Any
+from typing import TYPE_CHECKING
 
 from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.db.models import Exists, OuterRef, QuerySet
+from django.utils.datastructures import MultiValueDict
 from django.utils.html import format_html, format_html_join
 from django.utils.translation import gettext
 
@@ -16,17 +18,25 @@ from cluster_portal.base.database import lock_table
 from members import emails
 from members.models import Member, Representative, User, VoterEvent, VoterNotice
 
+if TYPE_CHECKING:
+    from members.models.history_types import VoterRow
+
+# The `votes_from` of a voter who has no waiting period.
 AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 @transaction.atomic
 def tell_of_changes() -> int:
-    """Email about what nobody was told of yet: the history has it, however it was done. Returns of how many founders'
-    changes.
+    """Queue emails about the changes of voters that have not been reported yet.
+
+    The changes are read from the history, so it does not matter how they were made. Changes to one founder in one
+    transaction are reported together. Return the number of such groups.
     """
-    lock_table(VoterNotice)  # two workers at once tell it once
+    # The lock stops two concurrent workers from reporting the same change.
+    lock_table(VoterNotice)
     events = VoterEvent.objects.filter(notice=None).select_related("member", "user", "pgh_context").order_by("pgh_id")
-    occasions: dict[tuple[Member, datetime], list] = {}  # what was done to a founder's voters in one transaction
+    # All history rows of one transaction have the same timestamp.
+    occasions: dict[tuple[Member, datetime], list[VoterRow]] = {}
     for event in events:
         occasions.setdefault((event.member, event.pgh_created_at), []).append(event)
     for (founder, _moment), changes in occasions.items():
@@ -36,31 +46,34 @@ def tell_of_changes() -> int:
 
 
 def left_without_voter(gone: Iterable[int]) -> QuerySet[Member]:
-    """The founders for which nobody could vote any more if the roles with these keys were gone, and
-    somebody can now.
-    """
+    """Return the founders that would lose their last voter if the roles with the primary keys `gone` were deleted."""
     voters = Representative.objects.filter(role=Representative.Role.VOTER, user__is_active=True)
     others = voters.exclude(pk__in=gone).filter(member=OuterRef("pk"))
     return Member.objects.founders().filter(pk__in=voters.filter(pk__in=gone).values("member")).exclude(Exists(others))
 
 
-def ask_about_voters(sent: Any, founders: Iterable[Member]) -> None:
-    """Refuse once to leave founders without a voter: the ValidationError carries what `sent` brings back when the page
-    is saved again.
+def ask_about_voters(sent: Mapping[str, object] | None, founders: Iterable[Member]) -> None:
+    """Raise ValidationError unless the user has confirmed that these founders may be left without a voter.
+
+    The error message contains hidden inputs. Submitting the form again puts them into the POST data, `sent`, and that
+    counts as the confirmation.
     """
-    agreed = sent.getlist("without_voter") if sent else []
-    lacking = [founder for founder in founders if str(founder.pk) not in agreed]
-    if lacking:
-        marks = format_html_join(
-            "", '<input type="hidden" name="without_voter" value="{}">', ((one.pk,) for one in lacking)
-        )
-        names = ", ".join(map(str, lacking))
-        words = gettext("After this nobody can vote for %(founders)s. Add another voter, or save again to confirm.")
-        raise ValidationError(format_html("{}{}", words % {"founders": names}, marks), "without_voter")
+    confirmed = []
+    if isinstance(sent, MultiValueDict):
+        confirmed = sent.getlist("without_voter")
+    unconfirmed = [founder for founder in founders if str(founder.pk) not in confirmed]
+    if not unconfirmed:
+        return
+    hidden_inputs = format_html_join(
+        "", '<input type="hidden" name="without_voter" value="{}">', ((founder.pk,) for founder in unconfirmed)
+    )
+    names = ", ".join(map(str, unconfirmed))
+    message = gettext("After this nobody can vote for %(founders)s. Add another voter, or save again to confirm.")
+    raise ValidationError(format_html("{}{}", message % {"founders": names}, hidden_inputs), code="without_voter")
 
 
 def create_voter(founder: Member, person: User) -> Representative:
-    """A voter with whom the founders' portal begins: it may vote at once, and nobody needs to be told."""
+    """Create one of a new portal's initial voters, who may vote at once. Nobody is notified."""
     role = Representative.objects.create(
         member=founder, user=person, role=Representative.Role.VOTER, votes_from=AT_ONCE
     )

@@ -1,10 +1,11 @@
-"""The download of all that the portal keeps of a person, and for owners of their members: for machines and
-for people.
+"""The download of a user's personal data: a ZIP archive with a JSON file and a PDF.
+
+A main representative also gets the data of their members.
 """
 
 import json
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from io import BytesIO
 from typing import Any
 from zipfile import ZIP_DEFLATED, ZipFile
@@ -29,50 +30,57 @@ from members.models import Member, User
 from members.permissions import owning, signed_in
 from members.privacy.tables import OF_MEMBER, TABLES, Excerpt
 
-VERSION = 1  # of the JSON file's shape
-READ = 200  # rows of one table that people are shown; the JSON file has all
-SHORT = 120  # characters of a text that shares its line with others
+VERSION = 1  # The version of the JSON file's format.
+PDF_ROWS_MAX = 200  # The PDF shows this many rows of each table. The JSON file has all of them.
+SHORT_TEXT_MAX = 120  # In the PDF, a text with more characters gets a line of its own.
 DOWNLOADS = ConcurrencyLimit(at_once=1, waiting=3)
 
-# What a column is called where its model does not say so, or says it for the machine
-WORDS = {
-    name: words
-    for words, names in [
-        (pgettext_lazy("invitation", "accepted"), "accepted_at"),
-        (gettext_lazy("what"), "action_flag change_message fields pgh_label source"),
-        (gettext_lazy("answered"), "answered_at"),
-        (gettext_lazy("name (English)"), "area__name_en"),
-        (gettext_lazy("name (Lithuanian)"), "area__name_lt"),
-        (
-            gettext_lazy("time"),
-            "asked_at at action_time confirmed_at declared_at invited_at made_at pgh_created_at snoozed_at",
-        ),
-        (gettext_lazy("changed"), "changed_at"),
-        (gettext_lazy("created"), "created_at"),
-        (gettext_lazy("decided"), "decided_at told_on"),
-        (gettext_lazy("IP address"), "ip"),
-        (gettext_lazy("administrator of the portal"), "is_superuser"),
-        (gettext_lazy("last seen"), "last_seen_at"),
-        (gettext_lazy("last used"), "last_used_at"),
-        (gettext_lazy("previous email address"), "old_address"),
-        (gettext_lazy("page"), "page"),
-        (gettext_lazy("application"), "pgh_obj__name"),
-        (gettext_lazy("Primary"), "primary"),
-        (gettext_lazy("status"), "public_status state"),
-        (gettext_lazy("revoked"), "revoked_at"),
-        (gettext_lazy("address"), "slug"),
-        (gettext_lazy("stopped"), "stopped_at"),
-        (gettext_lazy("text"), "text"),
-        (gettext_lazy("reason for rejection"), "told_reason"),
-        (gettext_lazy("kind"), "type"),
-        (gettext_lazy("by when"), "until"),
-        (gettext_lazy("browser"), "user_agent"),
-        (gettext_lazy("Verified"), "verified"),
-    ]
-    for name in names.split()
+# Labels for the columns whose model field has no verbose name, or only a technical one.
+COLUMN_LABELS = {
+    "accepted_at": pgettext_lazy("invitation", "accepted"),
+    "action_flag": gettext_lazy("what"),
+    "action_time": gettext_lazy("time"),
+    "answered_at": gettext_lazy("answered"),
+    "area__name_en": gettext_lazy("name (English)"),
+    "area__name_lt": gettext_lazy("name (Lithuanian)"),
+    "asked_at": gettext_lazy("time"),
+    "at": gettext_lazy("time"),
+    "change_message": gettext_lazy("what"),
+    "changed_at": gettext_lazy("changed"),
+    "confirmed_at": gettext_lazy("time"),
+    "created_at": gettext_lazy("created"),
+    "decided_at": gettext_lazy("decided"),
+    "declared_at": gettext_lazy("time"),
+    "fields": gettext_lazy("what"),
+    "invited_at": gettext_lazy("time"),
+    "ip": gettext_lazy("IP address"),
+    "is_superuser": gettext_lazy("administrator of the portal"),
+    "last_seen_at": gettext_lazy("last seen"),
+    "last_used_at": gettext_lazy("last used"),
+    "made_at": gettext_lazy("time"),
+    "old_address": gettext_lazy("previous email address"),
+    "page": gettext_lazy("page"),
+    "pgh_created_at": gettext_lazy("time"),
+    "pgh_label": gettext_lazy("what"),
+    "pgh_obj__name": gettext_lazy("application"),
+    "primary": gettext_lazy("Primary"),
+    "public_status": gettext_lazy("status"),
+    "revoked_at": gettext_lazy("revoked"),
+    "slug": gettext_lazy("address"),
+    "snoozed_at": gettext_lazy("time"),
+    "source": gettext_lazy("what"),
+    "state": gettext_lazy("status"),
+    "stopped_at": gettext_lazy("stopped"),
+    "text": gettext_lazy("text"),
+    "told_on": gettext_lazy("decided"),
+    "told_reason": gettext_lazy("reason for rejection"),
+    "type": gettext_lazy("kind"),
+    "until": gettext_lazy("by when"),
+    "user_agent": gettext_lazy("browser"),
+    "verified": gettext_lazy("Verified"),
 }
 
-# What a row of a history tells of
+# Labels for the values of `pgh_label` in history rows.
 EVENTS = {
     "insert": pgettext_lazy("history", "added"),
     "appointed": pgettext_lazy("history", "added"),
@@ -82,16 +90,23 @@ EVENTS = {
 }
 EMPTY_LINES = re.compile(r"\n\s*\n")
 
+# The rows that were read for one user or one member, table by table.
+Rows = list[tuple[Excerpt, list[tuple[Any, ...]]]]
+
 
 @require_safe
 @asks_staff
 @refused_while_busy
 def my_data(request: HttpRequest) -> HttpResponse:
+    """Let the logged-in user download their own data."""
     return data_of(signed_in(request))
 
 
 def data_of(user: User) -> HttpResponse:
-    """Both files in one, made for this press and kept nowhere. Raises Busy."""
+    """Return a response with the user's data as a ZIP attachment, which is built on demand and not stored.
+
+    Raises Busy if too many downloads are in progress.
+    """
     with DOWNLOADS.slot():
         file = download(user)
     response = HttpResponse(file, content_type="application/zip")
@@ -100,89 +115,106 @@ def data_of(user: User) -> HttpResponse:
 
 
 def file_name() -> str:
+    """Return the translated base name of the archive and the files in it."""
     return _("my-data")
 
 
 def download(user: User) -> bytes:
-    """A ZIP with the JSON file and the PDF, in the language of the moment."""
+    """Build the ZIP archive with the user's data as JSON and PDF, in the active language."""
     owned = Member.objects.filter(pk__in=owning(user).values("member"))
     with transaction.atomic():
-        found = [("", read(TABLES, user)), *((member.name, read(OF_MEMBER, member)) for member in owned)]
+        sections = [("", read_tables(TABLES, user))]
+        for member in owned:
+            sections.append((member.name, read_tables(OF_MEMBER, member)))
     file = BytesIO()
     with ZipFile(file, "w", ZIP_DEFLATED) as archive:
-        archive.writestr(f"{file_name()}.json", as_json(found))
-        archive.writestr(f"{file_name()}.pdf", as_pdf(user, found))
+        archive.writestr(f"{file_name()}.json", as_json(sections))
+        archive.writestr(f"{file_name()}.pdf", as_pdf(user, sections))
     return file.getvalue()
 
 
-Rows = list[tuple[Excerpt, list[tuple[Any, ...]]]]
+def read_tables(parts: Sequence[Excerpt], whose: User | Member) -> Rows:
+    """Read the rows that belong to a user or member from each of the tables `parts`, with one query each."""
+    tables = []
+    for part in parts:
+        rows = part.rows(whose).annotate(**part.worked_out).values_list(*part.fields.split())
+        tables.append((part, list(rows)))
+    return tables
 
 
-def read(parts: Sequence[Excerpt], whose: User | Member) -> Rows:
-    """One statement for each part."""
-    return [
-        (part, list(part.rows(whose).annotate(**part.worked_out).values_list(*part.fields.split()))) for part in parts
-    ]
+def as_json(sections: list[tuple[str, Rows]]) -> str:
+    """Serialise the data as JSON. The first section is the user's, and the others are those of their members.
 
-
-def as_json(found: list[tuple[str, Rows]]) -> str:
-    """`{"version", "made_at", "person": {key: [row]}, "organisations": [{key: [row]}]}`; a part without rows is an
-    empty list.
+    The format is `{"version", "made_at", "person": {key: [row]}, "organisations": [{key: [row]}]}`. A table without
+    rows is an empty list.
     """
-    person, *organisations = [
-        {part.key: [dict(zip(names(part), row, strict=True)) for row in rows] for part, rows in of_one}
-        for _name, of_one in found
-    ]
+    person, *organisations = [tables_as_dict(tables) for _name, tables in sections]
     whole = {"version": VERSION, "made_at": timezone.now(), "person": person, "organisations": organisations}
     return json.dumps(whole, cls=Encoder, ensure_ascii=False, indent=1)
 
 
+def tables_as_dict(tables: Rows) -> dict[str, list[dict[str, Any]]]:
+    """Return the rows of each table as dictionaries, under the table's key in the JSON file."""
+    result = {}
+    for part, rows in tables:
+        keys = json_keys(part)
+        result[part.key] = [dict(zip(keys, row, strict=True)) for row in rows]
+    return result
+
+
 class Encoder(DjangoJSONEncoder):
     def default(self, value: Any) -> Any:
-        """Telephone numbers and the like are what they are in words."""
+        """Serialise values that Django's encoder does not know, such as phone numbers, as strings."""
         try:
             return super().default(value)
         except TypeError:
             return str(value)
 
 
-def names(part: Excerpt) -> list[str]:
-    """What the values are called in the JSON file: without what is the database's own."""
+def json_keys(part: Excerpt) -> list[str]:
+    """Return the table's column names for the JSON file, without pghistory's prefixes and lookup syntax."""
     return [name.removeprefix("pgh_").removeprefix("obj__").replace("__", "_") for name in part.fields.split()]
 
 
-def as_pdf(user: User, found: list[tuple[str, Rows]]) -> bytes:
+def as_pdf(user: User, sections: list[tuple[str, Rows]]) -> bytes:
+    """Render the data as a PDF. Tables without rows are left out."""
+    chapters = []
+    for name, tables in sections:
+        chapters.append({"title": name, "parts": [pdf_table(part, rows) for part, rows in tables if rows]})
     return documents.record(
         _("My data"),
         f"{user} · {formats.date_format(timezone.localtime(), 'DATETIME_FORMAT')}",
         _("Everything the portal holds about you. The other file contains the same data for other systems."),
-        [{"title": name, "parts": [in_print(part, rows) for part, rows in of_one if rows]} for name, of_one in found],
+        chapters,
     )
 
 
-def in_print(part: Excerpt, rows: list[tuple[Any, ...]]) -> dict[str, Any]:
-    """The newest rows: of each its short values in a line, and the long ones below it."""
+def pdf_table(part: Excerpt, rows: list[tuple[Any, ...]]) -> dict[str, Any]:
+    """Return one table for the PDF template: its title, its newest rows, and a note if older rows are omitted."""
     columns = [(label(part, path), field_of(part, path)) for path in part.fields.split()]
-    left = len(rows) - READ
-    return {
-        "title": str(part.title),
-        "rows": [list(printed(columns, row)) for row in rows[: -READ - 1 : -1]],
-        "left": ngettext("The other file has %(count)d older row.", "The other file has %(count)d older rows.", left)
-        % {"count": left}
-        if left > 0
-        else "",
-    }
+    newest_first = reversed(rows[-PDF_ROWS_MAX:])
+    omitted = len(rows) - PDF_ROWS_MAX
+    note = ""
+    if omitted > 0:
+        message = ngettext(
+            "The other file has %(count)d older row.", "The other file has %(count)d older rows.", omitted
+        )
+        note = message % {"count": omitted}
+    return {"title": str(part.title), "rows": [pdf_cells(columns, row) for row in newest_first], "left": note}
 
 
-def printed(columns: list[tuple[str, Any]], row: tuple[Any, ...]) -> Iterator[dict[str, Any]]:
-    for (words, field), value in zip(columns, row, strict=True):
+def pdf_cells(columns: list[tuple[str, models.Field]], row: tuple[Any, ...]) -> list[dict[str, Any]]:
+    """Return the row's non-empty values with their labels. The PDF prints a "long" value on its own line."""
+    cells = []
+    for (column_label, field), value in zip(columns, row, strict=True):
         text = EMPTY_LINES.sub("\n", readable(field, value))
         if text:
-            yield {"label": words, "text": text, "long": len(text) > SHORT or "\n" in text}
+            cells.append({"label": column_label, "text": text, "long": len(text) > SHORT_TEXT_MAX or "\n" in text})
+    return cells
 
 
-def readable(field: Any, value: Any) -> str:
-    """A value in words, also where a log keeps it for the machine."""
+def readable(field: models.Field, value: Any) -> str:
+    """Format a field's value for people, including history labels and the admin log's JSON messages."""
     if field.name == "pgh_label":
         return str(EVENTS.get(value, value))
     if field.name == "change_message":
@@ -191,9 +223,10 @@ def readable(field: Any, value: Any) -> str:
 
 
 def field_of(part: Excerpt, path: str) -> models.Field:
+    """Return the model field for a column of the table, given as a lookup path or an annotation's name."""
     if path in part.worked_out:
         return part.worked_out[path].output_field
-    model: Any = apps.get_model(part.model)
+    model = apps.get_model(part.model)
     for name in path.split("__"):
         field = model._meta.get_field(name)
         model = field.related_model
@@ -201,9 +234,13 @@ def field_of(part: Excerpt, path: str) -> models.Field:
 
 
 def label(part: Excerpt, path: str) -> str:
-    """Of what is another table's the name of that relation: of a vote's founder “founder”, not “name”."""
-    if path in WORDS:
-        return str(capfirst(WORDS[path]))
-    *relations, last = path.split("__")
-    field = field_of(part, "__".join(relations) if relations else last)
-    return str(capfirst(_(str(field.verbose_name))))  # of a field that was given no name it is the column's
+    """Return the translated label of a column.
+
+    A column of a related table is labelled after the relation: `founder__name` becomes "Founder", not "Name".
+    """
+    if path in COLUMN_LABELS:
+        return str(capfirst(COLUMN_LABELS[path]))
+    relation, _separator, name = path.rpartition("__")
+    field = field_of(part, relation or name)
+    # A field without a verbose name has its attribute name instead, which is not translated yet.
+    return str(capfirst(_(str(field.verbose_name))))

@@ -1,5 +1,6 @@
-"""Erasing a person and keeping the record: the account's names and addresses go, what it did stays. People ask for it,
-and the coordinator does it.
+"""Erasure of a user's personal data. Users request it, and the coordinator carries it out.
+
+The account's names and email addresses are removed. The record of what the account did remains.
 """
 
 from calendar import monthrange
@@ -30,8 +31,10 @@ from members.privacy.tables import TABLES
 
 @dataclass(frozen=True)
 class ErasureHook:
-    """What another app keeps of people: how it is locked, why it is still needed (or an empty string), what goes and
-    stays in words.
+    """Another app's part in erasing a user.
+
+    `lock` locks the app's rows about the user. `obstacle` returns the reason why the data are still needed, or an empty
+    string. `effect` is the sentence that says what is erased and what remains.
     """
 
     lock: Callable[[User], None]
@@ -43,86 +46,114 @@ HOOKS: list[ErasureHook] = []
 
 
 class StillNeeded(Exception):
-    """The person cannot be anonymised now; the message says why."""
+    """The user cannot be erased yet. The message says why."""
 
 
 def obstacles(user: User) -> list[str]:
-    found = []
+    """Return the reasons why the user cannot be erased now. The list is empty if they can."""
+    reasons = []
     if user.is_erased:
-        found.append(_("This person’s data have already been erased."))
+        reasons.append(_("This person’s data have already been erased."))
     if user.is_staff or user.is_superuser:
-        found.append(_("The account works at the coordinator’s desk: that right must be taken away first."))
-    alone = _("“%(member)s” has no other main representative: somebody else must become one first.")
-    found += [alone % {"member": member} for member in acting_for(user) if is_last_owner(member, user)]
-    return [*found, *filter(None, (hook.obstacle(user) for hook in HOOKS))]
+        reasons.append(_("The account works at the coordinator’s desk: that right must be taken away first."))
+    last_owner = _("“%(member)s” has no other main representative: somebody else must become one first.")
+    for member in acting_for(user):
+        if is_last_owner(member, user):
+            reasons.append(last_owner % {"member": member})
+    for hook in HOOKS:
+        if reason := hook.obstacle(user):
+            reasons.append(reason)
+    return reasons
 
 
 def effects(user: User) -> list[str]:
-    """What erasing does, in sentences for whoever does it and whoever asks for it."""
-    edits = _("The account no longer acts for “%(member)s”: its main representatives are told by email.")
-    alone = _("The account no longer acts for “%(member)s”, which then has no main representative.")
-    votes = _("The account no longer votes for “%(founder)s”: the founders are told by email.")
-    nobody = _("After this nobody can vote for %(founder)s, until another voter is appointed.")
-    roles = user.representations.all()
-    edited = acting_for(user).filter(pk__in=editing(user).values("member"))
-    return [
+    """Return sentences that describe what erasing the user will do, for the user and for the coordinator."""
+    sentences = [
         _("The name, the email addresses, the password and the two-factor authentication are erased."),
         _("The record of log-ins is erased, and so is what the coordinator’s staff has noted about the account."),
         _("Emails that were sent to these addresses keep their subject and time, not the address and text."),
         _("The account is closed: nobody can log in to it again."),
-        *((edits if member.owners().exclude(pk=user.pk) else alone) % {"member": member} for member in edited),
-        *(votes % {"founder": role.member} for role in roles.filter(role=Representative.Role.VOTER)),
-        *(nobody % {"founder": founder} for founder in left_without_voter(roles.values_list("pk", flat=True))),
-        *(str(hook.effect) for hook in HOOKS),
-        *(sentence for kept in TABLES if kept.effects for sentence in kept.effects(user)),
-        _("This cannot be undone."),
     ]
+    for member in acting_for(user).filter(pk__in=editing(user).values("member")):
+        if member.owners().exclude(pk=user.pk):
+            message = _("The account no longer acts for “%(member)s”: its main representatives are told by email.")
+        else:
+            message = _("The account no longer acts for “%(member)s”, which then has no main representative.")
+        sentences.append(message % {"member": member})
+    roles = user.representations.all()
+    for role in roles.filter(role=Representative.Role.VOTER):
+        message = _("The account no longer votes for “%(founder)s”: the founders are told by email.")
+        sentences.append(message % {"founder": role.member})
+    for founder in left_without_voter(roles.values_list("pk", flat=True)):
+        message = _("After this nobody can vote for %(founder)s, until another voter is appointed.")
+        sentences.append(message % {"founder": founder})
+    sentences += [str(hook.effect) for hook in HOOKS]
+    for table in TABLES:
+        if table.effects:
+            sentences += table.effects(user)
+    sentences.append(_("This cannot be undone."))
+    return sentences
 
 
 def anonymise(user: User, by: User | None = None) -> User:
-    """Wipe who the person was, for good; what was done stays and names an unknown person. Who asked for it is told.
-    Raises StillNeeded.
+    """Erase the user's personal data permanently, and return the anonymised account.
+
+    Records of what the user did remain and refer to that account. A user who requested the erasure gets an email.
+    Raises StillNeeded if there are `obstacles`.
     """
     with transaction.atomic():
+        # Lock the account last. Other transactions lock these rows and tables first and the account afterwards (see
+        # `keeps_rights`), so the opposite order could deadlock.
         for hook in HOOKS:
-            hook.lock(user)  # before the account: who is at work on it sees last that the account has its rights
-        lock_table(Member)  # before the account as well: who is at work on a member may be waiting for the account
+            hook.lock(user)
+        lock_table(Member)
         lock_table(Representative)
         user = User.objects.select_for_update().get(pk=user.pk)
-        if why := obstacles(user):
-            raise StillNeeded(" ".join(why))
-        address, asked = user.email, ErasureRequest.objects.filter(user=user, ended_at=None)
-        is_told = asked.update(ended_at=timezone.now(), outcome=ErasureRequest.Outcome.ERASED)
+        if reasons := obstacles(user):
+            raise StillNeeded(" ".join(reasons))
+        address = user.email
+        open_requests = ErasureRequest.objects.filter(user=user, ended_at=None)
+        was_requested = open_requests.update(ended_at=timezone.now(), outcome=ErasureRequest.Outcome.ERASED)
         end_roles(user, by)
-        for kept in reversed(TABLES):
-            kept.forget(user)
-        if is_told:
+        for table in reversed(TABLES):
+            table.forget(user)
+        if was_requested:
             emails.erased(user.pk, address, user.language)
     return user
 
 
 def forget_told() -> None:
-    """Forget the addresses to which it was said that all is erased, once those emails are sent or have failed."""
+    """Erase the recipient's address from the emails that confirm an erasure, once they have left the queue."""
     status = OutgoingMail.Status
     notices = OutgoingMail.objects.filter(kind=emails.ERASED).exclude(status__in=[status.QUEUED, status.SENDING])
     for mail in notices:
-        outbox.forget_mails(notices.filter(pk=mail.pk), stand_in(int(mail.series.partition(":")[2])))
+        user_pk = int(mail.series.partition(":")[2])
+        outbox.forget_mails(notices.filter(pk=mail.pk), stand_in(user_pk))
         BadAddress.objects.filter(address=mail.to.lower()).delete()
 
 
 def in_a_month(day: date) -> date:
-    """The same day of the next month, or its last: within that time the law wants an answer (GDPR, Article 12(3))."""
+    """Return the same day of the next month, or that month's last day if it is shorter.
+
+    This is the deadline for answering an erasure request (GDPR, Article 12(3)).
+    """
     following = day.replace(day=1) + timedelta(days=31)
     return following.replace(day=min(day.day, monthrange(following.year, following.month)[1]))
 
 
 def open_request(user: User, *, lock: bool = False) -> ErasureRequest | None:
-    """What the person asks for; `lock` keeps it until the transaction ends, so that it is not withdrawn meanwhile."""
+    """Return the user's open erasure request, or None.
+
+    With `lock`, the row is locked until the transaction ends, so that the user cannot withdraw it meanwhile.
+    """
     requests = ErasureRequest.objects.filter(user=user, ended_at=None)
-    return (requests.select_for_update() if lock else requests).first()
+    if lock:
+        requests = requests.select_for_update()
+    return requests.first()
 
 
 def asked_for(request: ErasureRequest) -> str:
+    """Return the message that shows the coordinator when the erasure was requested and when it is due."""
     days = {
         "asked": date_format(timezone.localtime(request.asked_at), "DATE_FORMAT"),
         "due": date_format(request.due_on),
@@ -132,14 +163,15 @@ def asked_for(request: ErasureRequest) -> str:
 
 @transaction.atomic
 def ask_erasure(request: HttpRequest) -> HttpResponse:
-    """GET says what goes, what stays and what is in the way; POST asks for it, or takes it back."""
+    """Show what an erasure would do and what prevents it. On POST, request it or withdraw the request."""
     user = signed_in(request)
     if request.method == "POST":
         waiting = ErasureRequest.objects.filter(user=user, ended_at=None)
         if "take_back" not in request.POST:
             due = {"due_on": in_a_month(timezone.localdate())}
             asked, is_new = waiting.get_or_create(user=user, ended_at=None, defaults=due)
-            if is_new:  # however often the button is pressed
+            # Pressing the button again must not send another email.
+            if is_new:
                 emails.erasure_asked(asked)
             day = date_format(asked.due_on, "DATE_FORMAT")
             messages.success(request, _("The coordinator will erase your data by %(day)s.") % {"day": day})

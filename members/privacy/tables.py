@@ -1,5 +1,7 @@
-"""What each table keeps of a person, said once for the download of one's data and for erasing the person: `contents.py`
-adds the tables of the apps above. `tests/members/test_my_data.py` walks all models and tells which are missing.
+"""The list of tables that contain personal data. Both the data download and the erasure use it.
+
+`contents.py` adds the tables of the higher apps. `tests/members/test_my_data.py` checks all models and reports any that
+are missing here.
 """
 
 import json
@@ -29,11 +31,14 @@ from members.people import shutting_out
 
 @dataclass(frozen=True)
 class Excerpt:
-    """Rows of one table in the download, of a person or of a member.
+    """The rows and columns of one table in the data download of a user or a member.
 
-    `key` names them in the JSON file and never changes. `fields` are the names of fields, of related tables' too, and
-    of what `worked_out` makes. `of` says which rows are somebody's: the names of the fields that hold the person (the
-    member), or a condition.
+    - `key` names the table in the JSON file and must never change.
+    - `model` is the model's label, and `title` is the heading in the PDF.
+    - `fields` lists the columns, separated by spaces. Each is a field, a lookup path or a key of `worked_out`.
+    - `of` selects the rows. It lists the fields that may refer to the user or member, separated by spaces. It can also
+      be a function that takes the user or member and returns a Q object.
+    - `worked_out` contains annotations for computed columns.
     """
 
     key: str
@@ -44,24 +49,30 @@ class Excerpt:
     worked_out: Mapping[str, Any] = field(default_factory=dict)
 
     def rows(self, whose: User | Member) -> QuerySet:
+        """Return the table's rows that belong to this user or member, ordered by primary key."""
         if callable(self.of):
             condition = self.of(whose)
         else:
-            condition = Q(*((name, whose.pk) for name in self.of.split()), _connector=Q.OR)
+            condition = Q()
+            for name in self.of.split():
+                condition |= Q(**{name: whose.pk})
         return apps.get_model(self.model)._base_manager.filter(condition).order_by("pk")
 
 
 @dataclass(frozen=True)
 class PersonalDataTable(Excerpt):
-    """What one table says of a person. Erasing the person deletes these rows, unless `erase` does something else, or
-    `stays` says why they are left. `effects` gives sentences for the preview of erasing.
+    """A table with personal data, and what happens to its rows when the user is erased.
+
+    By default the rows are deleted. If `erase` is given, it is called instead. If `stays` is given, the rows are left
+    unchanged, and its text documents why. `effects` returns sentences for the preview of an erasure.
     """
 
-    erase: Callable[[User], Any] | None = None
+    erase: Callable[[User], object] | None = None
     stays: str = ""
     effects: Callable[[User], list[str]] | None = None
 
     def forget(self, user: User) -> None:
+        """Erase the user's data from this table, unless the rows are meant to stay."""
         if self.erase:
             self.erase(user)
         elif not self.stays:
@@ -69,27 +80,37 @@ class PersonalDataTable(Excerpt):
 
 
 def addresses(user: User) -> set[str]:
-    """The person's own: one that was added and never confirmed may be a stranger's, whose emails are neither shown nor
-    erased.
+    """Return the user's primary and verified email addresses, in lower case.
+
+    An additional address that was never verified may belong to a stranger, whose emails must not be shown or erased.
     """
     confirmed = EmailAddress.objects.filter(user=user, verified=True).values_list("email", flat=True)
     return {address.lower() for address in (user.email, *confirmed)}
 
 
 def addressed(name: str) -> Callable[[User], Q]:
-    """The rows whose field of this name is an address of the person."""
-    return lambda user: Q(*((f"{name}__iexact", address) for address in sorted(addresses(user))), _connector=Q.OR)
+    """Return a function that builds a filter for rows whose field `name` is one of a user's email addresses."""
+
+    def condition_for(user: User) -> Q:
+        """Return the filter for this user's email addresses, ignoring case."""
+        condition = Q()
+        for address in sorted(addresses(user)):
+            condition |= Q(**{f"{name}__iexact": address})
+        return condition
+
+    return condition_for
 
 
 def about(user: User) -> Q:
-    """Notes, tasks and log entries whose record is the person."""
+    """Return a filter for the notes, tasks or admin log entries whose subject is the user."""
     return Q(content_type=ContentType.objects.get_for_model(User), object_id=user.pk)
 
 
 def close_account(user: User) -> None:
-    """The account stays as a number, to which the record of what was done leads."""
+    """Anonymise and deactivate the account. The row remains, because records of past actions refer to it."""
     user.email = stand_in(user.pk)
-    user.first_name, user.last_name = "", ""
+    user.first_name = ""
+    user.last_name = ""
     user.is_active = False
     user.last_login = None
     user.set_unusable_password()
@@ -97,141 +118,171 @@ def close_account(user: User) -> None:
 
 
 def forget_sessions(user: User) -> None:
-    """The sessions themselves keep the address with which one logged in."""
+    """Delete the user's sessions. Django's session data also contain the email address used to log in."""
     UserSession.objects.filter(user=user).delete()
     end_sessions(user)
 
 
 def forget_mails(user: User) -> None:
-    """What was emailed to the person keeps its subject and time, not its address and text; what waits is not sent."""
+    """Erase the address and text of emails to the user, and cancel queued ones. Subjects and times remain."""
     for address in addresses(user):
         outbox.forget(address, stand_in(user.pk))
 
 
 def erase_from_log(user: User) -> None:
-    """The desk's log names people in words: in what it calls an object, and in the JSON that says what was changed."""
-    nobody = Value(f"person-{user.pk}")
-    LogEntry.objects.filter(about(user)).update(object_repr=nobody)
-    for words in {user.get_full_name(), user.email}:
-        if " " not in words and "@" not in words:
-            continue  # a single name may be another person's as well
-        for name, written in (("object_repr", words), ("change_message", json.dumps(words)[1:-1])):
-            named = LogEntry.objects.filter(**{f"{name}__contains": written})
-            named.update(**{name: Replace(name, Value(written), nobody)})
+    """Replace the user's name and email address with a placeholder in the admin log.
+
+    They can occur in `object_repr` and in the JSON of `change_message`.
+    """
+    placeholder = Value(f"person-{user.pk}")
+    LogEntry.objects.filter(about(user)).update(object_repr=placeholder)
+    for text in {user.get_full_name(), user.email}:
+        # A single name could also be another person's.
+        if " " not in text and "@" not in text:
+            continue
+        json_escaped = json.dumps(text)[1:-1]
+        for column, stored in (("object_repr", text), ("change_message", json_escaped)):
+            entries = LogEntry.objects.filter(**{f"{column}__contains": stored})
+            entries.update(**{column: Replace(column, Value(stored), placeholder)})
 
 
 def clear_contact(user: User) -> None:
-    """The public email goes too: once the account is erased, nothing shows that it belongs to somebody who is out."""
+    """Clear the user's details from members' contact fields and public email addresses.
+
+    The public email address must go too. After the erasure nothing would show that it belongs to a person who has lost
+    access (see `represented.py`).
+    """
     shutting_out.clear_contact(shutting_out.with_contact_person(user))
     Member.objects.filter(addressed("email")(user)).update(email="")
 
 
 def _contact_effects(user: User) -> list[str]:
-    words = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
-    return [
-        *(shutting_out.contact_cleared(member) for member in shutting_out.with_contact_person(user)),
-        *(words % {"member": member} for member in Member.objects.filter(addressed("email")(user))),
-    ]
+    """Return sentences that say which members' details `clear_contact` will clear."""
+    sentences = [shutting_out.contact_cleared(member) for member in shutting_out.with_contact_person(user)]
+    message = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
+    for member in Member.objects.filter(addressed("email")(user)):
+        sentences.append(message % {"member": member})
+    return sentences
 
 
 def invited(user: User) -> Q:
-    """The invitations that went to the person, or that the person has accepted."""
+    """Return a filter for the invitations that were sent to the user or accepted by them."""
     return addressed("email")(user) | Q(accepted_by=user)
 
 
-BY_NUMBER = "It names the account by its number, which says nothing of the person once the account is erased."
-RECORD = "The cluster must be able to show who decided; the name is gone with the account."
+# Common values of `stays`.
+BY_NUMBER = "The rows refer to the account by its primary key, which identifies nobody once the account is erased."
+RECORD = "The cluster must be able to show who decided. The name is erased with the account."
 
-# In the order of the download. They are erased from the last to the first, so that the account and its addresses are
-# there until the end.
+# The tables are listed in the order of the download. They are erased in reverse order, so that the account and its
+# email addresses are available until the end.
 TABLES = [
     PersonalDataTable(
-        "account",
-        "members.User",
-        _("Account"),
-        "email first_name last_name language date_joined last_login is_active is_staff desk_areas desk_until",
-        "pk",
+        key="account",
+        model="members.User",
+        title=_("Account"),
+        fields="email first_name last_name language date_joined last_login is_active is_staff desk_areas desk_until",
+        of="pk",
         erase=close_account,
     ),
-    PersonalDataTable("addresses", "account.EmailAddress", _("Email addresses"), "email verified primary"),
     PersonalDataTable(
-        "second_factors", "mfa.Authenticator", _("Two-factor authentication"), "type created_at last_used_at"
+        key="addresses",
+        model="account.EmailAddress",
+        title=_("Email addresses"),
+        fields="email verified primary",
     ),
     PersonalDataTable(
-        "sessions",
-        "usersessions.UserSession",
-        _("Where you are logged in"),
-        "created_at last_seen_at ip user_agent",
+        key="second_factors",
+        model="mfa.Authenticator",
+        title=_("Two-factor authentication"),
+        fields="type created_at last_used_at",
+    ),
+    PersonalDataTable(
+        key="sessions",
+        model="usersessions.UserSession",
+        title=_("Where you are logged in"),
+        fields="created_at last_seen_at ip user_agent",
         erase=forget_sessions,
     ),
-    PersonalDataTable("log_ins", "members.LogIn", _("Log-ins"), "at client browser means second_factor refusal"),
     PersonalDataTable(
-        "account_changes",
-        "members.AccountChange",
-        _("Changes to how you log in"),
-        "changed_at what old_address stopped_at",
+        key="log_ins",
+        model="members.LogIn",
+        title=_("Log-ins"),
+        fields="at client browser means second_factor refusal",
     ),
     PersonalDataTable(
-        "erasure_requests",
-        "members.ErasureRequest",
-        _("Your requests to erase your data"),
-        "asked_at due_on ended_at outcome",
+        key="account_changes",
+        model="members.AccountChange",
+        title=_("Changes to how you log in"),
+        fields="changed_at what old_address stopped_at",
+    ),
+    PersonalDataTable(
+        key="erasure_requests",
+        model="members.ErasureRequest",
+        title=_("Your requests to erase your data"),
+        fields="asked_at due_on ended_at outcome",
         stays="The cluster must be able to show that it did what was asked.",
     ),
     PersonalDataTable(
-        "rights",
-        "members.UserEvent",
-        _("Your rights in the portal"),
-        "pgh_created_at is_active is_staff is_superuser desk_areas desk_until",
-        "pgh_obj",
+        key="rights",
+        model="members.UserEvent",
+        title=_("Your rights in the portal"),
+        fields="pgh_created_at is_active is_staff is_superuser desk_areas desk_until",
+        of="pgh_obj",
         stays=BY_NUMBER,
     ),
-    PersonalDataTable("roles", "members.Representative", _("Your roles"), "member__name role votes_from"),
     PersonalDataTable(
-        "role_history",
-        "members.RepresentativeEvent",
-        _("History of your roles"),
-        "pgh_created_at pgh_label member__name role",
+        key="roles",
+        model="members.Representative",
+        title=_("Your roles"),
+        fields="member__name role votes_from",
+    ),
+    PersonalDataTable(
+        key="role_history",
+        model="members.RepresentativeEvent",
+        title=_("History of your roles"),
+        fields="pgh_created_at pgh_label member__name role",
         stays=RECORD,
     ),
     PersonalDataTable(
-        "voting_right_history",
-        "members.VoterEvent",
-        _("History of your right to vote"),
-        "pgh_created_at pgh_label member__name votes_from",
+        key="voting_right_history",
+        model="members.VoterEvent",
+        title=_("History of your right to vote"),
+        fields="pgh_created_at pgh_label member__name votes_from",
         stays=RECORD,
     ),
     PersonalDataTable(
-        "invitations",
-        "members.MemberInvitation",
-        _("Invitations to act for members"),
-        "invited_at organisation__name role email accepted_at revoked_at",
-        invited,
+        key="invitations",
+        model="members.MemberInvitation",
+        title=_("Invitations to act for members"),
+        fields="invited_at organisation__name role email accepted_at revoked_at",
+        of=invited,
     ),
     PersonalDataTable(
-        "access_requests",
-        "members.MemberAccessRequest",
-        _("Your requests for access to members"),
-        "asked_at asked_for message answered_at role",
-        "person",
+        key="access_requests",
+        model="members.MemberAccessRequest",
+        title=_("Your requests for access to members"),
+        fields="asked_at asked_for message answered_at role",
+        of="person",
     ),
     PersonalDataTable(
-        "contact_of_members",
-        "members.Member",
-        _("Members whose contact person you are"),
-        "name contact_name contact_email contact_phone",
-        addressed("contact_email"),
+        key="contact_of_members",
+        model="members.Member",
+        title=_("Members whose contact person you are"),
+        fields="name contact_name contact_email contact_phone",
+        of=addressed("contact_email"),
         erase=clear_contact,
         effects=_contact_effects,
     ),
     PersonalDataTable(
-        "emails",
-        "mail.OutgoingMail",
-        _("Emails to you"),
-        "created_at sent_at status to subject text",
-        addressed("to"),
-        # Without a code or a link that opens the account to whoever has the file, and without the link to unsubscribe
-        {
+        key="emails",
+        model="mail.OutgoingMail",
+        title=_("Emails to you"),
+        fields="created_at sent_at status to subject text",
+        of=addressed("to"),
+        # Confidential texts are left out, because their codes and links would open the account to anyone who has the
+        # file. The unsubscribe link is left out too.
+        worked_out={
             "text": Case(
                 When(confidential=True, then=Value("")),
                 default=Replace("content__text", Value(LEAVE_MARK), Value(""), output_field=TextField()),
@@ -241,209 +292,254 @@ TABLES = [
         erase=forget_mails,
     ),
     PersonalDataTable(
-        "answers_to",
-        "mail.Content",
-        _("Emails to others whose answers go to you"),
-        "created_at text",
-        addressed("reply_to"),
+        key="answers_to",
+        model="mail.Content",
+        title=_("Emails to others whose answers go to you"),
+        fields="created_at text",
+        of=addressed("reply_to"),
         erase=lambda user: Content.objects.filter(addressed("reply_to")(user)).update(reply_to=""),
     ),
     PersonalDataTable(
-        "announcements",
-        "mail.Subscription",
-        _("Announcements"),
-        "address announcement wanted changed_at",
-        addressed("address"),
+        key="announcements",
+        model="mail.Subscription",
+        title=_("Announcements"),
+        fields="address announcement wanted changed_at",
+        of=addressed("address"),
     ),
     PersonalDataTable(
-        "bad_addresses",
-        "mail.BadAddress",
-        _("Addresses that do not accept email"),
-        "address answer since",
-        addressed("address"),
-    ),
-    PersonalDataTable("notes", "desk.Note", _("The coordinator’s notes about you"), "created_at day kind text", about),
-    PersonalDataTable(
-        "tasks", "desk.Task", _("The coordinator’s tasks about you"), "created_at due_on text done_at", about
+        key="bad_addresses",
+        model="mail.BadAddress",
+        title=_("Addresses that do not accept email"),
+        fields="address answer since",
+        of=addressed("address"),
     ),
     PersonalDataTable(
-        "log_of_you",
-        "admin.LogEntry",
-        _("What was done with your account at the desk"),
-        "action_time change_message",
-        about,
+        key="notes",
+        model="desk.Note",
+        title=_("The coordinator’s notes about you"),
+        fields="created_at day kind text",
+        of=about,
+    ),
+    PersonalDataTable(
+        key="tasks",
+        model="desk.Task",
+        title=_("The coordinator’s tasks about you"),
+        fields="created_at due_on text done_at",
+        of=about,
+    ),
+    PersonalDataTable(
+        key="log_of_you",
+        model="admin.LogEntry",
+        title=_("What was done with your account at the desk"),
+        fields="action_time change_message",
+        of=about,
         erase=erase_from_log,
     ),
     PersonalDataTable(
-        "changes",
-        "pghistory.Context",
-        _("What you saved in the portal"),
-        "created_at page",
-        lambda user: Q(metadata__user=user.pk),
-        {"page": KT("metadata__url")},
+        key="changes",
+        model="pghistory.Context",
+        title=_("What you saved in the portal"),
+        fields="created_at page",
+        of=lambda user: Q(metadata__user=user.pk),
+        worked_out={"page": KT("metadata__url")},
         stays=BY_NUMBER,
     ),
     PersonalDataTable(
-        "invitations_sent",
-        "members.MemberInvitation",
-        _("Invitations that you sent or revoked"),
-        "invited_at organisation__name role revoked_at",
-        "invited_by revoked_by",
+        key="invitations_sent",
+        model="members.MemberInvitation",
+        title=_("Invitations that you sent or revoked"),
+        fields="invited_at organisation__name role revoked_at",
+        of="invited_by revoked_by",
         stays=BY_NUMBER,
     ),
     PersonalDataTable(
-        "access_answers",
-        "members.MemberAccessRequest",
-        _("Requests for access that you answered"),
-        "answered_at organisation__name role",
-        "answered_by",
+        key="access_answers",
+        model="members.MemberAccessRequest",
+        title=_("Requests for access that you answered"),
+        fields="answered_at organisation__name role",
+        of="answered_by",
         stays=BY_NUMBER,
     ),
     PersonalDataTable(
-        "record_changes",
-        "members.RecordChange",
-        _("Changes of a member’s record that you asked for or answered"),
-        "asked_at member__name outcome decided_at",
-        "asked_by decided_by",
+        key="record_changes",
+        model="members.RecordChange",
+        title=_("Changes of a member’s record that you asked for or answered"),
+        fields="asked_at member__name outcome decided_at",
+        of="asked_by decided_by",
         stays=RECORD,
     ),
     PersonalDataTable(
-        "departures",
-        "members.Departure",
-        _("Announcements that a member leaves, made or answered by you"),
-        "asked_at member__name day outcome",
-        "asked_by confirmed_by decided_by",
+        key="departures",
+        model="members.Departure",
+        title=_("Announcements that a member leaves, made or answered by you"),
+        fields="asked_at member__name day outcome",
+        of="asked_by confirmed_by decided_by",
         stays=RECORD,
     ),
     PersonalDataTable(
-        "yearly_confirmations",
-        "members.YearlyConfirmation",
-        _("Members’ data that you confirmed"),
-        "confirmed_at member__name",
-        "confirmed_by",
+        key="yearly_confirmations",
+        model="members.YearlyConfirmation",
+        title=_("Members’ data that you confirmed"),
+        fields="confirmed_at member__name",
+        of="confirmed_by",
         stays=RECORD,
     ),
-    # Of those who work at the desk
+    # The remaining tables concern staff.
     PersonalDataTable(
-        "done_at_desk", "admin.LogEntry", _("What you did at the desk"), "action_time action_flag", stays=BY_NUMBER
-    ),
-    PersonalDataTable(
-        "notes_written", "desk.Note", _("Notes that you wrote"), "created_at kind", "author", stays=BY_NUMBER
-    ),
-    PersonalDataTable(
-        "tasks_given",
-        "desk.Task",
-        _("Tasks that you were given or did"),
-        "created_at due_on done_at",
-        "assignee done_by",
+        key="done_at_desk",
+        model="admin.LogEntry",
+        title=_("What you did at the desk"),
+        fields="action_time action_flag",
         stays=BY_NUMBER,
     ),
-    PersonalDataTable("snoozed", "desk.Snooze", _("What you put off at the desk"), "snoozed_at source until", "person"),
     PersonalDataTable(
-        "saved_filters",
-        "desk.SavedFilter",
-        _("Lists that you saved"),
-        "name page",
-        "saved_by",
+        key="notes_written",
+        model="desk.Note",
+        title=_("Notes that you wrote"),
+        fields="created_at kind",
+        of="author",
+        stays=BY_NUMBER,
+    ),
+    PersonalDataTable(
+        key="tasks_given",
+        model="desk.Task",
+        title=_("Tasks that you were given or did"),
+        fields="created_at due_on done_at",
+        of="assignee done_by",
+        stays=BY_NUMBER,
+    ),
+    PersonalDataTable(
+        key="snoozed",
+        model="desk.Snooze",
+        title=_("What you put off at the desk"),
+        fields="snoozed_at source until",
+        of="person",
+    ),
+    PersonalDataTable(
+        key="saved_filters",
+        model="desk.SavedFilter",
+        title=_("Lists that you saved"),
+        fields="name page",
+        of="saved_by",
         erase=lambda user: SavedFilter.objects.filter(saved_by=user).update(saved_by=None),
     ),
     PersonalDataTable(
-        "uploads", "members.Upload", _("Files with members to import"), "changed_at name state", "person"
+        key="uploads",
+        model="members.Upload",
+        title=_("Files with members to import"),
+        fields="changed_at name state",
+        of="person",
     ),
     PersonalDataTable(
-        "transfers",
-        "members.Transfer",
-        _("Your imports and downloads of members"),
-        "at what file rows",
-        "person",
+        key="transfers",
+        model="members.Transfer",
+        title=_("Your imports and downloads of members"),
+        fields="at what file rows",
+        of="person",
         stays=RECORD,
     ),
     PersonalDataTable(
-        "certificates",
-        "members.Certificate",
-        _("Certificates that you issued or revoked"),
-        "year sequence name issued_at revoked_at",
-        "issued_by revoked_by",
+        key="certificates",
+        model="members.Certificate",
+        title=_("Certificates that you issued or revoked"),
+        fields="year sequence name issued_at revoked_at",
+        of="issued_by revoked_by",
         stays=RECORD,
     ),
     PersonalDataTable(
-        "mailings",
-        "members.Mailing",
-        _("Emails to members that you wrote or sent"),
-        "created_at sent_at subject_lt subject_en",
-        "author sent_by",
+        key="mailings",
+        model="members.Mailing",
+        title=_("Emails to members that you wrote or sent"),
+        fields="created_at sent_at subject_lt subject_en",
+        of="author sent_by",
         stays=BY_NUMBER,
     ),
     PersonalDataTable(
-        "membership_steps",
-        "members.MembershipStep",
-        _("Steps of memberships that you took"),
-        "made_at day kind member__name",
-        "by",
+        key="membership_steps",
+        model="members.MembershipStep",
+        title=_("Steps of memberships that you took"),
+        fields="made_at day kind member__name",
+        of="by",
         stays=RECORD,
     ),
     PersonalDataTable(
-        "wordings",
-        "mail.Wording",
-        _("Texts of emails that you changed"),
-        "changed_at template language",
-        "changed_by",
+        key="wordings",
+        model="mail.Wording",
+        title=_("Texts of emails that you changed"),
+        fields="changed_at template language",
+        of="changed_by",
         stays=BY_NUMBER,
     ),
 ]
 
-# What looks as if it named people and does not, or names them in public only: each with the reason.
+# Models that look as if they contained personal data but do not, or contain only public data, each with the reason.
 WITHOUT_PERSONAL_DATA = {
-    "members.User_groups": "The portal gives no rights by groups.",
-    "members.User_user_permissions": "The portal gives no such rights.",
-    "members.MemberEvent": (
-        "It has the organisation’s public contacts only; the contact person is left out of the history."
-    ),
-    "identity.Identity": "The cluster’s public contact, which the coordinator puts on every page and takes off there.",
-    "identity.IdentityEvent": "The history of the same.",
-    "mail.WordingEvent": "Who changed a text is in what the person saved in the portal.",
-    "operations.Seal": "Checksums.",
-    "operations.RetentionPeriod": "The name of a rule.",
-    "operations.RetentionPeriodEvent": "The history of the same.",
-    "operations.RetentionRun": "The name of a rule.",
-    "auth.Group": "The name of a group.",
-    "auth.Permission": "The name of a right.",
+    "members.User_groups": "The portal does not use groups.",
+    "members.User_user_permissions": "The portal does not use Django's permissions.",
+    "members.MemberEvent": "It has only the organisation's public contacts. The contact person is not tracked.",
+    "identity.Identity": "It has the cluster's public contact, which the coordinator publishes and can remove.",
+    "identity.IdentityEvent": "It is the history of identity.Identity.",
+    "mail.WordingEvent": "Its authors are in pghistory.Context, which is listed in TABLES.",
+    "operations.Seal": "It has only checksums.",
+    "operations.RetentionPeriod": "The name is that of a retention rule.",
+    "operations.RetentionPeriodEvent": "It is the history of operations.RetentionPeriod.",
+    "operations.RetentionRun": "The name is that of a retention rule.",
+    "auth.Group": "The name is that of a group.",
+    "auth.Permission": "The name is that of a permission.",
 }
 
-# What the owner of a member gets of the organisation, beside the same person's own data
+# The data about a member that its main representatives get in addition to their personal data.
 OF_MEMBER = [
     Excerpt(
-        "record",
-        "members.Member",
-        _("Organisation"),
-        "number name legal_name kind company_code vat_code status is_founder joined_on municipality__name_lt address"
+        key="record",
+        model="members.Member",
+        title=_("Organisation"),
+        fields="number name legal_name kind company_code vat_code status is_founder joined_on municipality__name_lt address"
         " website email phone summary_lt summary_en description_lt description_en offers seeks founded employees logo"
         " contact_name contact_email contact_phone created_at confirmed_on",
-        "pk",
+        of="pk",
     ),
-    Excerpt("areas", "members.Member_areas", _("Areas of activity"), "area__name_lt area__name_en", "member"),
     Excerpt(
-        "people",
-        "members.Representative",
-        _("Representatives"),
-        "user__first_name user__last_name user__email role",
-        "member",
+        key="areas",
+        model="members.Member_areas",
+        title=_("Areas of activity"),
+        fields="area__name_lt area__name_en",
+        of="member",
     ),
-    Excerpt("steps", "members.MembershipStep", _("Steps of the membership"), "day kind", "member"),
     Excerpt(
-        "certificates",
-        "members.Certificate",
-        _("Membership certificates"),
-        "year sequence name issued_at revoked_at",
-        "member",
+        key="people",
+        model="members.Representative",
+        title=_("Representatives"),
+        fields="user__first_name user__last_name user__email role",
+        of="member",
     ),
-    Excerpt("addresses", "members.MemberAddress", _("Addresses in the directory"), "slug", "member"),
     Excerpt(
-        "history",
-        "members.MemberEvent",
-        _("History of the organisation’s page"),
-        "pgh_created_at name legal_name status address website email phone summary_lt summary_en description_lt"
+        key="steps",
+        model="members.MembershipStep",
+        title=_("Steps of the membership"),
+        fields="day kind",
+        of="member",
+    ),
+    Excerpt(
+        key="certificates",
+        model="members.Certificate",
+        title=_("Membership certificates"),
+        fields="year sequence name issued_at revoked_at",
+        of="member",
+    ),
+    Excerpt(
+        key="addresses",
+        model="members.MemberAddress",
+        title=_("Addresses in the directory"),
+        fields="slug",
+        of="member",
+    ),
+    Excerpt(
+        key="history",
+        model="members.MemberEvent",
+        title=_("History of the organisation’s page"),
+        fields="pgh_created_at name legal_name status address website email phone summary_lt summary_en description_lt"
         " description_en offers seeks",
-        "pgh_obj",
+        of="pgh_obj",
     ),
 ]
