@@ -1,5 +1,7 @@
-"""How allauth behaves here: its emails go through the outbox, its addresses are lower-case, and a log-in leads to one's
-work.
+"""The portal's allauth adapter.
+
+It sends allauth's emails through the outbox, stores email addresses in lower case, applies our rate limits, and chooses
+the page after a log-in.
 """
 
 import time
@@ -34,32 +36,37 @@ from members.models import AccountChange, LogIn, User
 from members.people.addresses import move_along
 from members.permissions import Roles
 
-# The page of whoever has a role, of several the first (see `contents.py`)
+# Maps an attribute of `Roles` to the URL name of the page after a log-in. The first role that the user has wins.
+# `contents.py` fills this.
 PAGE_AFTER_LOG_IN: dict[str, str] = {}
-# What anybody can have us write to anybody, by entering the address: in the form of a sign-up, of a log-in, of one's
-# own account
+# Emails that anyone can trigger for any address, by entering it in the sign-up form, the log-in form or their own
+# account settings.
 TO_STRANGERS = {f"account/email/{name}" for name in ("email_confirmation", "unknown_account")}
-# What the owner of an account asks for; but the address of an account may be a stranger's until it is confirmed.
+# Emails that the owner of an account asks for. An account's address may still be a stranger's until it is verified.
 TO_OWNERS = {f"account/email/{name}" for name in ("login_code", "password_reset_key")}
 
 
 class AccountAdapter(DefaultAccountAdapter):
     def send_mail(self, template_prefix: str, email: str, context: dict[str, Any]) -> None:
-        """Queue the email in the language of its account, or of the page where there is none."""
-        # An owner's is counted as well: the answer must not take longer where there is no account.
+        """Queue the email in the recipient's language, or in the active language if they have no account.
+
+        Emails that strangers can trigger are rate-limited, and are silently dropped over the limit.
+        """
+        # Emails to a verified owner ignore the limit but are still counted, so that the response time does not reveal
+        # whether an account exists.
         if template_prefix in TO_STRANGERS | TO_OWNERS and not may_write_to(email, self.request):
-            is_owners = template_prefix in TO_OWNERS and EmailAddress.objects.is_verified(email)
-            if not is_owners:
+            is_for_verified_owner = template_prefix in TO_OWNERS and EmailAddress.objects.is_verified(email)
+            if not is_for_verified_owner:
                 return
         user = context.get("user") or User.objects.filter(email__iexact=email).first()
         language = user.language if user else translation.get_language()
-        links = {  # allauth takes the site from the request, which may name another than people use
-            name: settings.SITE_URL + urlunsplit(urlsplit(translate_url(url, language))._replace(scheme="", netloc=""))
+        links = {
+            name: on_own_site(translate_url(url, language))
             for name, url in context.items()
             if name.endswith("_url") and url
         }
         queue_mails(
-            # Every asking is an occasion of its own.
+            # The key is random, so that the outbox never treats a repeated request as a duplicate.
             key=f"{template_prefix}:{get_random_string(22)}",
             recipients=[Recipient(email, language)],
             template=template_prefix,
@@ -71,35 +78,51 @@ class AccountAdapter(DefaultAccountAdapter):
     def send_notification_mail(
         self, template_prefix: str, user: User, context: dict[str, Any] | None = None, email: str | None = None
     ) -> None:
-        """Record a change to how a person logs in, end the other sessions, and tell the address that the account had
-        until then, in the person's language, with a link that stops the change. Whoever takes an account takes several
-        steps: the address from before them is told of each.
+        """Record a change of the user's credentials, end their other sessions, and email a link that undoes it.
+
+        The link goes to the email address that the account had before the change. An account takeover has several
+        steps, so the addresses that the account had before recent address changes are notified of each step too.
         """
+        # allauth also calls this when the primary address is made primary again, which changes nothing.
         if email and (context or {}).get("to_email") == email:
-            return  # the primary address was made the primary one once more: nothing has changed
+            return
         with transaction.atomic():
             change = AccountChange.objects.create(
                 user=user, what=template_prefix.rpartition("/")[2], old_address=email or user.email
             )
             end_sessions(user, keep=self.request.session.session_key or "")
-            for stopped in (change, *address_changes_before(change)):
-                link = {"stop_url": stop_url(stopped), "stoppable_until": stopped.stoppable_until}
-                about = {**(context or {}), "user": user, **link}
-                super().send_notification_mail(template_prefix, user, about, stopped.old_address)
+            for undoable in (change, *address_changes_before(change)):
+                mail_context = {
+                    **(context or {}),
+                    "user": user,
+                    "stop_url": stop_url(undoable),
+                    "stoppable_until": undoable.stoppable_until,
+                }
+                super().send_notification_mail(template_prefix, user, mail_context, undoable.old_address)
 
     def get_reauthentication_methods(self, user: User | AnonymousUser) -> list[dict]:
-        """By the second factor where there is one, a passkey first; else by the password; else by a new log-in with a
-        code.
+        """Return the ways in which the user may confirm their identity before a sensitive change.
+
+        A user with a second factor must use it, and passkeys come first. Other users enter their password. A user with
+        neither logs in again with an emailed code.
         """
         methods = super().get_reauthentication_methods(user)
         by_factor = [method for method in methods if method["id"] != "reauthenticate"]
         by_factor.sort(key=lambda method: "webauthn" not in method["id"])
-        again = {"id": "log_in_again", "description": _("Log in with a code"), "url": reverse("log-in-again")}
-        return by_factor or methods or ([again] if user.is_authenticated else [])
+        if by_factor:
+            return by_factor
+        if methods:
+            return methods
+        if user.is_authenticated:
+            return [{"id": "log_in_again", "description": _("Log in with a code"), "url": reverse("log-in-again")}]
+        return []
 
     def is_reauthentication_required(self, *, app: str, **kwargs: Any) -> bool:
-        """allauth never asks who has neither a password nor a second factor: they log in by a code again. Whoever came
-        by a link from the server may get no email.
+        """Return whether the user must confirm their identity, because the last authentication is not recent.
+
+        allauth never asks a user who has neither a password nor a second factor. For them this raises
+        ReauthenticationRequired, so that they log in again with a code. A user who came by a one-time link is exempt,
+        because email may not reach them.
         """
         user = self.request.user
         records = get_authentication_records(self.request, user)
@@ -115,50 +138,64 @@ class AccountAdapter(DefaultAccountAdapter):
         return clean_address(super().clean_email(email)).lower()
 
     def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
-        """Our limits instead of allauth's, by which strangers could shut the owner out."""
+        """Apply our rate limits instead of allauth's, with which strangers could lock the owner out."""
         attempts.count_try(request, LogIn.Means.PASSWORD, credentials.get("email", ""))
 
     def authenticate(self, request: HttpRequest, **credentials: Any) -> User | None:
+        """Check the password and, if it is correct, reset the count of password attempts."""
         user = super().authenticate(request, **credentials)
         if user:
             attempts.forgive(request, user, [LogIn.Means.PASSWORD])
         return user
 
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:
+        """Record the refused log-in."""
         address = credentials.get("email", "")
         record(request, attempts.owner(address), LogIn.Means.PASSWORD, LogIn.Refusal.WRONG, address=address)
 
     def respond_email_verification_sent(self, request: HttpRequest, user: User | None) -> HttpResponseBase:
+        """Record that a log-in was refused because the email address is not verified, then respond as allauth does."""
         if user:
             record(request, user, steps(request, user)[0], LogIn.Refusal.UNCONFIRMED)
         return super().respond_email_verification_sent(request, user)
 
     def pre_login(self, request: HttpRequest, user: User, **kwargs: Any) -> HttpResponse | None:
-        """A demo account's password is published: should a demo's data be there without DEMO, it opens nothing."""
+        """Refuse and record the log-in of an inactive account, or of a demo account outside demo mode.
+
+        A demo account's password is published, so it must open nothing if demo data are present without DEMO.
+        """
         if user.is_active and (settings.DEMO or not user.is_demo):
             return super().pre_login(request, user, **kwargs)
         record(request, user, steps(request, user)[0], LogIn.Refusal.CLOSED)
         return super().pre_login(request, user, **kwargs) or self.respond_user_inactive(request, user)
 
     def get_email_verification_redirect_url(self, email_address: EmailAddress) -> str:
-        """To one's addresses, where the new one can be made the primary."""
+        """Send a logged-in user to their list of email addresses, where they can make the new one primary."""
         if self.request.user.is_authenticated:
             return reverse("account_email")
         return super().get_email_verification_redirect_url(email_address)
 
     def get_login_redirect_url(self, request: HttpRequest) -> str:
-        """To the desk, the ballots, one's organisation or one's applications: the person's work."""
+        """Return the start page for the user's role: the desk, the ballots, their organisation or applications."""
         roles = Roles(request.user)
-        return reverse(
-            next(
-                (page for role, page in PAGE_AFTER_LOG_IN.items() if getattr(roles, role)), settings.LOGIN_REDIRECT_URL
-            )
-        )
+        for role, url_name in PAGE_AFTER_LOG_IN.items():
+            if getattr(roles, role):
+                return reverse(url_name)
+        return reverse(settings.LOGIN_REDIRECT_URL)
+
+
+def on_own_site(url: str) -> str:
+    """Replace the URL's scheme and host with SITE_URL.
+
+    allauth takes them from the request, whose host name may not be the one that people use.
+    """
+    parts = urlsplit(url)
+    return settings.SITE_URL + urlunsplit(("", "", parts.path, parts.query, parts.fragment))
 
 
 @receiver(email_changed)
 def keep_what_the_address_had(
     from_email_address: EmailAddress, to_email_address: EmailAddress, **_context: Any
 ) -> None:
-    """Whoever changes the address keeps what they chose to get, and their places at events."""
+    """Move the user's subscriptions and event places to their new email address."""
     move_along(from_email_address.email, to_email_address.email)

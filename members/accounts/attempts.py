@@ -1,9 +1,11 @@
-"""How often one may try to get into an account.
+"""Rate limits for log-in attempts.
 
-A client has so many tries at an account. Where all of them together have had too many, each has one: strangers are
-slowed down, and whoever knows the password gets in from anywhere. A device that was in before counts for itself. Its
-cookie names each account by a seal that only the portal can make, of the account's present password: a new one breaks
-it.
+Each client (IP address) has a limited number of attempts at an account. Once all clients together have made too many,
+each client gets one attempt. This slows attackers down, but someone who knows the password can still log in from
+anywhere.
+
+A device on which the user has logged in before has limits of its own. Its cookie contains a signature for each such
+account. The signature covers the password hash, so changing the password invalidates it.
 """
 
 from collections.abc import Sequence
@@ -24,64 +26,78 @@ from cluster_portal.base.requests.rate_limits import client, count_and_allow, fo
 from members.accounts.log_ins import record
 from members.models import LogIn, User
 
-SECONDS = 15 * 60
-TRIES = 5  # of a client or a known device at an account
-TRIES_OF_ALL = 20  # of all clients together at an account, before each has but one
-TRIES_A_MINUTE = 30  # of a client or a known device, at all accounts
-REFUSED_MAX = 100  # log-ins of a client, at all accounts
+SECONDS = 15 * 60  # The period of all limits except TRIES_A_MINUTE.
+TRIES = 5  # Attempts of one client or known device at one account.
+TRIES_OF_ALL = 20  # Attempts of all clients at one account. Beyond this, each client gets one attempt.
+TRIES_A_MINUTE = 30  # Attempts of one client or known device at all accounts.
+REFUSED_MAX = 100  # Refused log-ins of one client at all accounts.
 
-DEVICE = "device"
-DEVICE_SECONDS = 180 * 86400  # after the last log-in
-DEVICE_ACCOUNTS = 5
+DEVICE = "device"  # The salt of the device cookie and its signatures.
+DEVICE_SECONDS = 180 * 86400  # How long the cookie lasts after the last log-in.
+DEVICE_ACCOUNTS = 5  # How many accounts the cookie remembers.
 
 
 def owner(address: str) -> User | None:
-    """Whose account one gets into with this address. One statement, whether there is an account or not."""
+    """Return the user who logs in with this email address, or None.
+
+    It takes one query whether or not the account exists, so the response time reveals nothing.
+    """
     found = EmailAddress.objects.filter(email=address.lower()).order_by("-verified").select_related("user").first()
     return found.user if found else None
 
 
 def count_try(request: HttpRequest, means: str, address: str) -> None:
-    """Count a try to get into the address's account, by its password or by an email. Raises ValidationError where it is
-    one too many.
+    """Count an attempt to log in with this email address, and raise ValidationError if it is over a limit.
+
+    `means` is the log-in method, a value of `LogIn.Means`: a password or an emailed code.
     """
     user = owner(address)
-    if may_try(request, means, str(user.pk) if user else address.lower(), known_device(request, user)):
+    account = str(user.pk) if user else address.lower()
+    if may_try(request, means, account, known_device(request, user)):
         return
-    if user and count_and_allow(
-        "told", f"{user.pk} {client(request)}", 1, 3600
-    ):  # or whoever goes on trying fills the record
+    # Record the refusal only once an hour for each client, or continued attempts would flood the log.
+    if user and count_and_allow("told", f"{user.pk} {client(request)}", amount=1, seconds=3600):
         record(request, user, means, LogIn.Refusal.TOO_MANY)
     raise ValidationError(
         _(
             "Too many attempts. Wait a quarter of an hour, log in another way, or use a device on which you have logged"
             " in before."
         ),
-        "too_many_login_attempts",
+        code="too_many_login_attempts",
     )
 
 
 def may_try(request: HttpRequest, means: str, account: str, device: str) -> bool:
-    """Whether this try, which is counted, is one of those that are allowed."""
-    one = device or client(request)
-    if not (
-        count_and_allow("tries", one, TRIES_A_MINUTE, 60) and count_and_allow(means, f"{account} {one}", TRIES, SECONDS)
-    ):
+    """Count a log-in attempt against the rate limits, and return whether it is allowed.
+
+    `account` is the user's primary key, or the email address if there is no account. `device` is the ID of a known
+    device, or an empty string.
+    """
+    source = device or client(request)
+    pair = f"{account} {source}"
+    if not count_and_allow("tries", source, TRIES_A_MINUTE, seconds=60):
+        return False
+    if not count_and_allow(means, pair, TRIES, SECONDS):
         return False
     if device:
         return True
-    refused = LogIn.objects.filter(client=one, at__gt=timezone.now() - timedelta(seconds=SECONDS)).exclude(refusal="")
-    return refused[:REFUSED_MAX].count() < REFUSED_MAX and (
-        count_and_allow(f"{means}, all", account, TRIES_OF_ALL, SECONDS)
-        or count_and_allow(f"{means}, one", f"{account} {one}", 1, SECONDS)
-    )
+    since = timezone.now() - timedelta(seconds=SECONDS)
+    refused = LogIn.objects.filter(client=source, at__gt=since).exclude(refusal="")
+    if refused[:REFUSED_MAX].count() >= REFUSED_MAX:
+        return False
+    if count_and_allow(f"{means}, all", account, TRIES_OF_ALL, SECONDS):
+        return True
+    return count_and_allow(f"{means}, one", pair, amount=1, seconds=SECONDS)
 
 
 @receiver([user_logged_in, password_reset])
 def forgive(
     request: HttpRequest, user: User, of: Sequence[str] = (LogIn.Means.PASSWORD, LogIn.Means.CODE), **_context: Any
 ) -> None:
-    """Forget the tries before: whoever has got in, or followed the link in the email, is the owner."""
+    """Reset the user's attempt counters for the log-in methods `of`.
+
+    A successful log-in or password reset proves that the client is the account's owner.
+    """
     pair = f"{user.pk} {known_device(request, user) or client(request)}"
     for means in of:
         forget(means, pair)
@@ -90,21 +106,27 @@ def forgive(
 
 
 def known_device(request: HttpRequest, user: User | None) -> str:
-    """The device's mark, if `user` has logged in on it with the present password; else nothing."""
-    mark, seals = device_of(request)
-    is_known = user is not None and any(constant_time_compare(one, seal(mark, user)) for one in seals)
-    return mark if is_known else ""
+    """Return the device's ID if `user` has logged in on it with their current password, or an empty string."""
+    device_id, signatures = read_device_cookie(request)
+    if user is None:
+        return ""
+    if any(constant_time_compare(signature, device_signature(device_id, user)) for signature in signatures):
+        return device_id
+    return ""
 
 
 @receiver(user_logged_in)
 def remember_device(request: HttpRequest, response: HttpResponseBase, user: User, **_context: Any) -> None:
-    """Let the device be known as one of `user`, beside the people who have logged in on it before."""
-    mark, seals = device_of(request)
-    mark = mark or get_random_string(22)
-    latest = seal(mark, user)
+    """Add `user` to the device cookie, which lists the accounts that most recently logged in on this device."""
+    device_id, signatures = read_device_cookie(request)
+    if not device_id:
+        device_id = get_random_string(22)
+    latest = device_signature(device_id, user)
+    others = [signature for signature in signatures if signature != latest]
+    newest_first = [latest, *others][:DEVICE_ACCOUNTS]
     response.set_signed_cookie(
         settings.DEVICE_COOKIE_NAME,
-        ":".join([mark, latest, *(one for one in seals if one != latest)][: 1 + DEVICE_ACCOUNTS]),
+        ":".join([device_id, *newest_first]),
         salt=DEVICE,
         max_age=DEVICE_SECONDS,
         secure=settings.HTTPS,
@@ -113,12 +135,13 @@ def remember_device(request: HttpRequest, response: HttpResponseBase, user: User
     )
 
 
-def device_of(request: HttpRequest) -> tuple[str, list[str]]:
-    """The device's mark and the seals of its accounts, as its cookie has them."""
+def read_device_cookie(request: HttpRequest) -> tuple[str, list[str]]:
+    """Return the device's ID and the signatures of its accounts. Both are empty without a valid cookie."""
     value = request.get_signed_cookie(settings.DEVICE_COOKIE_NAME, "", salt=DEVICE, max_age=DEVICE_SECONDS) or ""
-    mark, *seals = value.split(":")
-    return mark, seals
+    device_id, *signatures = value.split(":")
+    return device_id, signatures
 
 
-def seal(mark: str, user: User) -> str:
-    return salted_hmac(DEVICE, f"{mark}:{user.pk}:{user.password}", algorithm="sha256").hexdigest()
+def device_signature(device_id: str, user: User) -> str:
+    """Return the HMAC that ties a device to the user and their current password hash."""
+    return salted_hmac(DEVICE, f"{device_id}:{user.pk}:{user.password}", algorithm="sha256").hexdigest()

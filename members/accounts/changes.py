@@ -1,5 +1,7 @@
-"""Changes to how a person logs in. Each ends the other sessions, and the address from before is sent a link that stops
-it (`AccountAdapter.send_notification_mail`).
+"""Undoing ("stopping") a change to a user's email addresses, password or second factor.
+
+Each such change ends the user's other sessions, and the previous email address gets a link that undoes it (see
+`AccountAdapter.send_notification_mail`).
 """
 
 from datetime import timedelta
@@ -26,23 +28,26 @@ from cluster_portal.base.requests.sessions import end_sessions
 from members.models import AccountChange, User
 from members.people.addresses import move_along, people_with
 
-A_MOMENT = timedelta(minutes=1)  # within which a change is recorded after it was made
+# A change is recorded just after it is made, so a second factor can be slightly older than the record of its addition.
+RECORDING_DELAY = timedelta(minutes=1)
 signer = signing.Signer(salt="members.people.account_changes")
 
 
 def stop_url(change: AccountChange) -> str:
+    """Return the absolute URL of the signed link that undoes the change."""
     return settings.SITE_URL + reverse("stop-change", args=[signer.sign_object(change.pk)])
 
 
 @receiver(email_added)
-def tell_of_another_address(request: HttpRequest, user: User, email_address: EmailAddress, **_context: Any) -> None:
-    """allauth tells of every other change itself."""
+def notify_of_added_address(request: HttpRequest, user: User, email_address: EmailAddress, **_context: Any) -> None:
+    """Notify the user that an email address was added. allauth itself reports every other change."""
     get_adapter().send_notification_mail("account/email/email_added", user, {"added_email": email_address.email})
 
 
 def address_changes_before(change: AccountChange) -> QuerySet[AccountChange]:
-    """The changes that took the account from other addresses and can still be stopped, the first of each: those are
-    told of what follows as well.
+    """Return the user's changes of email address that can still be undone, the first for each old address.
+
+    Those old addresses are notified of `change` too. The address that `change` itself notifies is left out.
     """
     return (
         change.user.account_changes.filter(
@@ -57,12 +62,14 @@ def address_changes_before(change: AccountChange) -> QuerySet[AccountChange]:
 
 
 class AddressTaken(Exception):
-    """The address from before the change is another account's now."""
+    """The email address from before the change belongs to another account."""
 
 
 def stop(change: AccountChange) -> None:
-    """Give the account back to the address that it had before, without a password, and undo what was changed since;
-    what was removed does not come back. Raises AddressTaken.
+    """Undo the change and all later ones, end all sessions, and email a link for choosing a new password.
+
+    The account gets its old email address back, and loses its password and the second factors that were added since.
+    Second factors and addresses that were removed are not restored. Raises AddressTaken.
     """
     with transaction.atomic():
         user = User.objects.select_for_update().get(pk=change.user_id)
@@ -71,7 +78,7 @@ def stop(change: AccountChange) -> None:
             return
         give_back(user, change)
         factors = Authenticator.objects.filter(user=user)
-        factors.filter(created_at__gte=change.changed_at - A_MOMENT).delete()
+        factors.filter(created_at__gte=change.changed_at - RECORDING_DELAY).delete()
         if not factors.exclude(type=Authenticator.Type.RECOVERY_CODES).exists():
             factors.delete()
         since = user.account_changes.filter(changed_at__gte=change.changed_at, stopped_at=None)
@@ -83,17 +90,20 @@ def stop(change: AccountChange) -> None:
 
 
 def give_back(user: User, change: AccountChange) -> None:
-    """Make the old address the account's only one, and let no password open it: whoever changed the account may have
-    added another long before.
+    """Make the address from before the change the account's only email address, and remove the password.
+
+    An attacker may have added another email address long before, so all others go. Raises AddressTaken.
     """
     address = change.old_address
-    # Somebody has signed up with it since. Its owner may even have confirmed that account, by logging in as ever.
+    # Someone may have signed up with the address since. Its owner may even have verified that new account, by logging
+    # in as usual. Delete such an account unless it is in use.
     since = User.objects.exclude(pk=user.pk).filter(
         email__iexact=address, date_joined__gte=change.changed_at, is_staff=False
     )
     try:
         since.filter(representations=None).delete()
-    except ProtectedError as error:  # there is an application already
+    except ProtectedError as error:
+        # Other rows, such as an application, already refer to the new account.
         raise AddressTaken from error
     if people_with(address).exclude(pk=user.pk).exists():
         raise AddressTaken
@@ -108,14 +118,16 @@ def give_back(user: User, change: AccountChange) -> None:
 
 @by_emailed_link
 def stop_change(request: HttpRequest, token: str) -> HttpResponse:
-    """The link in the email leads here; only the button stops the change, for mail programs look at links by
-    themselves.
+    """Show the change from an emailed link, and undo it on POST.
+
+    Only a POST undoes it, because email programs open links automatically.
     """
     try:
         change = AccountChange.objects.get(pk=signer.unsign_object(token))
     except (signing.BadSignature, AccountChange.DoesNotExist):
-        return render(request, "members/stop_change.html", {"why": NOT_VALID if token else OPEN_AGAIN}, status=404)
-    # Whoever finds the account gone may have made another one with its address.
+        why = NOT_VALID if token else OPEN_AGAIN
+        return render(request, "members/stop_change.html", {"why": why}, status=404)
+    # An owner who lost the account may have created a new one with the old address, and be logged in to that.
     only_for(User.objects.filter(email=change.old_address).first() or change.user, request)
     context = {"change": change}
     if request.method == "POST":

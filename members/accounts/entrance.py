@@ -1,12 +1,14 @@
-"""The way in by a code from an email, for who has an account and who has none yet. The page, the email and the time
-that they take are the same for both, so that nobody learns who has one; the account is made once the code has come
-back.
+"""Logging in or signing up with a code sent by email.
+
+The page, the email and the response time are the same whether or not the address has an account, so nobody can find out
+which addresses have one. A new account is created only after the correct code is entered.
 """
 
 import time
 from typing import Any
 
 from allauth.account.adapter import get_adapter
+from allauth.account.forms import ConfirmLoginCodeForm, RequestLoginCodeForm
 from allauth.account.internal.decorators import login_stage_required
 from allauth.account.internal.flows.login_by_code import LoginCodeVerificationProcess
 from allauth.account.models import EmailAddress, Login
@@ -27,67 +29,85 @@ from django.views.generic import FormView
 from cluster_portal.base.database import violated_constraint
 from members.models import User
 
-ONE_ACCOUNT_AN_ADDRESS = ("members_user_email_key", "user_email_unique")
-ADDRESS = "address"  # in the session: what was entered last, to be corrected
+UNIQUE_EMAIL_CONSTRAINTS = ("members_user_email_key", "user_email_unique")
+# The session key of the email address that was entered last, so that the user can go back and correct it.
+ADDRESS = "address"
 
 
 class CodeProcess(LoginCodeVerificationProcess):
-    """allauth's, but that every address gets a code."""
+    """allauth's log-in by code, changed so that an email address without an account gets a code too."""
 
     def send_by_email(self, email: str, skip_enumeration_mails: bool = False) -> None:
+        """Email a new code to the address, whether or not it has an account."""
         code = self.generate_code()
         get_adapter().send_mail("account/email/login_code", email, {"request": self.request, "code": code})
 
     def resend(self) -> None:
-        """A new code has its own ten minutes. allauth counts them, and the time of the whole log-in, from the first."""
+        """Send a new code and restart its ten minutes of validity.
+
+        allauth would count both that time and the time limit of the whole log-in from the first code.
+        """
         super().resend()
         self.state["at"] = time.time()
         self.stage.login.initiated_at = time.time()
         self.persist()
 
     def finish(self, redirect_url: str | None) -> HttpResponse:
+        """Log the user in, after creating an account if the email address has none."""
         self._user = self.user or account_of(self.state["email"])
         return super().finish(redirect_url)
 
 
 def account_of(address: str) -> User:
-    """The account of whoever reads this mailbox: a new one, unless somebody has made one since the code was sent."""
+    """Create and return an account with this email address, which counts as verified.
+
+    If an account with the address exists, for example one created since the code was sent, return that instead.
+    """
     try:
         with transaction.atomic():
             user = User.objects.create_user(address, language=translation.get_language())
             EmailAddress.objects.create(user=user, email=user.email, verified=True, primary=True)
             return user
     except IntegrityError as error:
-        if violated_constraint(error) not in ONE_ACCOUNT_AN_ADDRESS:
+        if violated_constraint(error) not in UNIQUE_EMAIL_CONSTRAINTS:
             raise
         return User.objects.get(email__iexact=address)
 
 
 @method_decorator(login_not_required, name="dispatch")
 class AddressView(RequestLoginCodeView):
-    """The one question before anything else: the email address."""
+    """The first page of a log-in by code, which asks for the email address."""
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Whoever waits for a code may come back and correct the address; allauth would lead them to the code again."""
+        """Let a user who is waiting for a code return and correct the address.
+
+        allauth would redirect them to the code page.
+        """
         if request.user.is_authenticated:
             return redirect(self.get_authenticated_redirect_url())
         return FormView.dispatch(self, request, *args, **kwargs)
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """The log-in page's button for a code comes here, and Enter, which may follow a password."""
-        by_password = request.POST.get("password") and "code" not in request.POST
-        return login(request) if by_password else super().post(request, *args, **kwargs)
+        """Handle "Email me a code". The Enter key on the log-in page also submits here, possibly with a password."""
+        if request.POST.get("password") and "code" not in request.POST:
+            return login(request)
+        return super().post(request, *args, **kwargs)
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """The log-in page calls the address `login`."""
-        typed = self.request.POST.get("login")
-        return {**super().get_form_kwargs(), **({} if typed is None else {"data": {"email": typed}})}
+        """Also accept the email address from the log-in page, whose field is named `login`."""
+        kwargs = super().get_form_kwargs()
+        address = self.request.POST.get("login")
+        if address is not None:
+            kwargs["data"] = {"email": address}
+        return kwargs
 
     def get_initial(self) -> dict[str, Any]:
         return {"email": self.request.session.get(ADDRESS, "")}
 
-    def form_valid(self, form: Any) -> HttpResponse:
-        address = self.request.session[ADDRESS] = form.cleaned_data["email"].lower()
+    def form_valid(self, form: RequestLoginCodeForm) -> HttpResponse:
+        """Start allauth's log-in stage with our `CodeProcess`, and email the code."""
+        address = form.cleaned_data["email"].lower()
+        self.request.session[ADDRESS] = address
         login = Login(user=form._user, email=address)
         login.state["stages"] = {"current": LoginByCodeStage.key}
         stage = LoginByCodeStage(LoginStageController(self.request, login), self.request, login)
@@ -102,18 +122,20 @@ class AddressView(RequestLoginCodeView):
     login_stage_required(stage=LoginByCodeStage.key, redirect_urlname="account_request_login_code"), name="dispatch"
 )
 class CodeView(ConfirmLoginCodeView):
+    """The second page of a log-in by code, on which the user enters the code or asks for a new one."""
+
     @method_decorator(never_cache)
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         self.stage = vars(request)["_login_stage"]
         self._process = CodeProcess(stage=self.stage)
-        # Whoever has waited in vain until the code expired may still ask for another.
+        # A user whose code has expired, perhaps because it never arrived, may still ask for another.
         if self._action != "resend" and not self._process.abort_if_invalid():
             messages.warning(request, _("The code is no longer valid. Ask for a new one."))
             return redirect(self.passthrough_next_url(reverse("account_request_login_code")))
         return FormView.dispatch(self, request, *args, **kwargs)
 
-    def form_invalid(self, form: Any) -> HttpResponse:
-        """After the last try back to the address, and from there on to where one was going."""
+    def form_invalid(self, form: ConfirmLoginCodeForm) -> HttpResponse:
+        """Preserve the `next` URL when allauth redirects to the first page after the last allowed attempt."""
         response = super().form_invalid(form)
         if response.status_code == 302:
             return redirect(self.passthrough_next_url(response["Location"]))

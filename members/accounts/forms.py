@@ -1,14 +1,15 @@
-"""allauth's forms with error messages that name the thing; `settings.ACCOUNT_FORMS` and `MFA_FORMS` point here."""
+"""allauth's forms with more specific error messages. The settings ACCOUNT_FORMS and MFA_FORMS name them."""
 
-from typing import Any
+from typing import Any, cast
 
 from allauth.account import forms as account
 from allauth.core import context
 from allauth.mfa.base import forms as mfa
+from allauth.mfa.models import Authenticator
 from allauth.mfa.totp import forms as totp
 from allauth.mfa.webauthn import forms as webauthn
 from django import forms
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
@@ -22,6 +23,8 @@ NO_PASSKEY = _("The passkey was not accepted. Try again, or choose another way."
 
 
 class AccountPrompts(Prompts):
+    """A mixin that gives allauth's forms our error messages and a button that shows the password."""
+
     prompts = {
         "email": EMAIL,
         "login": EMAIL,
@@ -34,7 +37,10 @@ class AccountPrompts(Prompts):
     }
 
     def prompt_fields(self) -> None:
-        """A password can be shown (`passwords.js`), which is why a new one is typed once."""
+        """Set the error messages, and let password fields be revealed by `passwords.js`.
+
+        Because the user can check a new password that way, the field that repeats it is removed.
+        """
         self.fields.pop("password2", None)
         super().prompt_fields()
         for field in self.fields.values():
@@ -43,14 +49,15 @@ class AccountPrompts(Prompts):
 
 
 class ByPasskey(AccountPrompts):
-    """For forms that a passkey fills in."""
+    """A mixin for forms that authenticate with a passkey."""
 
-    def clean_credential(self) -> Any:
-        form: Any = super()
+    def clean_credential(self) -> Authenticator:
+        """Validate the passkey. Replace allauth's "incorrect code" message, because a passkey has no code."""
+        form = cast(webauthn.AuthenticateWebAuthnForm, super())
         try:
             return form.clean_credential()
         except forms.ValidationError as error:
-            if error.code == "incorrect_code":  # there is no code in a passkey
+            if error.code == "incorrect_code":
                 raise forms.ValidationError(NO_PASSKEY) from error
             raise
 
@@ -58,21 +65,23 @@ class ByPasskey(AccountPrompts):
 class LoginForm(AccountPrompts, account.LoginForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["login"].widget.attrs["autocomplete"] = "username webauthn"  # browsers offer passkeys there too
+        # "webauthn" makes browsers offer passkeys in this field too.
+        self.fields["login"].widget.attrs["autocomplete"] = "username webauthn"
 
-    def login(self, request: HttpRequest, redirect_url: str | None = None) -> Any:
-        """Lets “Remember me” hold for a log-in that goes on with a second factor as well."""
+    def login(self, request: HttpRequest, redirect_url: str | None = None) -> HttpResponse:
+        """Log in, and store "Remember me" in the session so that it also applies after a second factor."""
         request.session[ENDS_WITH_BROWSER] = not self.cleaned_data["remember"]
         return super().login(request, redirect_url)
 
 
 class ByEmail(AccountPrompts):
-    """For forms that ask for an email by which one gets in."""
+    """A mixin for forms that request a log-in code or a password reset link by email."""
 
     cleaned_data: dict[str, Any]
 
     def clean_email(self) -> str:
-        form: Any = super()
+        """Remove the address from accounts that never verified it, apply the rate limits, then validate it."""
+        form = cast(account.ResetPasswordForm | account.RequestLoginCodeForm, super())
         address = self.cleaned_data["email"]
         release(address)
         count_try(context.request, LogIn.Means.CODE, address)
@@ -80,13 +89,16 @@ class ByEmail(AccountPrompts):
 
 
 def passkey_name(**options: Any) -> forms.CharField:
-    tells_apart = _("So that you can tell your devices apart, for example, “work laptop”.")
-    return forms.CharField(label=_("Name of the passkey"), max_length=60, help_text=tells_apart, **options)
+    """Return the form field for a passkey's name."""
+    help_text = _("So that you can tell your devices apart, for example, “work laptop”.")
+    return forms.CharField(label=_("Name of the passkey"), max_length=60, help_text=help_text, **options)
 
 
 class AddPasskeyForm(AccountPrompts, webauthn.AddWebAuthnForm):
-    name = passkey_name(required=False)  # the device holds the passkey already, so that it is taken without one too
-    passwordless = None  # every key is one
+    # The device has already stored the passkey by now, so a missing name must not make the form fail.
+    name = passkey_name(required=False)
+    # Every passkey can log in without a password, so allauth's checkbox is removed.
+    passwordless = None
 
 
 class EditPasskeyForm(AccountPrompts, webauthn.EditWebAuthnForm):
@@ -94,6 +106,7 @@ class EditPasskeyForm(AccountPrompts, webauthn.EditWebAuthnForm):
 
 
 def with_prompts(form: type[forms.Form], prompts: type[AccountPrompts] = AccountPrompts) -> type[forms.Form]:
+    """Return a subclass of an allauth form with the mixin `prompts`."""
     return type(form.__name__, (prompts, form), {})
 
 

@@ -1,4 +1,4 @@
-"""Log-ins are recorded, and those that were refused with the reason."""
+"""Recording successful log-ins, and refused ones with the reason."""
 
 import logging
 from typing import Any
@@ -14,6 +14,7 @@ from cluster_portal.base.requests.rate_limits import client, hashed
 from members.models import LogIn, User
 
 logger = logging.getLogger(__name__)
+# Both dictionaries map a substring of the User-Agent header to a name. The first match wins, so the order matters.
 BROWSERS = {
     "Edg": "Edge",
     "OPR": "Opera",
@@ -38,7 +39,10 @@ SYSTEMS = {
 def record(
     request: HttpRequest, user: User | None, means: str, refusal: str = "", second_factor: str = "", address: str = ""
 ) -> None:
-    """Record a log-in of `user`, or one that was refused, to the account or to an address that has none."""
+    """Store and log a log-in, or a refused attempt if `refusal` is given.
+
+    If there is no `user`, a hash of the email `address` that was entered is stored instead.
+    """
     log_in = LogIn.objects.create(
         user=user,
         typed="" if user else hashed("typed address", address.lower()),
@@ -53,19 +57,31 @@ def record(
 
 
 def browser(user_agent: str) -> str:
-    """The browser and its system as people call them: "Firefox, Windows"."""
-    found = (next((name for sign, name in names.items() if sign in user_agent), "") for names in (BROWSERS, SYSTEMS))
-    return ", ".join(filter(None, found))
+    """Return the browser and operating system of a User-Agent header, such as "Firefox, Windows"."""
+    found = []
+    for names in (BROWSERS, SYSTEMS):
+        for substring, name in names.items():
+            if substring in user_agent:
+                found.append(name)
+                break
+    return ", ".join(found)
 
 
 def steps(request: HttpRequest, user: User) -> tuple[str, str]:
-    """By what the person has shown who they are, as far as they have come: the first step, and the second factor."""
-    means = second_factor = ""
+    """Return the log-in method and the second factor that the user has used so far in this session.
+
+    Each is an empty string if that step has not happened.
+    """
+    means = ""
+    second_factor = ""
     for step in get_authentication_records(request, user):
         if step["method"] != "mfa":
-            means, second_factor = step["method"], ""
+            means = step["method"]
+            second_factor = ""
         elif step.get("passwordless"):
-            means, second_factor = step["type"], ""
+            # A passkey that is used without a password is the first step.
+            means = step["type"]
+            second_factor = ""
         else:
             second_factor = step["type"]
     return means, second_factor
@@ -73,15 +89,19 @@ def steps(request: HttpRequest, user: User) -> tuple[str, str]:
 
 @receiver(user_logged_in)
 def logged_in(request: HttpRequest, user: User, **_context: Any) -> None:
+    """Record a successful log-in."""
     means, second_factor = steps(request, user)
     record(request, user, means, second_factor=second_factor)
 
 
 @receiver(login_code_rejected)
 def code_refused(request: HttpRequest, user: User, **_context: Any) -> None:
+    """Record a log-in attempt with a wrong emailed code."""
     record(request, user, LogIn.Means.CODE, LogIn.Refusal.WRONG)
 
 
 @receiver(authentication_failed)
 def second_factor_refused(request: HttpRequest, user: User, authenticator: Authenticator, **_context: Any) -> None:
-    record(request, user, steps(request, user)[0], LogIn.Refusal.WRONG, authenticator.type)
+    """Record a log-in attempt with a wrong second factor."""
+    means, _second_factor = steps(request, user)
+    record(request, user, means, LogIn.Refusal.WRONG, second_factor=authenticator.type)

@@ -1,5 +1,6 @@
-"""Resetting a second factor that somebody has lost takes two: a superuser asks for it at the desk, and the person
-confirms it from their mailbox.
+"""Resetting a lost second factor.
+
+It takes two people: a superuser requests the reset at the desk, and the user confirms it by an emailed link.
 """
 
 from allauth.account.adapter import get_adapter
@@ -22,27 +23,33 @@ LINK_SECONDS = 72 * 3600
 
 
 def factors_of(person: User) -> list[int]:
+    """Return the sorted primary keys of the person's authenticators."""
     return sorted(Authenticator.objects.filter(user=person).values_list("pk", flat=True))
 
 
 def obstacles(person: User, asked_by: User) -> list[str]:
-    found = []
+    """Return the reasons why `asked_by` cannot request a reset of the person's second factor, if any."""
+    reasons = []
     if not factors_of(person):
-        found.append(_("This person does not use two-factor authentication."))
+        reasons.append(_("This person does not use two-factor authentication."))
     if person == asked_by:
-        found.append(_("It takes two people: ask another administrator of the portal."))
+        reasons.append(_("It takes two people: ask another administrator of the portal."))
     if not person.is_active:
-        found.append(_("The account is closed."))
-    return found
+        reasons.append(_("The account is closed."))
+    return reasons
 
 
 def token_for(person: User, asked_by: User) -> str:
-    """What the link in the email says: it holds for the factors that the person has now."""
+    """Return the signed token for the reset link. It is valid only while the person's authenticators are unchanged."""
     return signing.dumps([person.pk, asked_by.pk, factors_of(person)], salt=SALT)
 
 
-def read(token: str, users: QuerySet[User]) -> tuple[User, User] | None:
-    """The person and the superuser of the link, among `users`; None where it was used, is too old or none of ours."""
+def read_token(token: str, users: QuerySet[User]) -> tuple[User, User] | None:
+    """Return the person and the requesting superuser that a reset token names, looked up in `users`.
+
+    Return None if the token is forged, expired or used, if either account is inactive, or if the requester is not a
+    superuser any more.
+    """
     try:
         person_pk, asked_by_pk, factors = signing.loads(token, salt=SALT, max_age=LINK_SECONDS)
     except signing.BadSignature:
@@ -57,14 +64,17 @@ def read(token: str, users: QuerySet[User]) -> tuple[User, User] | None:
 @by_emailed_link
 @transaction.atomic
 def reset_second_factor(request: HttpRequest, token: str) -> HttpResponse:
-    """The link in the email leads here; only the button resets anything, for mail programs look at links by
-    themselves.
+    """Show the reset request from an emailed link, and delete the user's second factors on POST.
+
+    Only a POST resets anything, because email programs open links automatically.
     """
-    does_it = request.method == "POST"
-    people = read(token, User.objects.select_for_update() if does_it else User.objects.all())
+    users = User.objects.all()
+    if request.method == "POST":
+        users = users.select_for_update()
+    people = read_token(token, users)
     if people:
         only_for(people[0], request)
-    if people and does_it:
+    if people and request.method == "POST":
         person, asked_by = people
         Authenticator.objects.filter(user=person).delete()
         done = gettext_noop("The person confirmed it: two-factor authentication was reset.")

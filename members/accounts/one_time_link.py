@@ -1,7 +1,7 @@
-"""The link by which somebody enters to whom no email comes: `manage.py create_coordinator` prints it on the server.
+"""A one-time log-in link for staff who cannot receive email. `manage.py create_coordinator` prints it.
 
-It lets in once, within a day, and stands for the first step of a log-in: whoever has a second factor is asked for it as
-ever.
+The link works once, within 24 hours. It replaces only the first step of a log-in, so a user with a second factor is
+still asked for it.
 """
 
 import time
@@ -26,21 +26,26 @@ from cluster_portal.desk.permissions import is_coordinator
 from members.models import LogIn, User
 
 SECONDS = 24 * 3600
-LATEST = "one-time-link-%d"  # where the cache, which is in PostgreSQL, has the mark of a person's latest link
+# The cache key of the random value that identifies a user's latest link. The cache is in PostgreSQL.
+LATEST = "one-time-link-%d"
 
 
 class OneTimeToken(PasswordResetTokenGenerator):
-    """Django's, which ends with the next log-in and with a new address or password; and here with a newer link and with
-    the day.
+    """A password reset token that also expires after 24 hours or when a newer link is issued.
+
+    Like Django's token, it is invalidated by the next log-in and by a new email address or password.
     """
 
     key_salt = "members.people.one_time_link"
 
     def _make_hash_value(self, user: User, timestamp: int) -> str:
-        latest = cache.get(LATEST % user.pk, get_random_string(22))  # without one no token is right
+        """Add the random value of the user's latest link to the data that the token signs."""
+        # If the cache entry has expired, the random default makes every token invalid.
+        latest = cache.get(LATEST % user.pk, get_random_string(22))
         return f"{super()._make_hash_value(user, timestamp)}{latest}"
 
     def make_token(self, user: User) -> str:
+        """Return a new token, which invalidates the user's previous one."""
         cache.set(LATEST % user.pk, get_random_string(22), SECONDS)
         return super().make_token(user)
 
@@ -49,20 +54,24 @@ tokens = OneTimeToken()
 
 
 def new_link(person: User) -> str:
-    """The address that lets the person in once; the one before no longer does."""
+    """Return a new one-time log-in URL for the person. Their previous link stops working."""
     with translation.override(person.language):
         return settings.SITE_URL + reverse("one-time-link", args=[f"{person.pk}:{tokens.make_token(person)}"])
 
 
 def person_of(token: str, people: QuerySet[User]) -> User | None:
-    """Whom of `people` the link lets in now: only somebody who works at the desk."""
-    key, _colon, mark = token.partition(":")
-    person = people.filter(pk=key).first() if key.isdecimal() else None
-    return person if person and is_coordinator(person) and tokens.check_token(person, mark) else None
+    """Return the user among `people` whom the token logs in, or None. Only staff can log in this way."""
+    pk, _colon, user_token = token.partition(":")
+    if not pk.isdecimal():
+        return None
+    person = people.filter(pk=pk).first()
+    if person and is_coordinator(person) and tokens.check_token(person, user_token):
+        return person
+    return None
 
 
 def came_by_link(request: HttpRequest, person: User) -> bool:
-    """Whether the person's session began with such a link, within the last day."""
+    """Return whether the person's session began with a one-time link within the last 24 hours."""
     steps = get_authentication_records(request, person)
     return bool(steps) and steps[0]["method"] == LogIn.Means.LINK and time.time() - steps[0]["at"] < SECONDS
 
@@ -70,11 +79,17 @@ def came_by_link(request: HttpRequest, person: User) -> bool:
 @by_emailed_link
 @transaction.atomic
 def one_time_link(request: HttpRequest, token: str) -> HttpResponse:
-    """Only the button logs in: programs that pass the link on look at it by themselves."""
-    logs_in = request.method == "POST"
-    person = person_of(token, User.objects.select_for_update() if logs_in else User.objects.all())
-    if person and logs_in:
-        logout(request)  # whoever was here before
+    """Show the page of a one-time link, and log the user in on POST.
+
+    Only a POST logs in, because programs that pass the link on open it automatically.
+    """
+    users = User.objects.all()
+    if request.method == "POST":
+        users = users.select_for_update()
+    person = person_of(token, users)
+    if person and request.method == "POST":
+        # Another user may be logged in with this browser.
+        logout(request)
         record_authentication(request, person, LogIn.Means.LINK)
         return perform_login(request, Login(user=person, email=person.email))
     context = {"person": person, "was_opened": bool(token)}

@@ -1,7 +1,6 @@
-"""Which new passwords are refused: those that are guessed first."""
+"""A validator that rejects the passwords that attackers try first."""
 
 import re
-from typing import Any
 from urllib.parse import urlsplit
 
 from django.conf import settings
@@ -11,35 +10,39 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import bare
 from cluster_portal.identity.current import identity
-from members.models import Member
+from members.models import Member, User
 
-LETTERS_OF_ITS_OWN = 4  # beside the cluster's words
+# A password that contains words from `cluster_words` needs at least this many other letters.
+OTHER_LETTERS_MIN = 4
 
 
 class GuessableValidator(CommonPasswordValidator):
-    """Refuses Django's common passwords, and names that stand on every page here; digits around them, capitals or
-    diacritics make no difference.
+    """Rejects Django's common passwords, and passwords made of the names of the cluster, its founders or the site.
+
+    Case, diacritics and surrounding digits or punctuation make no difference.
     """
 
-    def validate(self, password: str, user: Any = None) -> None:
-        typed = bare(password)
-        if not self.passwords.isdisjoint({typed, re.sub(r"^[\W\d_]+|[\W\d_]+$", "", typed)}):
+    def validate(self, password: str, user: User | None = None) -> None:
+        normalised = bare(password)
+        trimmed = re.sub(r"^[\W\d_]+|[\W\d_]+$", "", normalised)
+        if normalised in self.passwords or trimmed in self.passwords:
             raise ValidationError(
                 _(
                     "This is one of the most common passwords, or one with digits or signs added. Choose several words"
                     " that have nothing to do with each other."
                 ),
-                "password_too_common",
+                code="password_too_common",
             )
-        letters = re.sub(r"[\W\d_]", "", typed)
-        left = re.sub("|".join(sorted(cluster_words(), key=len, reverse=True)), "", letters)
-        if left != letters and len(left) < LETTERS_OF_ITS_OWN:
+        letters = re.sub(r"[\W\d_]", "", normalised)
+        longest_first = sorted(cluster_words(), key=len, reverse=True)
+        other_letters = re.sub("|".join(longest_first), "", letters)
+        if other_letters != letters and len(other_letters) < OTHER_LETTERS_MIN:
             raise ValidationError(
                 _(
                     "This password is made of the names of the cluster, its founders or this portal, which are tried "
                     "first. Choose words that have nothing to do with them."
                 ),
-                "password_of_the_cluster",
+                code="password_of_the_cluster",
             )
 
     def get_help_text(self) -> str:
@@ -47,8 +50,9 @@ class GuessableValidator(CommonPasswordValidator):
 
 
 def cluster_words() -> set[str]:
-    """The words of the cluster's and its founders' names, and of the portal's address."""
+    """Return the normalised words in the names of the cluster and its founders, and in the site's host name."""
     cluster = identity()
     names = [getattr(cluster, field.name) for field in cluster._meta.fields if "name" in field.name]
     names += Member.objects.filter(is_founder=True).values_list("name", flat=True)
-    return set(re.findall("[a-z]{3,}", bare(" ".join([*names, urlsplit(settings.SITE_URL).hostname or ""]))))
+    names.append(urlsplit(settings.SITE_URL).hostname or "")
+    return set(re.findall("[a-z]{3,}", bare(" ".join(names))))

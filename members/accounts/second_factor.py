@@ -1,4 +1,4 @@
-"""The second factor: passkeys and authenticator apps, and whom the cluster asks for one."""
+"""Two-factor authentication with passkeys and authenticator apps, and the checks of who must use it."""
 
 from base64 import urlsafe_b64encode
 from typing import Any
@@ -25,13 +25,16 @@ from cluster_portal.identity.current import identity
 from members.models import User
 from members.permissions import signed_in
 
-FACTORS = [Authenticator.Type.TOTP, Authenticator.Type.WEBAUTHN]  # recovery codes only stand in for one of them
-PUT_OFF = "second_factor_put_off"  # in the session
-SALT = "members.people.second_factor"  # never changes: what it encrypts is in the database
+# Recovery codes do not count as a factor. They only substitute for one of these.
+FACTORS = [Authenticator.Type.TOTP, Authenticator.Type.WEBAUTHN]
+# The session key that says that the user has dismissed the notice about a second factor.
+PUT_OFF = "second_factor_put_off"
+# Never change the salt: the secrets in the database are encrypted with keys derived from it.
+SALT = "members.people.second_factor"
 
 
 class SecondFactorAdapter(DefaultMFAAdapter):
-    """allauth's hooks: secrets are encrypted in the database, and devices show the cluster's name."""
+    """The allauth adapter that encrypts secrets in the database and makes devices show the cluster's name."""
 
     def encrypt(self, text: str) -> str:
         return cipher().encrypt(text.encode()).decode()
@@ -43,9 +46,15 @@ class SecondFactorAdapter(DefaultMFAAdapter):
         return identity().short
 
     def get_public_key_credential_rp_entity(self) -> dict[str, str]:
-        """Passkeys belong to the site that people use, whatever other name a request came by; a demo has several."""
-        site = {"id": urlsplit(settings.SITE_URL).hostname or ""} if settings.HTTPS else {}
-        return {**super().get_public_key_credential_rp_entity(), "name": identity().short, **site}
+        """Return the WebAuthn relying party: the cluster's name and the host that passkeys are bound to.
+
+        With HTTPS the host is that of SITE_URL, whichever host name the request used. Without HTTPS it is the request's
+        host, because a demo can be reached under several names.
+        """
+        entity = {**super().get_public_key_credential_rp_entity(), "name": identity().short}
+        if settings.HTTPS:
+            entity["id"] = urlsplit(settings.SITE_URL).hostname or ""
+        return entity
 
     def generate_authenticator_name(self, user: User, type: Authenticator.Type) -> str:
         number = Authenticator.objects.filter(user=user, type=type).count() + 1
@@ -53,14 +62,17 @@ class SecondFactorAdapter(DefaultMFAAdapter):
 
 
 def cipher() -> MultiFernet:
-    """The first of the keys encrypts, all decrypt. Any text is a key."""
+    """Return the cipher for authenticator secrets.
+
+    The first of ENCRYPTION_KEYS encrypts, and all of them can decrypt. Keys are hashed, so any text can be a key.
+    """
     digests = [salted_hmac(SALT, "", secret=key, algorithm="sha256").digest() for key in settings.ENCRYPTION_KEYS]
     return MultiFernet([Fernet(urlsafe_b64encode(digest)) for digest in digests])
 
 
 @receiver(authenticator_added)
-def has_just_been_proved(request: HttpRequest, user: User, authenticator: Authenticator, **_context: Any) -> None:
-    """Who sets a second factor up has it in their hands, and is not asked for it again in the same session."""
+def count_setup_as_proof(request: HttpRequest, user: User, authenticator: Authenticator, **_context: Any) -> None:
+    """Count setting up a second factor as using it, so that the user is not asked for it again in this session."""
     if authenticator.type in FACTORS:
         record_authentication(request, user, "mfa", id=authenticator.pk, type=authenticator.type)
 
@@ -70,12 +82,16 @@ def has_second_factor(user: User) -> bool:
 
 
 def before_the_desk(request: HttpRequest) -> HttpResponse | None:
-    """In place of the desk's pages: the page that sets a second factor up, or a new log-in for a session that came
-    without it.
+    """Enforce two-factor authentication at the desk: return a redirect, or None if the user may proceed.
+
+    A user without a second factor is sent to set one up, if the cluster requires it. A user who has one but did not use
+    it in this session must log in again.
     """
     user = signed_in(request)
     if not has_second_factor(user):
-        return redirect("mfa_index") if identity().asks_second_factor else None
+        if identity().asks_second_factor:
+            return redirect("mfa_index")
+        return None
     if any(record["method"] == "mfa" for record in get_authentication_records(request, user)):
         return None
     logout(request)
@@ -83,7 +99,10 @@ def before_the_desk(request: HttpRequest) -> HttpResponse | None:
 
 
 def is_asked_of_voter(request: HttpRequest) -> bool:
-    """Whether the ballots' page asks its reader for a second factor: until there is one, or the notice was put off."""
+    """Return whether the ballots page should ask the user to set up a second factor.
+
+    It asks if the cluster wants one, until the user has one or dismisses the notice.
+    """
     return (
         identity().asks_second_factor and PUT_OFF not in request.session and not has_second_factor(signed_in(request))
     )
@@ -91,5 +110,6 @@ def is_asked_of_voter(request: HttpRequest) -> bool:
 
 @require_POST
 def put_off(request: HttpRequest) -> HttpResponse:
+    """Dismiss the notice about a second factor for the rest of the session."""
     request.session[PUT_OFF] = True
     return redirect(get_next_redirect_url(request) or "mfa_index")

@@ -1,8 +1,9 @@
-"""A person's own details and log-ins, the link that confirms an email address, and logging in again."""
+"""Account pages: personal details, the list of log-ins, email verification and logging in again."""
 
 from collections import Counter
 from typing import Any
 
+from allauth.account.models import EmailConfirmationHMAC
 from allauth.account.utils import get_next_redirect_url, has_verified_email
 from allauth.account.views import ConfirmEmailView
 from allauth.mfa.models import Authenticator
@@ -13,6 +14,7 @@ from django.contrib.auth.views import redirect_to_login
 from django.contrib.sessions.models import Session
 from django.core.paginator import Paginator
 from django.db import transaction
+from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
@@ -33,7 +35,7 @@ LOG_INS_A_PAGE = 25
 
 @transaction.atomic
 def my_details(request: HttpRequest) -> HttpResponse:
-    """A person's own name and language; the address and the password have allauth's pages."""
+    """Let the user edit their name and language. allauth's pages change the email address and password."""
     user = signed_in(request)
     if request.method == "POST":
         user = get_object_or_404(User.objects.select_for_update(), pk=user.pk, is_active=True)
@@ -54,26 +56,29 @@ def my_details(request: HttpRequest) -> HttpResponse:
 
 
 def sessions_of(user: User) -> list[UserSession]:
-    """Where the person is logged in now, the newest first. allauth's `purge_and_list` would end those of a former
-    SECRET_KEY.
+    """Return the user's unexpired sessions, newest first.
+
+    This avoids allauth's `purge_and_list`, which would end the sessions that were signed with a previous SECRET_KEY.
     """
     alive = Session.objects.filter(expire_date__gt=timezone.now()).values("session_key")
     return list(UserSession.objects.filter(user=user, session_key__in=alive).order_by("-created_at"))
 
 
 class ConfirmAddressView(ConfirmEmailView):
-    """allauth's page, but that it logs nobody out.
+    """allauth's email verification page, changed so that it never logs anyone out.
 
-    A further address of an account is confirmed by whoever is logged in to it: a stranger may have added that of the
-    reader, who would get into the stranger's account with it from then on.
+    An additional address can be verified only while logged in to its account. Otherwise a stranger could add the
+    reader's address to their own account, and after one click the reader's log-ins would lead into that account.
     """
 
-    def get_object(self, queryset: Any = None) -> Any:
+    def get_object(self, queryset: QuerySet | None = None) -> EmailConfirmationHMAC:
+        """Return the confirmation, but refuse it while a different user is logged in."""
         confirmation = super().get_object(queryset)
         only_for(confirmation.email_address.user, self.request)
         return confirmation
 
     def post(self, *args: Any, **kwargs: Any) -> HttpResponse:
+        """Verify the email address. Require a log-in first if the account already has a verified address."""
         user = self.get_object().email_address.user
         if self.request.user == user or not has_verified_email(user):
             return super().post(*args, **kwargs)
@@ -85,10 +90,12 @@ class ConfirmAddressView(ConfirmEmailView):
 
 @by_emailed_link
 def confirm_address(request: HttpRequest, token: str) -> HttpResponseBase:
+    """Show the email verification page for the token of an emailed link."""
     return ConfirmAddressView.as_view()(request, key=token)
 
 
 def log_ins(request: HttpRequest) -> HttpResponse:
+    """List the user's sessions and past log-ins. On POST, end all their other sessions."""
     user = signed_in(request)
     if request.method == "POST":
         end_sessions(user, keep=request.session.session_key or "")
@@ -104,7 +111,7 @@ def log_ins(request: HttpRequest) -> HttpResponse:
 
 
 def log_in_again(request: HttpRequest) -> HttpResponse:
-    """Where a person with neither a password nor a second factor shows who they are: by a new log-in with a code."""
+    """Reauthenticate a user who has neither a password nor a second factor, by a new log-in with a code."""
     after = get_next_redirect_url(request) or reverse("account_email")
     if request.method == "POST":
         logout(request)

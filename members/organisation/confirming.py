@@ -1,5 +1,7 @@
-"""The yearly confirmation: a member's owners are asked by email whether its data and people still hold. Saving its page
-confirms them as well.
+"""The yearly confirmation of a member's data.
+
+The main representatives are asked by email whether the member's data and its list of people are still correct. Saving
+the member's page also counts as a confirmation.
 """
 
 from django.core import signing
@@ -18,12 +20,13 @@ from members.models import Member, Representative, User, YearlyConfirmation
 from members.permissions import is_owner, keeps_ownership
 
 SALT = "members.organisation.confirming"
-AT_ONCE = 100  # members asked in one run of the scheduled task
+AT_ONCE = 100  # The most members that one run of the scheduled task asks.
 
 
 def ask_owners() -> int:
-    """Ask the owners of members whose confirmation is due, and again those who have not answered; returns of how many
-    members.
+    """Email the main representatives whose yearly confirmation is due, and remind those who have not answered.
+
+    Return the number of members asked.
     """
     owners = Representative.objects.filter(role=Representative.Role.OWNER, user__is_active=True)
     due = Member.objects.public().lacking("confirmation").filter(Exists(owners.filter(member=OuterRef("pk"))))
@@ -33,20 +36,23 @@ def ask_owners() -> int:
     )
     with transaction.atomic():
         to_ask = YearlyConfirmation.objects.to_ask().select_for_update(skip_locked=True, of=["self"])
-        for asked in (chosen := list(to_ask.select_related("member").order_by("pk")[:AT_ONCE])):
-            asked.times_asked, asked.asked_at = asked.times_asked + 1, timezone.now()
+        batch = list(to_ask.select_related("member").order_by("pk")[:AT_ONCE])
+        for asked in batch:
+            asked.times_asked += 1
+            asked.asked_at = timezone.now()
             asked.save(update_fields=["times_asked", "asked_at"])
             for owner in User.objects.filter(representations__in=owners.filter(member=asked.member)):
                 emails.confirmation_asked(asked, owner, link(asked, owner))
-    return len(chosen)
+    return len(batch)
 
 
 def link(asked: YearlyConfirmation, owner: User) -> str:
+    """Return the signed URL path at which this main representative can confirm the member's data."""
     return reverse("confirm-organisation", args=[signing.Signer(salt=SALT).sign_object([asked.pk, owner.pk])])
 
 
 def confirm(member: Member, by: User) -> None:
-    """The member's data hold as of today. The caller has locked the table of members."""
+    """Record that the member's data are correct as of today. The caller must lock the members table."""
     now = timezone.now()
     Member.objects.filter(pk=member.pk).update(confirmed_on=timezone.localdate(now))
     YearlyConfirmation.objects.open().filter(member=member).update(confirmed_at=now, confirmed_by=by)
@@ -55,7 +61,7 @@ def confirm(member: Member, by: User) -> None:
 @by_emailed_link
 @transaction.atomic
 def confirm_organisation(request: HttpRequest, token: str) -> HttpResponse:
-    """The link in the email leads here: a look at the data and the people; only the button confirms them."""
+    """Show the member's data and representatives from an emailed link, and confirm them on POST."""
     try:
         asked_pk, owner_pk = signing.Signer(salt=SALT).unsign_object(token)
     except signing.BadSignature:
@@ -67,8 +73,9 @@ def confirm_organisation(request: HttpRequest, token: str) -> HttpResponse:
     owner = User.objects.filter(pk=owner_pk).first()
     if owner:
         only_for(owner, request)
-    may = keeps_ownership if request.method == "POST" else is_owner
-    if not (asked and owner and may(owner, asked.member)):
+    # On POST, `keeps_ownership` also locks the rows that give the right.
+    may_confirm = keeps_ownership if request.method == "POST" else is_owner
+    if not (asked and owner and may_confirm(owner, asked.member)):
         return render(request, "members/confirm_organisation.html", {"is_former": True}, status=410)
     if request.method == "POST":
         if asked.confirmed_at is None:

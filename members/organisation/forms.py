@@ -1,7 +1,7 @@
-"""Forms of a member's record."""
+"""Forms that edit a member."""
 
 from datetime import date
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.contrib.auth.base_user import AbstractBaseUser
@@ -20,14 +20,15 @@ from members.models import Member, MembershipStep, RecordChange, User
 from members.models.organisation import TAG_LENGTH
 from members.models.tags import join_tags, split_tags
 from members.organisation.history import revisions
-from members.organisation.logo import LogoField
+from members.organisation.logo import LogoField, LogoInput
 
 TAGS_MAX = 12
 
 
 class TagsField(forms.Field):
-    """A list of short phrases, typed with commas or line breaks between them (see `split_tags`); cleans to a list of
-    strings, each once.
+    """A list of short phrases, typed with commas or line breaks between them (see `split_tags`).
+
+    It cleans to a list of strings without duplicates.
     """
 
     default_error_messages = {
@@ -37,51 +38,66 @@ class TagsField(forms.Field):
 
     def __init__(self, **kwargs: Any) -> None:
         kwargs.setdefault("help_text", _("Up to 12 short phrases, separated by commas, semicolons or new lines."))
-        # Enter begins another tag; a script shows what others use below the text (`static/js/forms.js`).
+        # The widget is a text area, so that Enter starts another tag. `static/js/forms.js` shows suggestions below it.
         kwargs.setdefault("widget", forms.Textarea({"rows": 2, "data-tags": reverse_lazy("suggest-tags")}))
         super().__init__(**kwargs)
 
     def prepare_value(self, value: Any) -> Any:
-        return join_tags(value) if isinstance(value, list | tuple) else value
+        if isinstance(value, list | tuple):
+            return join_tags(value)
+        return value
 
     def to_python(self, value: Any) -> list[str]:
+        """Split the text into tags, and drop duplicates that differ only in case."""
         text = value if isinstance(value, str) else join_tags(value or [])
-        return list({tag.lower(): tag for tag in reversed(split_tags(text))}.values())[::-1]
+        tags = split_tags(text)
+        # A repeated tag keeps the spelling of its first occurrence and the position of its last.
+        unique: dict[str, str] = {}
+        for tag in reversed(tags):
+            unique[tag.lower()] = tag
+        return list(reversed(unique.values()))
 
     def validate(self, value: list[str]) -> None:
         super().validate(value)
         if len(value) > TAGS_MAX:
             raise forms.ValidationError(
-                self.error_messages["too_many"], "too_many", {"max": TAGS_MAX, "count": len(value)}
+                self.error_messages["too_many"], code="too_many", params={"max": TAGS_MAX, "count": len(value)}
             )
         for tag in value:
             if len(tag) > TAG_LENGTH:
                 raise forms.ValidationError(
-                    self.error_messages["too_long"], "too_long", {"tag": tag[:TAG_LENGTH] + "…", "max": TAG_LENGTH}
+                    self.error_messages["too_long"],
+                    code="too_long",
+                    params={"tag": tag[:TAG_LENGTH] + "…", "max": TAG_LENGTH},
                 )
 
     def run_validators(self, value: list[str]) -> None:
-        """A list has none of those that a text has."""
+        """Skip the validators, which are meant for a string and not for a list."""
 
     def has_changed(self, initial: Any, data: Any) -> bool:
         return self.to_python(initial) != self.to_python(data)
 
 
 def refuse_joining_too_late(day: date | None, member: Member, before: date | None) -> None:
-    """Raises ValidationError where the member, which joined `before`, has taken a step of its membership earlier than
-    the new day.
+    """Raise ValidationError if the new joining date `day` is after a step of the same membership.
+
+    `before` is the current joining date, which identifies the membership. The admission step is ignored.
     """
-    later = [step for step in member.steps.all() if step.kind != MembershipStep.Kind.ADMIT]
-    steps = [step for step in later if step.joined_on == before and day and step.day < day]
-    if steps:
+    if day is None:
+        return
+    steps = [step for step in member.steps.all() if step.kind != MembershipStep.Kind.ADMIT]
+    conflicting = [step for step in steps if step.joined_on == before and step.day < day]
+    if conflicting:
+        earliest = conflicting[-1]
         raise forms.ValidationError(
-            gettext("It joined by %(day)s: %(step)s.") % {"day": short_date(steps[-1].day), "step": steps[-1]}
+            gettext("It joined by %(day)s: %(step)s.") % {"day": short_date(earliest.day), "step": earliest}
         )
 
 
 class MemberForm(EditForm):
-    """A member's record. The caller locks the table of members: two who give the same code or address come one after
-    the other.
+    """The base of the forms that edit a member.
+
+    The caller must lock the members table, so that two concurrent requests cannot take the same company code or slug.
     """
 
     prompts = {
@@ -95,9 +111,10 @@ class MemberForm(EditForm):
         "number": _("Enter the member number."),
     }
 
-    offers = TagsField(label=_("We offer"), required=False)
-    seeks = TagsField(label=_("We are looking for"), required=False)
-    logo = LogoField(
+    # Subclasses remove a field by setting it to None.
+    offers: TagsField | None = TagsField(label=_("We offer"), required=False)
+    seeks: TagsField | None = TagsField(label=_("We are looking for"), required=False)
+    logo: LogoField | None = LogoField(
         label=_("Logo"),
         required=False,
         help_text=_("SVG, PNG, JPEG or WebP, up to 5 MB. It is scaled to 480 pixels, and empty margins are cut off."),
@@ -105,7 +122,9 @@ class MemberForm(EditForm):
 
     def clean_company_code(self) -> str:
         code = self.cleaned_data["company_code"]
-        other = Member.objects.filter(company_code=code).exclude(pk=self.instance.pk).first() if code else None
+        if not code:
+            return code
+        other = Member.objects.filter(company_code=code).exclude(pk=self.instance.pk).first()
         if other:
             raise forms.ValidationError(gettext("%(name)s has this company code.") % {"name": other})
         return code
@@ -117,13 +136,15 @@ class MemberForm(EditForm):
         return day
 
     def last_editor(self) -> AbstractBaseUser | None:
-        return next((edition.who for edition in revisions(self.instance)), None)
+        """Return the user who last changed the member, or None if that is unknown."""
+        history = revisions(self.instance)
+        return history[0].who if history else None
 
 
 class ProfileForm(MemberForm):
-    """What a member's owner or editor changes of the member's public page at once."""
+    """The fields of the public page that a main representative or editor can change without approval."""
 
-    logo: Any = None
+    logo = None
 
     class Meta:
         model = Member
@@ -162,12 +183,14 @@ class ProfileForm(MemberForm):
 
 
 class RecordForm(MemberForm):
-    """What a member's people ask the coordinator to change; opened on the member as it would be with what waits
-    already.
+    """A request to change the fields that need the coordinator's approval.
+
+    The form starts with the values of the request that is already `waiting`, if there is one. It writes them into the
+    `member` instance, which therefore must not be saved.
     """
 
-    offers: Any = None
-    seeks: Any = None
+    offers = None
+    seeks = None
 
     class Meta:
         model = Member
@@ -175,43 +198,53 @@ class RecordForm(MemberForm):
 
     def __init__(self, *args: Any, member: Member, waiting: RecordChange | None, **kwargs: Any) -> None:
         self.waiting = waiting
-        self.kept = values(member, RecordChange.FIELDS)
-        for name, value in (waiting.after if waiting else {}).items():
-            setattr(member, own_field(member, name).attname, value)
+        self.current_values = values(member, RecordChange.FIELDS)
+        if waiting:
+            for name, value in waiting.after.items():
+                setattr(member, own_field(member, name).attname, value)
         super().__init__(*args, instance=member, **kwargs)
-        self.fields["logo"].widget.waits = bool(waiting and waiting.logo)
+        logo_input = cast(LogoInput, self.fields["logo"].widget)
+        logo_input.waits = bool(waiting and waiting.logo)
 
     def clean_name(self) -> str:
         name: str = self.cleaned_data["name"]
-        if name != self.kept["name"] and Member.objects.called(name).exclude(pk=self.instance.pk).exists():
+        if name != self.current_values["name"] and Member.objects.called(name).exclude(pk=self.instance.pk).exists():
             raise forms.ValidationError(
                 gettext("Another member has this name. If it is the same organisation, write to the coordinator.")
             )
         return name
 
     def last_editor(self) -> AbstractBaseUser | None:
-        return self.waiting.asked_by if self.waiting else super().last_editor()
+        """Return the author of the waiting request, or else the user who last changed the member."""
+        if self.waiting:
+            return self.waiting.asked_by
+        return super().last_editor()
 
     def ask(self, by: User) -> RecordChange | None:
-        """Let what the valid form would change wait for the coordinator, in the place of what waited; None where it
-        changes nothing.
+        """Save the valid form's changes as a request to the coordinator, replacing any waiting request.
+
+        If the form changes nothing in the member, withdraw the waiting request and return None.
         """
         change = self.waiting or RecordChange(member_id=self.instance.pk)
-        wished = values(self.instance, RecordChange.FIELDS)
+        requested = values(self.instance, RecordChange.FIELDS)
+        current = self.current_values
         logo = self.cleaned_data["logo"]
         if isinstance(logo, ContentFile):
             change.logo.save(required(logo.name), logo, save=False)
-            wished["logo"] = change.logo.name
-        elif wished["logo"] in ("", self.kept["logo"]):
+            requested["logo"] = change.logo.name
+        elif requested["logo"] in ("", current["logo"]):
             change.logo = ""
-        after = {name: value for name, value in wished.items() if (value or "") != (self.kept[name] or "")}
+        # None and an empty string count as the same value.
+        after = {name: value for name, value in requested.items() if (value or "") != (current[name] or "")}
         if not after:
             if self.waiting:
                 self.waiting.withdraw(by)
             return None
         if after != change.after:
-            change.before, change.after = {name: self.kept[name] for name in after}, after
-            change.asked_by, change.asked_at = by, timezone.now()
+            change.before = {name: current[name] for name in after}
+            change.after = after
+            change.asked_by = by
+            change.asked_at = timezone.now()
             change.save()
             emails.record_change_asked(change)
         return change

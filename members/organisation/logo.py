@@ -1,6 +1,6 @@
-"""A logo: a small new picture of what was uploaded."""
+"""The form field for a member's logo. An upload is never stored as it is, but re-encoded as a small PNG."""
 
-from typing import Any
+from typing import Any, cast
 from uuid import uuid4
 
 from django import forms
@@ -9,6 +9,7 @@ from django.core.files.base import ContentFile, File
 from django.http import HttpRequest
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.required import required
 from cluster_portal.base.uploads.pictures import KeepsPicture, redrawn
 
 LOGO_SIDE = 480
@@ -16,7 +17,7 @@ LOGO_KINDS = ("image/svg+xml", "image/png", "image/jpeg", "image/webp")
 
 
 class LogoInput(KeepsPicture, forms.ClearableFileInput):
-    """Shows the logo that is there, and says so where it `waits` for the coordinator."""
+    """A file input that shows the current logo, with a note if it `waits` for the coordinator's approval."""
 
     template_name = "members/logo_input.html"
     waits = False
@@ -28,9 +29,9 @@ class LogoInput(KeepsPicture, forms.ClearableFileInput):
 
 
 class LogoField(forms.FileField):
-    """A picture of at most LOGO_MAX_BYTES; cleans to a new PNG no larger than 480 × 480."""
+    """An image upload of at most LOGO_MAX_BYTES. It cleans to a new PNG no larger than 480 × 480 pixels."""
 
-    widget: Any = LogoInput
+    widget = LogoInput
 
     def widget_attrs(self, widget: forms.Widget) -> dict:
         return {**super().widget_attrs(widget), "accept": ",".join(LOGO_KINDS)}
@@ -39,23 +40,25 @@ class LogoField(forms.FileField):
         upload = super().to_python(data)
         if upload is None:
             return None
+        # `scale_logo` may have done the work already.
         outcome = getattr(upload, "outcome", None) or outcome_of(upload)
         if isinstance(outcome, forms.ValidationError):
             raise outcome
-        self.widget.keep(upload.name, outcome)
+        cast(LogoInput, self.widget).keep(required(upload.name), outcome)
         return outcome
 
 
 def scale_logo(request: HttpRequest) -> None:
-    """Have the chosen logo made small now, as it takes seconds: the form, which is checked under a lock,
-    finds it done.
+    """Resize the request's uploaded logo in advance, and attach the result to the upload for `LogoField`.
+
+    Resizing takes seconds, so it should happen before the caller takes the lock under which the form is validated.
     """
     if upload := request.FILES.get("logo"):
         vars(upload)["outcome"] = outcome_of(upload)
 
 
 def outcome_of(upload: File) -> ContentFile | forms.ValidationError:
-    """The small picture made of an upload, or why there is none."""
+    """Return the resized PNG of an upload, or the ValidationError that says why it was rejected."""
     try:
         return small_png(upload)
     except forms.ValidationError as refusal:
@@ -63,9 +66,10 @@ def outcome_of(upload: File) -> ContentFile | forms.ValidationError:
 
 
 def small_png(upload: File) -> ContentFile:
-    """A PNG of at most LOGO_SIDE pixels a side. Raises ValidationError in words for the person."""
+    """Convert an upload to a PNG of at most LOGO_SIDE pixels a side. Raises ValidationError."""
     if (upload.size or 0) > settings.LOGO_MAX_BYTES:
-        size = {"max": settings.LOGO_MAX_BYTES // 1024**2}
-        raise forms.ValidationError(_("The file is larger than %(max)d MB."), "too_big", size)
+        params = {"max": settings.LOGO_MAX_BYTES // 1024**2}
+        raise forms.ValidationError(_("The file is larger than %(max)d MB."), code="too_big", params=params)
     small = redrawn(upload.read(), settings.LOGO_MAX_BYTES, LOGO_SIDE)
-    return ContentFile(small, name=f"{uuid4().hex}.png")  # browsers keep it by its name
+    # Browsers cache a logo by its file name, so each one gets a new name.
+    return ContentFile(small, name=f"{uuid4().hex}.png")

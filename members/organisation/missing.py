@@ -1,4 +1,6 @@
-"""What would make a member's page better: what is missing, in plain words, with the field that fills it."""
+"""The checklist that shows a member what its public page still lacks."""
+
+from typing import NamedTuple
 
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -6,46 +8,75 @@ from django.utils.translation import gettext as _
 from members.models import Member, RecordChange
 
 
-def parts(member: Member, waiting: RecordChange | None) -> list[tuple[bool, str, str]]:
-    """What a good page has, the most useful first: whether it is there, what to do where it is not, and the address of
-    its field. What waits for the coordinator counts as there.
+class PagePart(NamedTuple):
+    """One item of the checklist. `advice` says what to add, and `url` leads to the form field."""
+
+    is_present: bool
+    advice: str
+    url: str
+
+
+def parts(member: Member, waiting: RecordChange | None) -> list[PagePart]:
+    """Return the checklist for the member's page, the most useful item first.
+
+    A value in the change request that is `waiting` for the coordinator counts as present.
     """
-    asked = waiting.after if waiting else {}
-    record = reverse("organisation-record", args=[member.slug])
+    requested = waiting.after if waiting else {}
+    record_url = reverse("organisation-record", args=[member.slug])
     return [
-        (
-            bool(member.summary_lt),
-            _("Describe what you do in a sentence: it is shown in the directory."),
-            "#id_summary_lt",
+        PagePart(
+            is_present=bool(member.summary_lt),
+            advice=_("Describe what you do in a sentence: it is shown in the directory."),
+            url="#id_summary_lt",
         ),
-        (
-            bool(member.logo or asked.get("logo")),
-            _("Add a logo: until then your initials are shown."),
-            f"{record}#id_logo",
+        PagePart(
+            is_present=bool(member.logo or requested.get("logo")),
+            advice=_("Add a logo: until then your initials are shown."),
+            url=f"{record_url}#id_logo",
         ),
-        (bool(member.offers), _("Name what you offer: partners find you by it."), "#id_offers"),
-        (bool(member.seeks), _("Name what you look for: we show who offers it."), "#id_seeks"),
-        (
-            bool(member.summary_en),
-            _("Add an English summary: until then English pages show the Lithuanian one."),
-            "#id_summary_en",
+        PagePart(
+            is_present=bool(member.offers),
+            advice=_("Name what you offer: partners find you by it."),
+            url="#id_offers",
         ),
-        (
-            bool(member.description_lt),
-            _("Describe your organisation: what you make, for whom, what you are proud of."),
-            "#id_description_lt",
+        PagePart(
+            is_present=bool(member.seeks),
+            advice=_("Name what you look for: we show who offers it."),
+            url="#id_seeks",
         ),
-        (bool(member.description_en), _("Add an English description."), "#id_description_en"),
-        (member.areas.exists(), _("Choose your areas of activity."), "#id_areas_0"),
-        (
-            bool(member.email or member.phone),
-            _("Add an email address or phone number: others write or call you."),
-            "#id_email",
+        PagePart(
+            is_present=bool(member.summary_en),
+            advice=_("Add an English summary: until then English pages show the Lithuanian one."),
+            url="#id_summary_en",
         ),
-        (bool(member.website), _("Add your website."), "#id_website"),
-        (
-            bool(member.municipality_id or asked.get("municipality")),
-            _("Choose your municipality: the map shows you there."),
-            f"{record}#id_municipality",
+        PagePart(
+            is_present=bool(member.description_lt),
+            advice=_("Describe your organisation: what you make, for whom, what you are proud of."),
+            url="#id_description_lt",
+        ),
+        PagePart(
+            is_present=bool(member.description_en),
+            advice=_("Add an English description."),
+            url="#id_description_en",
+        ),
+        PagePart(
+            is_present=member.areas.exists(),
+            advice=_("Choose your areas of activity."),
+            url="#id_areas_0",
+        ),
+        PagePart(
+            is_present=bool(member.email or member.phone),
+            advice=_("Add an email address or phone number: others write or call you."),
+            url="#id_email",
+        ),
+        PagePart(
+            is_present=bool(member.website),
+            advice=_("Add your website."),
+            url="#id_website",
+        ),
+        PagePart(
+            is_present=bool(member.municipality_id or requested.get("municipality")),
+            advice=_("Choose your municipality: the map shows you there."),
+            url=f"{record_url}#id_municipality",
         ),
     ]

@@ -1,4 +1,4 @@
-"""Who acts for a member: its own page for inviting people, changing their roles, and leaving."""
+"""A member's People pages, on which its representatives invite people, change roles and leave."""
 
 from typing import Any
 
@@ -23,7 +23,7 @@ Role = Representative.Role
 
 
 class MemberInvitationForm(InvitationForm):
-    """Only a founder has voters."""
+    """An invitation to represent a member. The voter role is offered only if the member is a founder."""
 
     class Meta(InvitationForm.Meta):
         model = MemberInvitation
@@ -35,12 +35,14 @@ class MemberInvitationForm(InvitationForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        founder = self.instance.organisation.is_founder
-        offer(self, [choice for choice in MemberRole.choices if founder or choice[0] != MemberRole.VOTER])
+        choices = MemberRole.choices
+        if not self.instance.organisation.is_founder:
+            choices = [(role, label) for role, label in choices if role != MemberRole.VOTER]
+        offer(self, choices)
 
 
 class RolesForm(SeenForm):
-    """What a person does for a member. Main representatives are invited, so nobody is made one here."""
+    """One person's roles in a member. Nobody can be made a main representative here: that takes an invitation."""
 
     NONE = "none"
 
@@ -55,14 +57,20 @@ class RolesForm(SeenForm):
     )
 
     def __init__(self, *args: Any, member: Member, roles: set[str], **kwargs: Any) -> None:
-        page = next((role for role in (Role.OWNER, Role.EDITOR) if role in roles), self.NONE)
-        now = ", ".join(str(role.label) for role in Role if role in roles)
+        page_role = self.NONE
+        if Role.OWNER in roles:
+            page_role = Role.OWNER
+        elif Role.EDITOR in roles:
+            page_role = Role.EDITOR
+        labels = ", ".join(str(role.label) for role in Role if role in roles)
         self.stale = _("Somebody has changed these roles since you opened this page. Now they are: %(roles)s.") % {
-            "roles": now
+            "roles": labels
         }
-        initial = {"role": page, "votes": Role.VOTER in roles}
+        initial = {"role": page_role, "votes": Role.VOTER in roles}
         super().__init__(*args, state=" ".join(sorted(roles)), initial=initial, **kwargs)
-        choices = [(Role.OWNER.value, Role.OWNER.label)] if Role.OWNER in roles else []
+        choices = []
+        if Role.OWNER in roles:
+            choices.append((Role.OWNER.value, Role.OWNER.label))
         choices.append((Role.EDITOR.value, Role.EDITOR.label))
         if member.is_founder:
             choices.append((self.NONE, gettext_lazy("does not edit it")))
@@ -77,12 +85,17 @@ class RolesForm(SeenForm):
         return cleaned
 
     def chosen(self) -> set[str]:
-        role = self.cleaned_data["role"]
-        return ({role} - {self.NONE}) | ({Role.VOTER.value} if self.cleaned_data.get("votes") else set())
+        """Return the set of roles that the valid form selects."""
+        roles = set()
+        if self.cleaned_data["role"] != self.NONE:
+            roles.add(self.cleaned_data["role"])
+        if self.cleaned_data.get("votes"):
+            roles.add(Role.VOTER.value)
+        return roles
 
 
 def own_member(request: HttpRequest, slug: str) -> Member:
-    """The member for which the person acts, in whatever role; 403 for everybody else."""
+    """Return the member with this slug if the user has any role in it. Otherwise raise PermissionDenied."""
     member = acting_for(signed_in(request)).filter(addresses=slug).first()
     if member is None:
         raise PermissionDenied
@@ -90,7 +103,9 @@ def own_member(request: HttpRequest, slug: str) -> Member:
 
 
 def people(request: HttpRequest, slug: str) -> HttpResponse:
-    member, person = own_member(request, slug), signed_in(request)
+    """List the member's people, invitations and access requests. On POST, a main representative invites someone."""
+    member = own_member(request, slug)
+    person = signed_in(request)
     decides = is_owner(person, member)
     if request.method == "POST" and not decides:
         raise PermissionDenied
@@ -117,10 +132,12 @@ def people(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 def colleague(request: HttpRequest, slug: str, pk: int) -> tuple[Member, User, set[str]]:
-    """The member, one of its people and their roles, for a main representative or that person; 403 for
-    everybody else.
+    """Return the member, its representative with the user ID `pk`, and that person's roles.
+
+    Raises PermissionDenied unless the logged-in user is that person or a main representative.
     """
-    member, by = own_member(request, slug), signed_in(request)
+    member = own_member(request, slug)
+    by = signed_in(request)
     if by.pk != pk and not is_owner(by, member):
         raise PermissionDenied
     person = get_object_or_404(User.objects.filter(representations__member=member).distinct(), pk=pk)
@@ -128,13 +145,15 @@ def colleague(request: HttpRequest, slug: str, pk: int) -> tuple[Member, User, s
 
 
 def person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
+    """Let a main representative change one person's roles."""
     member, person, roles = colleague(request, slug, pk)
     if not is_owner(signed_in(request), member):
-        return redirect("organisation-person-remove", slug, pk)  # all that others do here is leave
+        # All that other users can do with their own roles is to leave.
+        return redirect("organisation-person-remove", slug, pk)
     form = RolesForm(request.POST if request.method == "POST" else None, member=member, roles=roles)
     if request.method == "POST" and form.is_valid():
         try:
-            set_roles(member, person, form.chosen(), signed_in(request), request.POST)
+            set_roles(member, person, roles=form.chosen(), by=signed_in(request), sent=request.POST)
         except ValidationError as refusal:
             form.add_error(None, refusal)
         else:
@@ -145,18 +164,20 @@ def person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
 
 
 def remove_person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
-    """Say what is lost, and take all of a person's roles away on POST. Whoever leaves does the same."""
+    """Show what a person will lose, and remove all their roles on POST. Users also leave a member this way."""
     member, person, _roles = colleague(request, slug, pk)
     leaves = person == signed_in(request)
     why = ""
     if request.method == "POST":
         try:
-            set_roles(member, person, [], signed_in(request))
+            set_roles(member, person, roles=[], by=signed_in(request))
         except ValidationError as refusal:
             why = " ".join(refusal.messages)
         else:
             messages.success(request, _("%(person)s no longer acts for the organisation.") % {"person": person})
-            return redirect("home") if leaves else redirect("organisation-people", slug)
+            if leaves:
+                return redirect("home")
+            return redirect("organisation-people", slug)
     context = {
         "member": member,
         "person": person,
@@ -170,5 +191,7 @@ def remove_person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
 
 
 def revoke_invitation(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
-    revoke(request, get_object_or_404(MemberInvitation.objects.filter(organisation=own_member(request, slug)), pk=pk))
+    """Revoke or resend one of the member's invitations, then return to its People page."""
+    invitations = MemberInvitation.objects.filter(organisation=own_member(request, slug))
+    revoke(request, get_object_or_404(invitations, pk=pk))
     return redirect("organisation-people", slug)

@@ -1,4 +1,4 @@
-"""The pages of “My organisation”, where members' people keep their entries, and announce that the member leaves."""
+"""The "My organisation" pages, on which representatives edit their member or announce that it is leaving."""
 
 from collections.abc import Callable
 from datetime import date, timedelta
@@ -38,7 +38,8 @@ from members.organisation.logo import scale_logo
 from members.permissions import founder_of, is_owner, keeps_organisation, keeps_ownership, organisations_of, signed_in
 
 View = Callable[[HttpRequest, Member], HttpResponse]
-SUGGESTED = 8  # tags
+SUGGESTED = 8  # The number of tags to suggest.
+# The form fields whose text `refused` shows again, so that the user does not lose it.
 TEXTS = (
     "name",
     "legal_name",
@@ -55,46 +56,56 @@ TEXTS = (
 
 
 def for_its_people(view: View) -> Callable[..., HttpResponse]:
-    """Give the view the member of its address, which the person may edit; 403 for everybody else.
+    """Decorate a view that edits a member: check the user's right, and pass the member instead of its slug.
 
-    What is sent is taken in one transaction, in which nobody else changes members: two who save at once come one after
-    the other. Not by the row: an import holds the table and comes to the row later. The right is looked at again then;
-    who has lost it meanwhile is shown what was typed.
+    Users who may not edit the member get a 403 response.
+
+    A POST runs in one transaction with the members table locked, so concurrent saves run one after the other. A row
+    lock would not do, because an import locks the table first and reaches the row later. The right is checked again
+    once the lock is held. A user who has lost it meanwhile is shown the text that they typed.
     """
 
     @wraps(view)
     @transaction.atomic
-    def answer(request: HttpRequest, slug: str) -> HttpResponse:
-        member = organisations_of(request.user).filter(addresses=slug).first()  # a former one, too
-        if member and request.method != "POST":
+    def wrapper(request: HttpRequest, slug: str) -> HttpResponse:
+        # The lookup by `addresses` also matches a member's former slugs.
+        member = organisations_of(request.user).filter(addresses=slug).first()
+        if member is None:
+            return refused(request, slug)
+        if request.method != "POST":
             return view(request, member)
-        if member:
-            scale_logo(request)
-            lock_table(Member)
-            if keeps_organisation(signed_in(request), member):
-                return view(request, Member.objects.get(pk=member.pk))
-        return refused(request, slug)
+        scale_logo(request)
+        lock_table(Member)
+        if not keeps_organisation(signed_in(request), member):
+            return refused(request, slug)
+        return view(request, Member.objects.get(pk=member.pk))
 
-    return answer
+    return wrapper
 
 
 def refused(request: HttpRequest, slug: str) -> HttpResponse:
-    """Why the person may not edit the member of this address, and what was typed; PermissionDenied where there is
-    nothing to tell.
+    """Return a 403 page that says why the user may not edit the member, and shows the text that they submitted.
+
+    If there is nothing to explain (no POST, and the member has not left), raise PermissionDenied instead.
     """
     theirs = Member.objects.filter(addresses=slug, representatives__user=signed_in(request))
     former = theirs.filter(status=Member.Status.FORMER).first()
     if request.method != "POST" and former is None:
         raise PermissionDenied
     labels = {field.name: str(capfirst(field.verbose_name)) for field in Member._meta.concrete_fields}
-    typed = [(labels.get(name, ""), text) for name in TEXTS if (text := request.POST.get(name, "").strip())]
+    typed = []
+    for name in TEXTS:
+        text = request.POST.get(name, "").strip()
+        if text:
+            typed.append((labels.get(name, ""), text))
     return render(request, "members/not_yours.html", {"former": former, "typed": typed}, status=403)
 
 
 @require_safe
 def my_organisation(request: HttpRequest) -> HttpResponse:
-    """To the page of the first member that this person edits, where a list leads to the others; a voter to the
-    founder's in the directory.
+    """Redirect to the edit page of the user's first member, which links to any others.
+
+    A user who is only a voter is sent to the founder's public page.
     """
     if member := organisations_of(request.user).first():
         return redirect("edit-organisation", member.slug)
@@ -106,9 +117,7 @@ def my_organisation(request: HttpRequest) -> HttpResponse:
 @keeps_typed
 @for_its_people
 def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
-    """The texts and contacts of a member's page, saved at once or shown as they would stand; what else
-    there is to do.
-    """
+    """Edit or preview the texts and contacts of the member's public page, and list what else there is to do."""
     typed_before = unsent.typed(request)
     form = ProfileForm(typed_before or request.POST or None, instance=member)
     if request.method == "POST" and form.is_valid():
@@ -121,22 +130,25 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
             emails.member_edited(member, signed_in(request), edits)
         messages.success(request, _("The page of your organisation has been saved."))
         return redirect("edit-organisation", member.slug)
-    # The form writes what was typed into the member; the rest of the page shows what is stored.
+    # The form has written the submitted values into the instance. The rest of the page must show the stored ones.
     member = Member.objects.select_related("municipality").get(pk=member.pk)
     waiting = RecordChange.waiting_of(member)
     parts = missing.parts(member, waiting)
+    valid_certificates = (
+        certificate for certificate in member.certificates.filter(revoked_at=None) if certificate.is_valid
+    )
     context = {
         "form": form,
         "member": member,
         "organisations": organisations_of(request.user),
-        "certificate": next((one for one in member.certificates.filter(revoked_at=None) if one.is_valid), None),
+        "certificate": next(valid_certificates, None),
         "unsent": typed_before is not None,
         "waiting": waiting,
         "departure": Departure.waiting_of(member),
         "is_owner": is_owner(signed_in(request), member),
         "to_confirm": Member.objects.public().lacking("confirmation").filter(pk=member.pk).exists(),
-        "missing": [(words, address) for is_there, words, address in parts if not is_there],
-        "there": sum(is_there for is_there, _words, _address in parts),
+        "missing": [(part.advice, part.url) for part in parts if not part.is_present],
+        "there": sum(part.is_present for part in parts),
         "parts": len(parts),
         "received": member.received_messages.filter(day__gt=timezone.localdate() - timedelta(days=365)).count(),
         "unreachable": BadAddress.objects.filter(address__in=member.representatives.values("user__email")),
@@ -145,7 +157,7 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
 
 
 def preview(request: HttpRequest, form: ProfileForm) -> HttpResponse:
-    """The public page with what the valid form says: saved, shown and rolled back."""
+    """Render the public page with the valid form's values, by saving them and rolling the transaction back."""
     with transaction.atomic():
         response = member_page.preview(request, form.save().slug)
         transaction.set_rollback(True)
@@ -155,8 +167,9 @@ def preview(request: HttpRequest, form: ProfileForm) -> HttpResponse:
 @keeps_typed
 @for_its_people
 def organisation_record(request: HttpRequest, member: Member) -> HttpResponse:
-    """What the coordinator answers for: its people ask for a change, and see what waits."""
-    waiting, typed_before = RecordChange.waiting_of(member), unsent.typed(request)
+    """Show and submit the member's request to change fields that need the coordinator's approval."""
+    waiting = RecordChange.waiting_of(member)
+    typed_before = unsent.typed(request)
     files = request.FILES if request.method == "POST" else None
     form = RecordForm(typed_before or request.POST or None, files, member=member, waiting=waiting)
     if request.method == "POST" and form.is_valid():
@@ -177,6 +190,7 @@ def organisation_record(request: HttpRequest, member: Member) -> HttpResponse:
 @require_POST
 @for_its_people
 def withdraw_change(request: HttpRequest, member: Member) -> HttpResponse:
+    """Withdraw the member's waiting change request."""
     if waiting := RecordChange.waiting_of(member):
         waiting.withdraw(signed_in(request))
         messages.success(request, _("Withdrawn: the record stays as it is."))
@@ -189,26 +203,27 @@ def withdraw_change(request: HttpRequest, member: Member) -> HttpResponse:
 
 @require_safe
 def suggest_tags(request: HttpRequest) -> JsonResponse:
-    """Names of tags in the page's language: with a word that begins with `q`, in whatever language that is; without `q`
-    the commonest that members offer, or seek.
+    """Return tag suggestions as JSON, in the active language.
+
+    With the parameter `q`, these are the tags that have a word starting with it in any of their names. Without it, they
+    are the most common offers, or the most common needs if `side` is "seeks".
     """
     typed = request.GET.get("q", "").strip()
     if typed:
-        begins = Q(names__key__startswith=F("typed")) | Q(names__key__contains=Concat(Value(" "), F("typed")))
-        tags = Tag.objects.alias(typed=tag_key(typed)).filter(begins).distinct()[:SUGGESTED]
+        starts_word = Q(names__key__startswith=F("prefix")) | Q(names__key__contains=Concat(Value(" "), F("prefix")))
+        tags = Tag.objects.alias(prefix=tag_key(typed)).filter(starts_word).distinct()[:SUGGESTED]
         names = [str(tag) for tag in tags]
     else:
         side = "seeks" if request.GET.get("side") == "seeks" else "offers"
-        names = [
-            tag.name for tag in shown_tags(commonest(Member.objects.public().values_list(side, flat=True))[:SUGGESTED])
-        ]
+        most_common = commonest(Member.objects.public().values_list(side, flat=True))[:SUGGESTED]
+        names = [tag.name for tag in shown_tags(most_common)]
     return JsonResponse({"names": names})
 
 
 @require_safe
 @for_its_people
 def organisation_history(request: HttpRequest, member: Member) -> HttpResponse:
-    """Who changed what on the member's page and when, and what the coordinator answered."""
+    """Show who changed the member's page and when, and the coordinator's answers to its change requests."""
     answered = member.recordchanges.exclude(outcome=RecordChange.Outcome.WAITING).select_related(
         "asked_by", "decided_by"
     )
@@ -217,6 +232,8 @@ def organisation_history(request: HttpRequest, member: Member) -> HttpResponse:
 
 
 class DepartureForm(Prompts, forms.ModelForm):
+    """A member's notice that it is leaving the cluster."""
+
     prompts: ClassVar = {
         "day": gettext_lazy("Choose the day from which your organisation is no longer a member."),
         "reason": gettext_lazy("Write why your organisation leaves: the coordinator records it."),
@@ -229,7 +246,8 @@ class DepartureForm(Prompts, forms.ModelForm):
         widgets = {"day": forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"})}
 
     def clean_day(self) -> date:
-        day, today = self.cleaned_data["day"], timezone.localdate()
+        day = self.cleaned_data["day"]
+        today = timezone.localdate()
         if not today <= day <= today + Departure.AHEAD:
             raise forms.ValidationError(_("Choose today or a day within the next year."))
         return day
@@ -238,8 +256,12 @@ class DepartureForm(Prompts, forms.ModelForm):
 @keeps_typed
 @for_its_people
 def leave_cluster(request: HttpRequest, member: Member) -> HttpResponse:
-    person, waiting = signed_in(request), Departure.waiting_of(member)
-    if not (keeps_ownership if request.method == "POST" else is_owner)(person, member):
+    """Let a main representative announce that the member is leaving, or show the waiting announcement."""
+    person = signed_in(request)
+    waiting = Departure.waiting_of(member)
+    # On POST, `keeps_ownership` also locks the rows that give the right.
+    may_announce = keeps_ownership if request.method == "POST" else is_owner
+    if not may_announce(person, member):
         raise PermissionDenied
     typed_before = unsent.typed(request)
     sent = request.POST if request.method == "POST" else None
@@ -258,7 +280,9 @@ def leave_cluster(request: HttpRequest, member: Member) -> HttpResponse:
 @require_POST
 @for_its_people
 def stay_in_cluster(request: HttpRequest, member: Member) -> HttpResponse:
-    person, waiting = signed_in(request), Departure.waiting_of(member)
+    """Let a main representative withdraw the announcement that the member is leaving."""
+    person = signed_in(request)
+    waiting = Departure.waiting_of(member)
     if not keeps_ownership(person, member):
         raise PermissionDenied
     if waiting:
