@@ -1,4 +1,4 @@
-"""A member's history."""
+"""The history of changes to a member."""
 
 from itertools import groupby
 from operator import attrgetter
@@ -10,16 +10,19 @@ from members.models import Member, MemberAreaEvent
 
 
 def revisions(member: Member) -> list[HistoryEntry]:
-    """That of its record and that of its areas of activity together, the newest first (see `history.revisions`)."""
+    """Return the member's revisions, including changes to its areas of activity, newest first."""
     rows = MemberAreaEvent.objects.filter(member=member).select_related("pgh_context").order_by("-pgh_id")
     after = set(member.areas.values_list("pk", flat=True))
-    found: ExtraChanges = {}
-    for at, group in groupby(rows, attrgetter("pgh_created_at")):
-        of_moment = list(group)
+    area_changes: ExtraChanges = {}
+    # Walk back in time from the current areas. The rows of one transaction have the same timestamp.
+    for timestamp, group in groupby(rows, attrgetter("pgh_created_at")):
+        transaction_rows = list(group)
         before = after.copy()
-        for row in of_moment:  # backwards: what was added was not there before, what was taken away was
+        for row in transaction_rows:
+            # Undo the row: an area that was added was absent before, and one that was removed was present.
             before ^= {row.area_id}
         if before != after:
-            found[at] = (of_moment[0], Change(Member._meta.get_field("areas"), sorted(before), sorted(after)))
+            change = Change(Member._meta.get_field("areas"), sorted(before), sorted(after))
+            area_changes[timestamp] = (transaction_rows[0], change)
         after = before
-    return history.revisions(member, found)
+    return history.revisions(member, area_changes)
