@@ -24,14 +24,14 @@ from members.models.requests import Departure, MemberRequest, RecordChange, Year
 from members.models.tags import SearchWord, Tag, TagName
 
 if TYPE_CHECKING:
-    from members.models.history_types import HistoryRow, MemberAreaRow, RoleRow, VoterRow
+    from members.models import history_types
 
-# pghistory creates these models at run time and adds them to this module.
-AreaEvent: "type[HistoryRow]"
-MemberAreaEvent: "type[MemberAreaRow]"
-MemberEvent: "type[HistoryRow]"
-RepresentativeEvent: "type[RoleRow]"
-VoterEvent: "type[VoterRow]"
+    # pghistory creates these models at run time and adds them to this module.
+    AreaEvent = history_types.HistoryRow
+    MemberAreaEvent = history_types.MemberAreaRow
+    MemberEvent = history_types.HistoryRow
+    RepresentativeEvent = history_types.RoleRow
+    VoterEvent = history_types.VoterRow
 
 __all__ = [
     "Access",

@@ -7,6 +7,7 @@ from django.db import models
 from pghistory.models import Context
 
 from members.models.member import Member
+from members.models.organisation import Area
 from members.models.people import User
 
 class HistoryRow(models.Model):
@@ -17,13 +18,16 @@ class HistoryRow(models.Model):
     pgh_context: Context | None
 
 class MemberAreaRow(HistoryRow):
+    area: Area
     area_id: int
+    member: Member
     member_id: int
 
 class RoleRow(HistoryRow):
     member: Member
     user: User
     role: str
+    def get_role_display(self) -> str: ...
 
 class VoterRow(HistoryRow):
     member: Member

@@ -1,7 +1,7 @@
 """Requests between a member and the coordinator: record changes, departures and yearly confirmations."""
 
 from datetime import timedelta
-from typing import Self
+from typing import Self, cast
 
 from django.conf import settings
 from django.db import models
@@ -57,8 +57,8 @@ class MemberRequest(models.Model):
     @classmethod
     def waiting_of(cls, member: Member) -> Self | None:
         """Return the member's waiting request of this kind, or None."""
-        waiting = cls._default_manager.filter(outcome=cls.Outcome.WAITING, member=member.pk)
-        return waiting.select_related("member", "asked_by").first()
+        waiting = cls.objects.waiting().filter(member=member.pk).select_related("member", "asked_by")
+        return cast("Self | None", waiting.first())
 
     def decide(self, outcome: str, by: User | None) -> None:
         """Set the outcome, the deciding user and the time of the decision, without saving."""

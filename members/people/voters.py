@@ -5,7 +5,6 @@ However a voter is appointed or removed, the people who could object are notifie
 
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
 
 from django.core.exceptions import ValidationError
 from django.db import transaction
@@ -17,9 +16,6 @@ from django.utils.translation import gettext
 from cluster_portal.base.database import lock_table
 from members import emails
 from members.models import Member, Representative, User, VoterEvent, VoterNotice
-
-if TYPE_CHECKING:
-    from members.models.history_types import VoterRow
 
 # The `votes_from` of a voter who has no waiting period.
 AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
@@ -36,7 +32,7 @@ def tell_of_changes() -> int:
     lock_table(VoterNotice)
     events = VoterEvent.objects.filter(notice=None).select_related("member", "user", "pgh_context").order_by("pgh_id")
     # All history rows of one transaction have the same timestamp.
-    occasions: dict[tuple[Member, datetime], list[VoterRow]] = {}
+    occasions: dict[tuple[Member, datetime], list[VoterEvent]] = {}
     for event in events:
         occasions.setdefault((event.member, event.pgh_created_at), []).append(event)
     for (founder, _moment), changes in occasions.items():
