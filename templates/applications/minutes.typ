@@ -1,5 +1,5 @@
-// The layout of the minutes. Every word comes as data from applications/minutes/words.py; nothing in it is read as markup. The mark
-// and the primary colour are the cluster's.
+// The layout of the minutes, with the cluster's logo and primary colour.
+// All text comes as data from applications/minutes_words.py and is never parsed as markup.
 //
 // A section has a heading and any of: `facts` (pairs of label and text), `labels` with `figures` (one row of numbers),
 // `columns` with `votes` (founder: names, vote, lines), `sentences`.
@@ -11,7 +11,7 @@
 #let hairline = 0.5pt + rgb("#aeb8b2")
 
 #let emblem(size) = image(bytes(data.mark), format: "svg", width: size)
-// The portal's line: a hairline with one notch, under the middle of the mark.
+// The portal's ornament is a hairline with one notch, under the middle of the logo.
 #let notched(middle) = layout(size => box(width: size.width, height: 11pt, place(curve(
   stroke: 0.9pt + primary,
   curve.move((0pt, 0pt)),
@@ -68,7 +68,7 @@
   block(above: 9pt, data.decision.grounds)
 })
 
-// A name in a narrow column: a word that is wider than the column may be broken anywhere.
+// In a narrow column, a word that is wider than the column may break anywhere.
 #let fitted(name) = layout(column => name.split(" ").map(word => {
   if measure(word).width > column.width { word.replace(sym.zws, "").clusters().join(sym.zws) } else { word }
 }).join(" "))
@@ -87,7 +87,7 @@
   table.header(..labels.map(label => text(size: 9pt, fill: muted, label))),
   ..numbers.map(number => text(size: 12pt, number)),
 )
-// A row stays on one page, but for one so long that it would leave much of a page empty.
+// A row stays on one page, unless it is so long that this would leave much of a page empty.
 #let votes(columns, rows) = table(
   columns: (1fr, 33mm, 1.6fr),
   stroke: (_, y) => (bottom: hairline),

@@ -1,4 +1,5 @@
-// The layout of a certificate of membership. Every word comes as data from members/certificates.py; nothing in it is read as markup.
+// The layout of a certificate of membership.
+// All text comes as data from members/certificates.py and is never parsed as markup.
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)

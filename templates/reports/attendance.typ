@@ -1,4 +1,4 @@
-// The list that participants sign. Every word comes as data from news/events/desk.py; nothing in it is read as markup.
+// The sign-in sheet of an event. All text comes as data from news/events/desk.py and is never parsed as markup.
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
@@ -10,7 +10,7 @@
 #set page(
   paper: "a4",
   margin: (x: 20mm, y: 22mm),
-  // Each sheet is signed, so each says of which event it is.
+  // Each page is signed separately, so each names the event.
   footer: context {
     set text(size: 9pt, fill: muted)
     grid(columns: (1fr, auto), column-gutter: 12pt, data.event + " · " + data.facts.first(), counter(page).display("1 / 1", both: true))

@@ -1,5 +1,5 @@
-// The layout of what is on record, part by part: a person's data, a submitted application. Every word comes as data from
-// cluster_portal/reports/documents.py; nothing in it is read as markup.
+// The layout of a record in several parts, such as a person's data or a submitted application.
+// All text comes as data from cluster_portal/reports/documents.py and is never parsed as markup.
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
@@ -17,7 +17,7 @@
   },
 )
 #show heading.where(level: 2): it => block(above: 2em, below: 0.4em, sticky: true, text(size: 15pt, weight: 600, it.body))
-// The title of a part looks the same in a section without a title, where it is of the second level: no level is left out.
+// In a section without a title, a part's heading moves up to level 2 so that no level is skipped. It looks the same.
 #let part-title(level, title) = {
   show heading: it => block(above: 1.8em, below: 0.8em, sticky: true, text(size: 12pt, fill: primary, it.body))
   heading(level: level, title)

@@ -1,4 +1,5 @@
-// The layout of a report. Every word comes as data from cluster_portal/reports/documents.py; nothing in it is read as markup.
+// The layout of a report.
+// All text comes as data from cluster_portal/reports/documents.py and is never parsed as markup.
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
@@ -28,7 +29,7 @@
 #for (table-data, links) in data.tables.zip(data.links) {
   heading(level: 2, table-data.title)
   if table-data.hint != "" { text(fill: muted, table-data.hint) }
-  // A column of sentences would take the whole line, and leave the first none.
+  // A column of long text would otherwise take the whole width and leave none for the first column.
   let has-sentences = table-data.columns.len() == 1 and table-data.rows.any(row => str(row.last()).clusters().len() > 50)
   table(
     columns: if has-sentences { (1fr, 2fr) } else { (1fr,) + (auto,) * table-data.columns.len() },
