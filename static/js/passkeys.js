@@ -12,7 +12,10 @@ const optionsOf = async (form) => {
 const ask = async (form, how = {}) => {
   const { creation_options: creation, request_options: request } = await optionsOf(form);
   if (request) {
-    return navigator.credentials.get({ publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(request.publicKey), ...how });
+    return navigator.credentials.get({
+      publicKey: PublicKeyCredential.parseRequestOptionsFromJSON(request.publicKey),
+      ...how,
+    });
   }
   const publicKey = PublicKeyCredential.parseCreationOptionsFromJSON(creation.publicKey);
   // Kept by the device itself, so that it logs in without an email address being typed.
@@ -29,7 +32,9 @@ for (const form of usable ? document.querySelectorAll("form[data-passkey]") : []
   const failure = form.querySelector("[role=alert]");
   form.hidden = false;
   // A passkey answers once: none is left in a form that came back.
-  window.addEventListener("pageshow", () => { form.elements.credential.value = ""; });
+  window.addEventListener("pageshow", () => {
+    form.elements.credential.value = "";
+  });
   form.addEventListener("submit", async (event) => {
     if (form.elements.credential.value) return;
     event.preventDefault();
@@ -48,9 +53,11 @@ if (usable) for (const note of document.querySelectorAll("[data-without-passkeys
 // The browser offers passkeys among the addresses that it fills in.
 const logIn = document.querySelector("form[data-options]");
 if (usable && logIn) {
-  PublicKeyCredential.isConditionalMediationAvailable?.().then(async (offered) => {
-    if (!offered) return;
-    autofill = new AbortController();
-    send(logIn, await ask(logIn, { mediation: "conditional", signal: autofill.signal }));
-  }).catch(() => {}); // the reader logs in another way
+  PublicKeyCredential.isConditionalMediationAvailable?.()
+    .then(async (offered) => {
+      if (!offered) return;
+      autofill = new AbortController();
+      send(logIn, await ask(logIn, { mediation: "conditional", signal: autofill.signal }));
+    })
+    .catch(() => {}); // the reader logs in another way
 }

@@ -18,7 +18,9 @@ for (const area of document.querySelectorAll("textarea[data-limit]")) {
   counter.className = "form-text counter";
   counter.setAttribute("aria-hidden", "true");
   area.after(counter);
-  const count = () => { counter.textContent = `${area.value.length} / ${area.dataset.limit}`; };
+  const count = () => {
+    counter.textContent = `${area.value.length} / ${area.dataset.limit}`;
+  };
   area.addEventListener("input", count);
   count();
 }

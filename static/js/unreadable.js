@@ -68,6 +68,8 @@
 
   // Clearing a half-typed date fires no input event, because its value was empty all along.
   for (const type of ["input", "keyup"]) {
-    document.addEventListener(type, ({ target }) => { if (!target.validity?.badInput) unmark(target); });
+    document.addEventListener(type, ({ target }) => {
+      if (!target.validity?.badInput) unmark(target);
+    });
   }
 }
