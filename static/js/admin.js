@@ -1,4 +1,4 @@
-// Names for the admin's search-as-you-type fields: select2 leaves its box without one while nothing is chosen.
+// Give the admin's autocomplete fields an accessible name. select2 leaves an empty field without one.
 const nameBoxes = () => {
   for (const select of document.querySelectorAll("select.admin-autocomplete")) {
     const label = select.labels?.[0]?.textContent.trim().replace(/:$/, "");
@@ -11,16 +11,16 @@ const nameBoxes = () => {
 };
 window.addEventListener("load", nameBoxes);
 document.addEventListener("formset:added", () => setTimeout(nameBoxes));
-// select2 tells of a choice through jQuery alone, which the admin keeps under a name of its own.
+// select2 reports a choice only through jQuery, which the admin exposes as django.jQuery.
 window.addEventListener("load", () =>
   window.django?.jQuery(document).on("change", ".admin-autocomplete", () => setTimeout(nameBoxes)),
 );
-// On a narrow screen the frame of an email stands far below the button that loads it.
+// On a narrow screen an email's preview is far below the button that loads it, so scroll to it.
 document.addEventListener("submit", (event) => {
   const target = event.submitter?.formTarget;
   if (target) document.getElementsByName(target)[0]?.scrollIntoView({ block: "nearest" });
 });
-// On a narrow screen each row of a list is a card, and its cells have the words that stand above their columns.
+// On a narrow screen each row of a list is a card, so label its cells with their column headings.
 for (const table of document.querySelectorAll("#result_list")) {
   const heads = [...table.tHead.rows[0].cells].map((cell) => cell.querySelector(".text")?.textContent.trim() ?? "");
   for (const row of table.tBodies[0].rows)
@@ -31,7 +31,7 @@ for (const table of document.querySelectorAll("#result_list")) {
   if (all) all.parentElement.dataset.label = all.ariaLabel;
   table.classList.add("is-labelled");
 }
-// The first mistake may stand far below the sentence that something is wrong. Whoever is typing already is left there.
+// The first invalid field may be far below the error notice, so focus it, unless the user is already typing.
 if (document.activeElement === document.body)
   document
     .querySelector("#content .errorlist:not(.nonfield)")

@@ -1,7 +1,7 @@
-// Long forms: what is typed is kept at once, and lists of tags are chosen from what others use. All of it works without a script.
+// Autosave and tag suggestions for long forms. The forms also work without this script.
 
-// The whole form goes to its own address a moment after the last change. The answer tells what the page has now seen, or what is
-// typed next would be taken for a change of what somebody else has saved.
+// Post the whole form shortly after the last change. The response has a new `seen` value. Without it, the next save
+// would be mistaken for a conflict with somebody else's edit.
 for (const form of document.querySelectorAll("form[data-keeps]")) {
   let waiting,
     keeping,
@@ -19,10 +19,10 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
       state.textContent = words;
     } catch {
       changed = true;
-      state.textContent = state.dataset.failed; // the button saves, or says what is the matter
+      state.textContent = state.dataset.failed; // The submit button will save the form or show what is wrong.
     }
   };
-  // One after the other: the next has to say what this one has saved.
+  // Saves run one after another, because each needs the `seen` value from the previous one.
   const keep = () => {
     keeping = (keeping ?? Promise.resolve()).then(send);
   };
@@ -34,7 +34,7 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
   window.addEventListener("pagehide", () => {
     if (changed) send();
   });
-  // What is on its way first comes back, so that the button sends what the page has seen.
+  // Wait for a running autosave before submitting, so that the form has the current `seen` value.
   form.addEventListener("submit", async (event) => {
     clearTimeout(waiting);
     changed = false;
@@ -45,11 +45,12 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
     await keeping;
     keeping = undefined;
     changed = false;
-    setTimeout(() => form.requestSubmit(submitter)); // a form that is being submitted does not begin again
+    // Browsers ignore requestSubmit() while the submit event is still being handled.
+    setTimeout(() => form.requestSubmit(submitter));
   });
 }
 
-// Names of tags below the field: pressing one puts it in the place of what is being typed.
+// Suggest tags below the field. Pressing one replaces the tag that is being typed.
 for (const area of document.querySelectorAll("textarea[data-tags]")) {
   const choices = document.createElement("p");
   choices.className = "tags tag-choices";
@@ -76,7 +77,8 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
           button.textContent = `+ ${name}`;
           button.addEventListener("click", () => {
             const before = area.value.slice(0, area.value.length - last().length).trimEnd();
-            area.value = `${before}${before ? " " : ""}${/[,;|"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name}, `;
+            const quoted = /[,;|"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name;
+            area.value = before ? `${before} ${quoted}, ` : `${quoted}, `;
             area.focus();
             area.dispatchEvent(new Event("input", { bubbles: true }));
           });

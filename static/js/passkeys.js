@@ -1,5 +1,5 @@
-// Passkeys: creating one, logging in with one, confirming with one that it is you. What needs them is shown only where the
-// browser has them and the portal's address is a name: passkeys belong to names.
+// Create a passkey, log in with one, or reauthenticate with one. The forms are shown only if the browser supports
+// passkeys and the portal is reached by a host name, since passkeys do not work with IP addresses.
 const usable = window.PublicKeyCredential?.parseRequestOptionsFromJSON && !/^[\d.]+$|:/.test(location.hostname);
 let autofill;
 
@@ -18,7 +18,7 @@ const ask = async (form, how = {}) => {
     });
   }
   const publicKey = PublicKeyCredential.parseCreationOptionsFromJSON(creation.publicKey);
-  // Kept by the device itself, so that it logs in without an email address being typed.
+  // The device stores the passkey itself, so that logging in needs no email address.
   Object.assign(publicKey.authenticatorSelection, { residentKey: "required", requireResidentKey: true });
   return navigator.credentials.create({ publicKey });
 };
@@ -31,7 +31,7 @@ const send = (form, credential) => {
 for (const form of usable ? document.querySelectorAll("form[data-passkey]") : []) {
   const failure = form.querySelector("[role=alert]");
   form.hidden = false;
-  // A passkey answers once: none is left in a form that came back.
+  // A credential is valid only once, so clear it when the browser shows the page again.
   window.addEventListener("pageshow", () => {
     form.elements.credential.value = "";
   });
@@ -50,7 +50,7 @@ for (const form of usable ? document.querySelectorAll("form[data-passkey]") : []
 }
 if (usable) for (const note of document.querySelectorAll("[data-without-passkeys]")) note.hidden = true;
 
-// The browser offers passkeys among the addresses that it fills in.
+// Let the browser offer passkeys in the autofill list of the email field.
 const logIn = document.querySelector("form[data-options]");
 if (usable && logIn) {
   PublicKeyCredential.isConditionalMediationAvailable?.()
@@ -59,5 +59,5 @@ if (usable && logIn) {
       autofill = new AbortController();
       send(logIn, await ask(logIn, { mediation: "conditional", signal: autofill.signal }));
     })
-    .catch(() => {}); // the reader logs in another way
+    .catch(() => {}); // The user logs in another way.
 }

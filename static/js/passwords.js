@@ -1,4 +1,4 @@
-// A password can be shown while it is typed: its field gains the button where scripts run.
+// Add a button that shows or hides the password while it is typed.
 for (const field of document.querySelectorAll("input[data-show]")) {
   const button = document.createElement("button");
   const turn = (shown) => {
@@ -9,7 +9,8 @@ for (const field of document.querySelectorAll("input[data-show]")) {
   button.className = "btn btn-link btn-sm px-0";
   button.setAttribute("aria-controls", field.id);
   button.addEventListener("click", () => turn(field.type === "password"));
-  field.form.addEventListener("submit", () => turn(false)); // a browser offers to keep what it knows as a password
+  // Browsers offer to save a password only if its field is a password field.
+  field.form.addEventListener("submit", () => turn(false));
   field.after(button);
   turn(false);
 }

@@ -1,6 +1,6 @@
-// What the pages gain where scripts run; none of them needs it.
+// Small improvements to all public pages. No page depends on them.
 
-// A menu closes when the reader turns to something else, and by Escape, which gives the focus back to its button.
+// Close a menu when a click or the focus leaves it. Escape closes it too, and returns the focus to its button.
 const closeMenus = (except) => {
   for (const menu of document.querySelectorAll(".menu[open]")) if (menu !== except) menu.open = false;
 };
@@ -12,7 +12,7 @@ document.addEventListener("keydown", (event) => {
   closeMenus();
 });
 
-// How much of a limited text is used: figures only, so that they need no language.
+// Count the characters of a limited text. The counter has only numbers, so it needs no translation.
 for (const area of document.querySelectorAll("textarea[data-limit]")) {
   const counter = document.createElement("span");
   counter.className = "form-text counter";
@@ -25,7 +25,7 @@ for (const area of document.querySelectorAll("textarea[data-limit]")) {
   count();
 }
 
-// The page of a link from an email works for an hour after each visit: while somebody writes there, it is visited again.
+// The page of an emailed link expires an hour after the last request, so renew it while the user is typing.
 if (document.querySelector("[data-stays-open]")) {
   let visited = Date.now();
   document.addEventListener("input", () => {
@@ -35,7 +35,7 @@ if (document.querySelector("[data-stays-open]")) {
   });
 }
 
-// A text to copy gains its button, which needs a script and a page that may write to the clipboard.
+// Show the "copy" buttons if the page may write to the clipboard.
 for (const button of document.querySelectorAll("[data-copies]")) {
   const text = button.closest("section").querySelector("textarea");
   if (!navigator.clipboard) continue;
@@ -46,12 +46,12 @@ for (const button of document.querySelectorAll("[data-copies]")) {
   });
 }
 
-// The filters come again with each choice; what was unfolded among them stays so, or the focus would be lost with it.
+// htmx replaces the filters after each choice. Keep expanded groups open, or the focus inside them would be lost.
 document.addEventListener("htmx:oobBeforeSwap", ({ target, detail }) => {
   for (const opened of target.querySelectorAll("details[open][id]")) {
     detail.fragment.querySelector(`#${opened.id}`)?.setAttribute("open", "");
   }
 });
 
-// Faults first: the summary of a form that came back takes the focus.
+// Move the focus to the error summary of a form that was refused.
 if (document.activeElement === document.body) document.querySelector(".error-summary")?.focus();

@@ -1,6 +1,6 @@
-// Writing a post at the desk. Without this script the same is done by typing Markdown.
+// The toolbar and other aids of the post form at the desk. Without this script, the user types Markdown by hand.
 
-// What was put in can be undone like typing; `setRangeText` cannot.
+// `execCommand` is preferred because the user can undo its change, unlike that of `setRangeText`.
 const replace = (field, start, end, text) => {
   field.focus();
   field.setSelectionRange(start, end);
@@ -21,7 +21,8 @@ const use = (field, { around, line, link, block }) => {
     field.setSelectionRange(start + around.length, end + around.length);
   } else if (link) {
     replace(field, start, end, `[${chosen}](${link})`);
-    const place = chosen ? end + 3 + link.length : start + 1; // the end of the address, or the words
+    // The cursor goes to the end of the URL, or into the brackets if the link has no text yet.
+    const place = chosen ? end + 3 + link.length : start + 1;
     field.setSelectionRange(place, place);
   } else if (line) {
     const from = value.lastIndexOf("\n", start - 1) + 1;
@@ -38,7 +39,7 @@ for (const field of tools ? document.querySelectorAll("textarea[name^=body_]") :
   const buttons = [...bar.children];
   bar.setAttribute("aria-controls", field.id);
   field.before(bar);
-  // A toolbar is one stop of the Tab key; the arrows go through it.
+  // The toolbar is a single tab stop, and the arrow keys move between its buttons.
   const stopAt = (stop) => buttons.forEach((button) => (button.tabIndex = button === stop ? 0 : -1));
   stopAt(buttons[0]);
   bar.addEventListener("keydown", ({ key }) => {
@@ -60,8 +61,8 @@ for (const field of tools ? document.querySelectorAll("textarea[name^=body_]") :
   });
 }
 
-// An event's end follows its start: two hours later at first, then as much later as it was. An end that the person
-// has typed stays, also one that came back with a refused form.
+// Move an event's end with its start, keeping the duration (two hours by default). An end that the user has typed
+// is left alone, also when the form was refused and is shown again.
 const start = document.getElementById("id_starts_at");
 const end = document.getElementById("id_ends_at");
 const duration = end?.valueAsNumber - start?.valueAsNumber || 2 * 3600_000;
@@ -73,7 +74,7 @@ start?.addEventListener("change", () => {
   if (start.value && !isEndTyped) end.valueAsNumber = start.valueAsNumber + duration;
 });
 
-// The web server refuses a request that is too large before the portal sees it, and what was typed would be lost.
+// Check the size of the files here. The web server would reject too large a request, and the text would be lost.
 const files = document.getElementById("id_new_files");
 files?.form.addEventListener("submit", (event) => {
   const chosen = [...files.files, ...files.form.elements.picture.files];

@@ -1,14 +1,14 @@
-// What becomes of a form that is sent or left, on the public pages and at the desk; it works without a script, too.
+// Guard forms against double submission and unsaved changes, on the public pages and at the desk.
 
-// A second click on a button that has sent its form does nothing; the form comes back to life with the page.
+// Ignore a second submission of a form until the page is shown again.
 document.addEventListener("submit", (event) => {
   const form = event.target;
-  // What opens in another window, or is a file to keep, can be sent again.
+  // A form whose response opens in another window or is a download may be submitted again.
   if (form.method !== "post" || event.defaultPrevented || event.submitter?.formTarget) return;
   if (form.dataset.sent) return event.preventDefault();
   form.dataset.sent = "1";
   form.setAttribute("aria-busy", "true");
-  // What the address ends with after a link within the page would take the focus from the answer's faults.
+  // Remove the URL's fragment. Otherwise the browser would move the focus there instead of to the response's errors.
   if (location.hash) history.replaceState(history.state, "", location.pathname + location.search);
 });
 const revive = () => {
@@ -18,17 +18,18 @@ const revive = () => {
   }
 };
 window.addEventListener("pageshow", revive);
-// Asked whether to leave what was typed in another form, the reader may have stayed.
+// If the browser asked about unsaved changes in another form, the user may have chosen to stay on the page.
 window.addEventListener("beforeunload", (event) =>
   setTimeout(() => {
     if (event.defaultPrevented) revive();
   }),
 );
 
-// The browser asks before a page is left whose form has changes that nobody has saved or sent: by a link, or by the button of
-// another form. At the desk it does so for every record's page.
+// Have the browser ask before leaving a form with unsaved changes, whether by a link or by submitting another form.
+// At the desk this applies to every change form.
 for (const form of document.querySelectorAll("form[data-asks], .change-form #content form[method=post]")) {
-  let changed = form.dataset.asks === "changed" || Boolean(form.querySelector(".errorlist")); // it came back with what was typed
+  // A form that was refused and is shown again still has unsaved changes.
+  let changed = form.dataset.asks === "changed" || Boolean(form.querySelector(".errorlist"));
   form.addEventListener("input", () => {
     changed = true;
   });

@@ -1,7 +1,7 @@
 // A browser sends a half-typed or impossible date as an empty field. Here the form stops at that field instead.
 {
   const messages = document.currentScript.dataset;
-  const notes = new Map(); // The message that stands at each unreadable field.
+  const notes = new Map(); // This maps each unreadable field to its error message.
 
   // Without scripts an optional date is a text input (see date.html). A text that the server has refused stays one.
   for (const field of document.querySelectorAll("input[data-date]")) {
@@ -45,14 +45,14 @@
     field.classList.add("is-invalid");
   };
 
-  // A hidden field does not count, such as the last day of a post that is no event after all. A folded one does.
+  // Hidden fields are ignored, such as the last day of a post that is not an event. Fields in a folded section count.
   const unreadableIn = (form) => {
     const fields = [...form.elements].filter((field) => field.validity?.badInput);
     for (const field of fields) field.closest("details")?.setAttribute("open", "");
     return fields.filter((field) => field.getClientRects().length);
   };
 
-  // This runs in the capturing phase, so that no other script takes the form for sent.
+  // This runs in the capturing phase, so that no other script treats the form as submitted.
   const stop = (event, form) => {
     const fields = unreadableIn(form);
     if (!fields.length) return;
