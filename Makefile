@@ -37,6 +37,7 @@ drill: $(VENV)/dev.stamp packages  ## install, upgrade and restore the portal on
 lint: $(VENV)/dev.stamp catalogue packages  ## run the linters, type checks and the check of the Lithuanian catalogue
 	@$(BIN)/ruff check .
 	@$(BIN)/ruff format --check .
+	@$(BIN)/djangofmt --check templates
 	@$(MAKE) --silent --jobs=2 --output-sync types texts
 
 types:
