@@ -20,6 +20,7 @@ from members.models import Member, Representative
 from news.models import Post
 from tests import factories
 from tests.forms import filled_in
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
@@ -30,14 +31,14 @@ def url(application, verb="change"):
 
 def test_the_step_that_cannot_be_taken_back_looks_different(desk, applicant, coordinator, founders):
     application = factories.rejected(applicant, coordinator, founders)
-    page = desk.get(url(application)).content.decode()
+    page = markup(desk.get(url(application)))
     final = re.findall(r'class="button (is-final[a-z -]*)" href="([^"]+)"', page)
     assert final == [
         ("is-final is-next", url(application, "reject")),
         ("is-final", url(application, "withdraw_for_applicant")),
     ]
     for verb, look in (("reject", "is-final"), ("reopen_voting", "default")):
-        assert f'type="submit" class="button {look}"' in desk.get(url(application, verb)).content.decode()
+        assert f'type="submit" class="button {look}"' in markup(desk.get(url(application, verb)))
 
 
 def test_a_drafts_files_are_not_the_coordinators_to_see(desk, applicant):
@@ -309,7 +310,7 @@ def test_the_list_of_rules_says_which_is_in_force(desk):
     address = reverse("admin:applications_decisionrule_changelist")
 
     def in_force() -> str:
-        return desk.get(address).content.decode().split('id="rule-in-force"')[1].split("</section>")[0]
+        return markup(desk.get(address)).split('id="rule-in-force"')[1].split("</section>")[0]
 
     assert "<h2>Galiojanti taisyklė</h2><ul><li>Turi balsuoti bent 3 iš 5 steigėjų.</li>" in in_force()
     assert "Tai numatytoji taisyklė" in in_force()
@@ -317,7 +318,7 @@ def test_the_list_of_rules_says_which_is_in_force(desk):
     assert "Turi balsuoti bent 4 iš 5 steigėjų." in in_force()
     assert "Tai numatytoji taisyklė" not in in_force()
     row = "Kvorumas: du trečdaliai steigėjų; už balsuoja visi balso teisę turintys steigėjai"
-    assert row in desk.get(address).content.decode()
+    assert row in markup(desk.get(address))
 
 
 def test_a_former_member_takes_up_its_record_again(desk, applicant, coordinator, founders):

@@ -13,6 +13,7 @@ from news.models import Post
 from news.tasks import mail_new_posts
 from tests import factories
 from tests.applications.test_admin import url
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("approved")]
 
@@ -112,10 +113,10 @@ def test_each_email_of_an_admission_can_be_looked_at_before_it(desk, application
     letters = page.context["preview"].letters
     voters = sorted(founder.voter.email for founder in founders)
     assert [[person.email for person in letter.recipients] for letter in letters] == [[applicant.email], voters]
-    assert f'<summary lang="lt">{letters[0].subject}</summary>' in page.content.decode()
+    assert f'<summary lang="lt">{letters[0].subject}</summary>' in markup(page)
     typed = desk.post(url(application, "admit"), ANNOUNCEMENT | {"_preview": ""})
-    assert "Sveikiname!" in typed.content.decode().split('id="letters"')[1]
-    faulty = desk.post(url(application, "admit"), {"text_lt": "{vardas}", "_preview": ""}).content.decode()
+    assert "Sveikiname!" in markup(typed).split('id="letters"')[1]
+    faulty = markup(desk.post(url(application, "admit"), {"text_lt": "{vardas}", "_preview": ""}))
     assert "{vardas}" not in faulty.split('id="letters"')[1]  # the usual words stand there
     application.refresh_from_db()
     assert (application.status, Post.objects.count()) == (Status.APPROVED, 0)
@@ -142,7 +143,7 @@ def test_the_emails_shown_before_an_admission_are_those_that_it_sends(desk, appl
 
 def test_a_second_admission_is_refused_with_the_present_status(desk, application, coordinator):
     admission.admit(application, coordinator)
-    page = desk.post(url(application, "admit")).content.decode()
+    page = markup(desk.post(url(application, "admit")))
     application.refresh_from_db()
     assert application.get_status_display() in page
     assert 'type="submit" class="button default"' not in page

@@ -18,6 +18,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Tag
 from members.people.voters import create_voter
 from tests import factories
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
 
@@ -60,7 +61,7 @@ def test_an_english_ballot_calls_offers_and_needs_by_their_english_names(client,
     pages = {}
     for language in ("lt", "en"):
         with translation.override(language):
-            pages[language] = client.get(reverse("ballots:detail", args=[application.pk])).content.decode()
+            pages[language] = markup(client.get(reverse("ballots:detail", args=[application.pk])))
     assert "<dd>laser cutting</dd>" in pages["en"]
     assert '<dd><span lang="lt">sklypai &lt;b&gt;</span></dd>' in pages["en"]
     assert "<dd>Lazerinis pjovimas</dd>" in pages["lt"]
@@ -166,8 +167,8 @@ def test_a_link_to_a_closed_ballot_tells_the_result(client, application, link, f
 def test_a_link_without_a_choice_says_so_and_keeps_the_comment(client, link):
     response = client.post(link, {"comment": "Rašiau ilgai."})
     assert response.status_code == 422
-    assert "<title>Klaida: " in response.content.decode()
-    assert "Rašiau ilgai." in response.content.decode()
+    assert "<title>Klaida: " in markup(response)
+    assert "Rašiau ilgai." in markup(response)
 
 
 @pytest.mark.parametrize("token", ["abc", "WzEsMV0:1abc:xyz"])
@@ -219,19 +220,19 @@ def test_recusal_by_page_and_by_link(client, application, link, founders, by_lin
     assert incomplete.status_code == 422
     assert Recusal.objects.count() == 0
     typed = {"interest": "competitor", "word": "Gaminame tą patį."}
-    asked = client.post(url, typed).content.decode()
+    asked = markup(client.post(url, typed))
     assert "Ar „Aedilis“ nusišalina nuo šio sprendimo?" in asked
     assert 'name="word" value="Gaminame tą patį."' in asked
     assert Recusal.objects.count() == 0
     address = client.post(url, {**typed, "agreed": "1"}).url
     recusal = Recusal.objects.get()
     assert (recusal.founder, recusal.manner) == (founders[0], "mail_link" if by_link else "page")
-    page = client.get(address).content.decode()
+    page = markup(client.get(address))
     assert 'name="choice"' not in page
     assert 'name="interest"' not in page
     back = f"{address}atsaukti/"
     assert f'action="{back}"' in page
-    assert 'name="choice"' in client.get(client.post(back).url).content.decode()
+    assert 'name="choice"' in markup(client.get(client.post(back).url))
     assert Recusal.objects.count() == 0
 
 
@@ -239,12 +240,12 @@ def test_a_second_press_takes_back_no_more_than_was_seen(client, application, fo
     voting.cast_vote(application, founders[0].voter, "for")
     voting.recuse(application, founders[0].voter, "competitor")
     client.force_login(founders[0].voter)
-    page = client.get(reverse("ballots:detail", args=[application.pk])).content.decode()
+    page = markup(client.get(reverse("ballots:detail", args=[application.pk])))
     [seen] = re.findall('name="seen" value="([^"]+)"', page)
     address = reverse("ballots:take-back", args=[application.pk])
     assert [client.post(address, {"seen": seen}).status_code for _press in range(2)] == [302, 422]
     assert (Recusal.objects.count(), Vote.objects.get().choice) == (0, "for")
-    assert 'name="choice"' in client.get(reverse("ballots:detail", args=[application.pk])).content.decode()
+    assert 'name="choice"' in markup(client.get(reverse("ballots:detail", args=[application.pk])))
 
 
 def test_a_recorded_vote_is_shown_and_may_be_objected_to(client, application, coordinator, founders):

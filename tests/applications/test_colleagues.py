@@ -16,6 +16,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative, User
 from members.people.invitations import ask
 from tests import factories
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
@@ -81,7 +82,7 @@ def test_an_editor_fills_in_and_only_the_applicant_submits(draft, applicant):
     draft.refresh_from_db()
     assert draft.address == "Nauja g. 1"
     review = reverse("applications:review", args=[draft.pk])
-    shown = editor.get(review).content.decode()
+    shown = markup(editor.get(review))
     assert "Pateikti prašymą" not in shown
     assert f'<a href="mailto:{applicant.email}">{applicant.email}</a>' in shown
     Application.objects.update(consented_at=None)

@@ -17,6 +17,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Member
 from tests import factories
 from tests.applications.test_workflow import LEADS_TO
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 ENDS = {Status.ADMITTED, Status.REJECTED, Status.WITHDRAWN, Status.CLOSED}
@@ -112,8 +113,8 @@ def test_what_is_in_the_way_of_reopening_is_said_before_it(change, words, desk, 
     application = closing.close(factories.submitted(applicant), coordinator, "mistake")
     change(application)
     for page in (desk.get(step(application, "reopen")), desk.post(step(application, "reopen"))):
-        assert words in page.content.decode()
-        assert 'type="submit" class="button default"' not in page.content.decode()
+        assert words in markup(page)
+        assert 'type="submit" class="button default"' not in markup(page)
     application.refresh_from_db()
     assert application.status == Status.CLOSED
 

@@ -15,6 +15,7 @@ from tests import factories
 from tests.applications.test_admin import url
 from tests.applications.test_reading import writes
 from tests.applications.test_workflow import LEADS_TO
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("standings")]
 TYPED: dict[str, dict[str, Any]] = {
@@ -35,7 +36,7 @@ TYPED: dict[str, dict[str, Any]] = {
 @pytest.mark.parametrize("status", [status for status in Status.values if status != Status.DRAFT])
 def test_the_page_offers_exactly_the_legal_steps(status, desk, standing):
     application = standing[status]
-    page = desk.get(url(application)).content.decode()
+    page = markup(desk.get(url(application)))
     offered = re.findall(r'class="button [a-z -]+" href="([^"?]+)">', page)
     assert offered == [url(application, step.verb.name) for step in next_steps(application)]
 

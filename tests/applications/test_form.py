@@ -21,6 +21,7 @@ from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, Municipality, Representative, User
 from tests import factories
+from tests.markup import markup
 from tests.members.test_entrance import by_code
 
 pytestmark = pytest.mark.django_db
@@ -75,7 +76,7 @@ def errors(response) -> dict[str, list[str]]:
 
 
 def page(response) -> str:
-    return response.content.decode()
+    return markup(response)
 
 
 def codes_of_applications(applicant) -> list[str]:
@@ -490,7 +491,7 @@ def test_another_new_form_never_overwrites_the_draft(signed_in, draft, path, hea
     assert response.status_code == 409
     assert heading in shown
     assert 'value="121215434"' in shown
-    assert f"<dd>{draft.company_code}</dd>" in shown
+    assert f">{draft.company_code}</span></dd>" in shown
     assert codes_of_applications(draft.applicant) == [draft.company_code]
 
 

@@ -19,6 +19,7 @@ from cluster_portal.base.tasks import forget_expired
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area
 from tests import factories
+from tests.markup import markup
 from tests.processes import broker_at, free_port
 
 pytestmark = pytest.mark.django_db
@@ -80,7 +81,7 @@ def test_a_new_application_typed_while_logged_out_waits_too(client, applicant):
 
 def test_what_one_person_typed_is_not_shown_to_another_who_logs_in_at_the_same_computer(client, applicant):
     client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
-    [whose] = re.findall(r'name="person" value="(\d+)"', client.get("/prasymai/naujas/").content.decode())
+    [whose] = re.findall(r'name="person" value="(\d+)"', markup(client.get("/prasymai/naujas/")))
     client.cookies.clear()
     response = client.post("/prasymai/naujas/", {"company_code": "121215434", "seen": "", "person": whose})
     other = factories.person()
@@ -93,12 +94,12 @@ def test_a_vote_typed_by_one_founder_is_not_shown_to_another(client, applicant, 
     path = f"/balsavimai/{factories.voting(applicant, coordinator).pk}/"
     mine, others = founders[0].voter, founders[1].voter
     client.force_login(mine, backend="django.contrib.auth.backends.ModelBackend")
-    assert f'name="person" value="{mine.pk}"' in client.get(path).content.decode()
+    assert f'name="person" value="{mine.pk}"' in markup(client.get(path))
     sent = {"choice": "against", "comment": "Slapta.", "person": mine.pk}
     for person, shown in ((others, False), (mine, True)):
         client.cookies.clear()
         response = client.get(log_in(client, client.post(path, sent).url, person).url)
-        assert ("Slapta." in response.content.decode()) is shown
+        assert ("Slapta." in markup(response)) is shown
 
 
 def test_it_does_not_overwrite_a_draft_that_exists(client, applicant, draft):
@@ -124,7 +125,7 @@ def test_an_answer_and_a_consent_wait_too(client, applicant, draft):
     answer = f"/prasymai/{draft.pk}/answer/"
     response = client.post(answer, {"answer": "Dvidešimt."})
     assert log_in(client, response.url, applicant).url == answer
-    assert ">\nDvidešimt.</textarea>" in client.get(answer).content.decode()
+    assert ">\nDvidešimt.</textarea>" in markup(client.get(answer))
     draft.refresh_from_db()
     assert draft.answer == ""
 
@@ -216,7 +217,7 @@ def test_what_another_site_sent_is_refused_with_a_way_back(strict, draft, origin
     path = f"{PATHS[language][0]}/{draft.pk}/activity/"
     headers = {"origin": origin} if origin else {}
     response = strict.post(path, activity(), headers=headers)
-    page = response.content.decode()
+    page = markup(response)
     assert response.status_code == 403
     assert f'href="{path}">{words}</a>' in page
     assert TEXT not in page

@@ -16,6 +16,7 @@ from cluster_portal.mail.models import BadAddress, OutgoingMail
 from tests import factories
 from tests.applications.test_form_attachments import PDF, bomb, locked
 from tests.forms import filled_in
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
 
@@ -87,9 +88,9 @@ def test_a_founders_own_vote_that_comes_meanwhile_wins_and_the_rest_stays(desk, 
     voting.cast_vote(application, founders[0].voter, "against")
     sent = typed({founders[0]: "for", founders[1]: "for"}, seen=seen)
     page = desk.post(address(application), sent)
-    assert "Aedilis: balsas „prieš“" in page.content.decode()
-    assert f'name="vote_{founders[0].pk}"' not in page.content.decode()
-    assert f'name="vote_{founders[1].pk}" value="for"' in page.content.decode().split(" checked")[0]
+    assert "Aedilis: balsas „prieš“" in markup(page)
+    assert f'name="vote_{founders[0].pk}"' not in markup(page)
+    assert f'name="vote_{founders[1].pk}" value="for"' in markup(page).split(" checked")[0]
     assert recorded_mails() == set()
     assert desk.post(address(application), {**sent, "seen": page.context["step"].initial["seen"]}).status_code == 302
     assert cast_votes() == {"Aedilis": ("against", "page"), "BaltLed": ("for", "recorded")}
@@ -133,10 +134,10 @@ def test_a_day_before_the_opening_is_asked_about_and_one_ahead_refused(desk, app
     day = timezone.localdate()
     sent = typed({founders[0]: "for"}, decided_on=day - timedelta(days=3))
     page = desk.post(address(application), sent)
-    assert "ankstesnė už balsavimo pradžią" in page.content.decode()
+    assert "ankstesnė už balsavimo pradžią" in markup(page)
     assert desk.post(address(application), {**sent, "decided_on": day + timedelta(days=1)}).status_code == 200
     assert not Vote.objects.exists()
-    assert f'name="early" value="{day - timedelta(days=3)}"' in page.content.decode()
+    assert f'name="early" value="{day - timedelta(days=3)}"' in markup(page)
     assert desk.post(address(application), {**sent, "early": day - timedelta(days=3)}).status_code == 302
 
 
@@ -145,12 +146,12 @@ def test_what_was_typed_stays_when_the_deadline_passes(desk, application, coordi
     factories.past_deadline(application)
     sent = typed({founders[0]: "against"}, seen=seen)
     page = desk.post(address(application), sent)
-    assert "Po minutės bandykite dar kartą" in page.content.decode()
-    assert "Įrašyti balsus</button>" in page.content.decode()
+    assert "Po minutės bandykite dar kartą" in markup(page)
+    assert "Įrašyti balsus</button>" in markup(page)
     balloting.close_voting(application, None)
     page = desk.post(address(application), sent)
-    assert 'value="Protokolas Nr. 7"' in page.content.decode()
-    assert "Pratęsti balsavimą" in page.content.decode()
+    assert 'value="Protokolas Nr. 7"' in markup(page)
+    assert "Pratęsti balsavimą" in markup(page)
     balloting.extend_voting(application, coordinator, 7, "Įrašysime posėdžio balsus.")
     page = desk.post(address(application), {**sent, "seen": page.context["step"].initial["seen"]})
     assert page.status_code == 200  # asks once
@@ -183,12 +184,11 @@ def test_a_recusal_in_a_meeting_may_be_taken_back_by_the_founder(application, co
 
 def test_the_page_says_when_the_vote_can_be_closed(desk, clock, application, coordinator, founders):
     page = reverse("admin:applications_application_change", args=[application.pk])
-    assert "Balsavimas baigsis" in desk.get(page).content.decode()
+    assert "Balsavimas baigsis" in markup(desk.get(page))
     voting.record_votes(application, coordinator, dict.fromkeys(founders, "for"), timezone.localdate(), "Nr. 7")
     until = timezone.localtime(clock.moment + timedelta(days=2))
-    assert f"Balsavimą galėsite užbaigti nuo {until:%Y-%m-%d %H:%M}" in desk.get(page).content.decode()
+    assert f"Balsavimą galėsite užbaigti nuo {until:%Y-%m-%d %H:%M}" in markup(desk.get(page))
     clock.move(days=2.1)
-    assert (
-        'class="button is-next" href="' + reverse("admin:applications_application_close_voting", args=[application.pk])
-        in desk.get(page).content.decode()
-    )
+    assert 'class="button is-next" href="' + reverse(
+        "admin:applications_application_close_voting", args=[application.pk]
+    ) in markup(desk.get(page))

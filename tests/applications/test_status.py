@@ -21,6 +21,7 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area
 from tests import factories
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
@@ -72,10 +73,10 @@ def test_a_difference_is_only_what_changed(clarified, django_assert_num_queries)
 def test_the_coordinator_and_the_founders_see_it(client, clarified, coordinator, founders):
     marked = "<ins>detales laivams. </ins>"
     log_in(client, coordinator)
-    assert marked in client.get(reverse("admin:applications_application_change", args=[clarified.pk])).content.decode()
+    assert marked in markup(client.get(reverse("admin:applications_application_change", args=[clarified.pk])))
     balloting.open_voting(clarified, coordinator)
     log_in(client, founders[0].voter)
-    page = client.get(reverse("ballots:detail", args=[clarified.pk])).content.decode()
+    page = markup(client.get(reverse("ballots:detail", args=[clarified.pk])))
     assert (marked in page, "Kam skirtos detalės?" in page, "Laivams." in page) == (True, True, True)
 
 
@@ -111,7 +112,7 @@ def test_the_browser_asks_before_a_text_to_somebody_is_left_unsent(client, appli
             (client.get(path, follow=True), "data-asks>"),
             (client.post(path, typed), 'data-asks="changed">'),  # what is refused is not sent yet
         ):
-            form = page.content.decode().split("<textarea")[0].rsplit("<form", 1)[1]
+            form = markup(page).split("<textarea")[0].rsplit("<form", 1)[1]
             assert asks in form, path
 
 

@@ -25,6 +25,7 @@ from cluster_portal.mail import delivery
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
 from tests import factories
+from tests.markup import markup
 from tests.members.test_accounts import confirm_access
 from tests.processes import Inbox, smtp_server
 
@@ -224,7 +225,7 @@ def test_a_question_with_line_breaks_of_another_kind_reaches_the_applicant_line_
         delivery.deliver_due()
     [message] = inbox.to(applicant.email)
     body = required(message.get_body(("plain",))).get_content().splitlines()
-    page = logged_in(applicant).get(application.get_absolute_url()).content.decode()
+    page = markup(logged_in(applicant).get(application.get_absolute_url()))
     for number in range(1, 11):
         assert [line.count("klausimas)") for line in body if f"({number} klausimas)" in line] == [1]
         assert [

@@ -16,6 +16,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Mailing, User
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -41,12 +42,12 @@ def test_the_clusters_data_show_their_history(client, coordinator):
     assert client.post(page, {**typed, "fee_lt": "120 eurų per metus"}).status_code == 302
     Identity.objects.update(fee_lt="130 eurų per metus")  # as a command does, or psql
     assert client.get(reverse("admin:identity_identity_history", args=[1])).url.startswith("/admin/log/?of=identity")
-    history = re.sub(r"\s+", " ", client.get(page).content.decode().split('id="history"')[1])
+    history = re.sub(r"\s+", " ", markup(client.get(page)).split('id="history"')[1])
     assert (
-        "Pakeista. <small>(coordinator@example.org)</small> <ul><li>Mokestis (lietuviškai): – → 120 eurų per metus"
+        "Pakeista. <small>(coordinator@example.org)</small><ul><li>Mokestis (lietuviškai): – → 120 eurų per metus"
         in history
     )
-    assert "(ne per portalo puslapius)</small> <ul><li>Mokestis (lietuviškai): 120 eurų per metus → 130" in history
+    assert "(ne per portalo puslapius)</small><ul><li>Mokestis (lietuviškai): 120 eurų per metus → 130" in history
     assert history.count("→") == 2  # neither the moment of saving nor line ends are changes
 
 
@@ -68,7 +69,7 @@ def test_whatever_the_database_keeps_the_history_of_shows_it(client, name, found
 
 def button_of_history(page: Any) -> list[str]:
     """Where the page's button “History” leads."""
-    return re.findall('<a href="([^"]*)" class="historylink">', page.content.decode())
+    return re.findall('<a href="([^"]*)" class="historylink">', markup(page))
 
 
 def test_a_page_leads_to_its_history_below_or_in_the_log(client, coordinator):
@@ -117,16 +118,16 @@ def test_a_person_and_a_member_name_what_their_roles_are_and_what_adds_one(clien
     )
     for path, (heading, button) in zip(pages, words, strict=True):
         page = client.get(path)
-        assert f'class="inline-heading">{heading}</h2>' in page.content.decode()
+        assert f'class="inline-heading">{heading}</h2>' in markup(page)
         (inline,) = page.context["inline_admin_formsets"]
         assert json.loads(inline.inline_formset_data())["options"]["addText"] == button
 
 
 def test_emails_are_called_by_whom_they_were_sent_to(client, coordinator, founders):
     client.force_login(coordinator)
-    page = client.get(reverse("admin:members_user_change", args=[founders[0].voter.pk])).content.decode()
+    page = markup(client.get(reverse("admin:members_user_change", args=[founders[0].voter.pk])))
     assert ">Laiškai šiuo adresu</a>" in page
-    page = client.get(reverse("admin:members_member_change", args=[founders[0].pk])).content.decode()
+    page = markup(client.get(reverse("admin:members_member_change", args=[founders[0].pk])))
     assert ">Laiškai nario atstovams</a>" in page
 
 
@@ -169,7 +170,7 @@ def test_yes_and_no_are_read_aloud_in_the_persons_language(client, coordinator, 
     factories.member("Uosis")
     record = reverse("admin:members_member_change", args=[founders[0].pk])
     for path in (reverse("admin:members_member_changelist"), record):
-        page = client.get(path).content.decode()
+        page = markup(client.get(path))
         assert {*re.findall(r'<img class="yes-or-no" [^>]*alt="(\w+)"', page)} == {"taip", "ne"}
         assert not re.search('alt="(True|False)"', page)
 
@@ -193,10 +194,10 @@ def test_a_choice_not_made_is_named_in_words(client, coordinator, founders):
     }
     Post.objects.create(slug="a", title_lt="A", body_lt="a")
     for path, words in pages.items():
-        page = client.get(path).content.decode()
+        page = markup(client.get(path))
         assert re.search(f'<option value=""[^>]*>{words}</option>', page), path
         assert "---------" not in page, path
-    members = client.get(reverse("admin:members_member_changelist")).content.decode()
+    members = markup(client.get(reverse("admin:members_member_changelist")))
     assert {"Be srities", "Be savivaldybės"} <= {*re.findall(r"isnull=True[^>]*>([^<]*)</a>", members)}
 
 

@@ -6,6 +6,7 @@ import pytest
 from django.urls import reverse
 
 from cluster_portal.desk.navigation import SECTIONS
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -17,8 +18,8 @@ def desk(client, coordinator):
 
 
 def test_the_help_has_a_part_for_each_section_to_which_its_pages_lead(desk):
-    page = desk.get(reverse("admin:help")).content.decode()
+    page = markup(desk.get(reverse("admin:help")))
     assert re.findall('<section id="([a-z]+)">', page) == [*SECTIONS]
     for name, section in (("members_tag", "settings"), ("mail_outgoingmail", "mail"), ("members_user", "members")):
-        listed = desk.get(reverse(f"admin:{name}_changelist")).content.decode()
+        listed = markup(desk.get(reverse(f"admin:{name}_changelist")))
         assert f'href="/admin/help/#{section}"' in listed

@@ -20,6 +20,7 @@ from members.models import LogIn, Member, Tag, User
 from members.privacy.erasure import anonymise
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 LOG = "/admin/log/"
@@ -100,7 +101,7 @@ def test_the_pages_of_the_log_hold_every_row_once(client, coordinator, monkeypat
     while address:
         page = client.get(address)
         found += page.context["page"]
-        older = re.search('rel="next" href="([^"]+)"', page.content.decode())
+        older = re.search('rel="next" href="([^"]+)"', markup(page))
         address = older and LOG + older[1]
     assert found == places
     assert len(set(found)) == len(found) > 40

@@ -10,6 +10,7 @@ from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.notes import tasks_of
 from members.privacy.erasure import anonymise
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -29,16 +30,16 @@ def test_a_note_stands_in_the_records_history_and_is_the_staffs_alone(client, co
     }[name]
     page = reverse(f"admin:{name}_change", args=[record.pk])
     client.force_login(coordinator)
-    typed = {"about": about(client.get(page).content.decode()), "kind": "call", "day": timezone.localdate()}
+    typed = {"about": about(markup(client.get(page))), "kind": "call", "day": timezone.localdate()}
     empty = client.post(reverse("admin:desk_note_add"), {**typed, "text": "   "})
-    assert "Įrašykite pastabą." in empty.content.decode()
+    assert "Įrašykite pastabą." in markup(empty)
     assert client.post(reverse("admin:desk_note_add"), {**typed, "text": "Atsiliepė\nOna."}).url == page
-    shown = client.get(page).content.decode()
+    shown = markup(client.get(page))
     assert "Skambutis" in shown.split("Istorija</h2>")[1]
     assert "Atsiliepė<br>Ona." in shown
     client.force_login(applicant)
     for address in (application.get_absolute_url(), reverse("my-details")):
-        assert "Atsiliepė" not in client.get(address).content.decode()
+        assert "Atsiliepė" not in markup(client.get(address))
 
 
 @pytest.mark.parametrize("wrong", ["", "x-1", "1-x", "99999-1", "{}-0"])

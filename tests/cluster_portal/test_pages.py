@@ -25,6 +25,7 @@ from cluster_portal.pages.views import MEMBERS_SHOWN, NEWEST_SHOWN
 from members.models import Member, Municipality, Representative
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 
 PAGES = {
     "/": "/en/",
@@ -54,13 +55,13 @@ def lived_in(founders):
 
 def words(response) -> str:
     """The page's text, tags dropped, white space folded."""
-    return " ".join(re.sub(r"<[^>]+>", " ", response.content.decode()).split())
+    return " ".join(re.sub(r"<[^>]+>", " ", markup(response)).split())
 
 
 @pytest.mark.parametrize("path", BOTH)
 def test_a_public_page_opens_on_an_empty_database_in_its_language(client, db, path):
     response = client.get(path)
-    page = response.content.decode()
+    page = markup(response)
     assert response.status_code == 200
     assert f'<html lang="{"en" if path.startswith("/en/") else "lt"}">' in page
     assert page.count("<h1") == 1
@@ -78,7 +79,7 @@ def test_a_public_page_sets_no_cookie_and_is_held_by_a_strict_policy(client, liv
 
 @pytest.mark.parametrize("path", BOTH)
 def test_a_public_page_has_nothing_inline_and_nothing_from_another_host(client, lived_in, path):
-    page = client.get(path).content.decode()
+    page = markup(client.get(path))
     assert re.findall(r"\s(?:style|on\w+)=|<style|<script(?![^>]*\ssrc=)", page) == []
     loaded = re.findall(r'(?:src|<link rel="(?:icon|stylesheet)"[^>]*href)="([^"]+)"', page)
     assert [address for address in loaded if not address.startswith("/")] == []
@@ -87,7 +88,7 @@ def test_a_public_page_has_nothing_inline_and_nothing_from_another_host(client, 
 @pytest.mark.parametrize(("lithuanian", "english"), PAGES.items())
 def test_both_languages_of_a_page_name_each_other_and_lithuanian_is_the_default(client, db, lithuanian, english):
     for path in (lithuanian, english):
-        page = client.get(path).content.decode()
+        page = markup(client.get(path))
         found = dict(
             re.findall(r'<link rel="alternate" hreflang="([^"]+)" href="https://klasteris.example([^"]*)"', page)
         )
@@ -109,7 +110,7 @@ def test_both_languages_of_a_page_name_each_other_and_lithuanian_is_the_default(
 )
 def test_whoever_shares_a_page_shows_its_title_and_a_picture(client, lived_in, path, title, picture):
     Post.objects.filter(slug="n1").update(body_lt=f"![Staklės](/media/{PICTURE})")
-    found = dict(re.findall(r'<meta property="og:([\w:]+)" content="([^"]+)"', client.get(path).content.decode()))
+    found = dict(re.findall(r'<meta property="og:([\w:]+)" content="([^"]+)"', markup(client.get(path))))
     assert found["title"].startswith(title)
     assert found["image"] == f"https://klasteris.example{picture}"
     size = (int(found["image:width"]), int(found["image:height"]))
@@ -124,7 +125,7 @@ def test_a_page_without_a_summary_is_shared_with_the_beginning_of_its_text(clien
     Post.objects.create(
         slug="a", title_lt="A", body_lt="**Kviečiame** į „Alfa & Ko“.\n\nBus kavos.", status="published"
     )
-    pages = [client.get(path).content.decode() for path in ("/nariai/alfa/", "/naujienos/a/")]
+    pages = [markup(client.get(path)) for path in ("/nariai/alfa/", "/naujienos/a/")]
     assert [unescape(re.search('og:description" content="([^"]*)"', page)[1]) for page in pages] == [
         "Gaminame: stakles įrankius",
         "Kviečiame į „Alfa & Ko“. Bus kavos.",
@@ -137,7 +138,7 @@ def test_a_page_without_a_summary_is_shared_with_the_beginning_of_its_text(clien
 )
 def test_a_browser_that_translates_the_page_leaves_names_as_they_are(client, lived_in, path):
     Member.objects.filter(slug__in=["alfa", "beta"]).update(offers=["metalas"])
-    links = re.findall(r'<a href="/nariai/[\w-]+/"[^>]*>', client.get(path).content.decode())
+    links = re.findall(r'<a href="/nariai/[\w-]+/"[^>]*>', markup(client.get(path)))
     assert links
     assert [link for link in links if 'translate="no"' not in link and "hreflang" not in link] == []
 
@@ -149,7 +150,7 @@ def test_browsers_and_phones_find_the_mark_where_they_look_for_it(client, db):
 
 
 def test_the_language_switch_keeps_the_page_and_its_query(client, db):
-    page = client.get("/nariai/", {"q": "metalas"}).content.decode()
+    page = markup(client.get("/nariai/", {"q": "metalas"}))
     switch = page[page.index('class="languages"') :]
     assert re.findall(r'href="([^"]+)" lang="(\w\w)"', switch)[:2] == [
         ("/nariai/?q=metalas", "lt"),
@@ -161,7 +162,7 @@ def test_the_home_page_leads_to_what_members_offer_to_them_and_to_the_news(clien
     factories.member("Buvęs", status="former", offers=["lietos detalės"])
     Member.objects.filter(slug__in=["alfa", "beta"]).update(offers=["metalas", "dažymas"])
     Member.objects.filter(slug="gama").update(offers=["metalas"])
-    page = client.get("/").content.decode()
+    page = markup(client.get("/"))
     assert re.findall(r'href="/nariai/\?offers=[^"]+">([^<]+)', page) == ["metalas", "dažymas"]
     assert re.findall(r"<h3><a[^>]+>([^<]+)", page) == [
         "Aedilis",
@@ -181,7 +182,7 @@ def test_where_members_are_many_the_home_page_shows_the_newest(client, db):
         factories.member(name, joined_on=day)
     for _number in range(MEMBERS_SHOWN):
         factories.member(joined_on="2022-01-01")
-    shown = re.findall(r"<h3><a[^>]+>([^<]+)", client.get("/").content.decode())
+    shown = re.findall(r"<h3><a[^>]+>([^<]+)", markup(client.get("/")))
     assert (len(shown), shown[0], "Senas" in shown, "Be dienos" in shown) == (NEWEST_SHOWN, "Naujas", False, False)
 
 
@@ -241,7 +242,7 @@ def test_the_decision_is_explained_before_there_is_a_founder_or_a_rule(client, d
 
 def test_a_person_finds_their_own_pages_in_the_menu(client, founders, coordinator):
     def menu() -> set[str]:
-        page = client.get("/").content.decode()
+        page = markup(client.get("/"))
         found = re.search(r'<div class="account-links">(.*?)</div>', page, re.DOTALL)
         return set(re.findall(r'href="([^"]+)"', found[1])) if found else set()
 
@@ -308,12 +309,12 @@ def anonymous(rf):
 
 def test_an_unknown_address_is_answered_without_the_database(client):
     response = client.get("/nera-tokio/")
-    page = response.content.decode()
+    page = markup(response)
     assert (response.status_code, dict(response.cookies)) == (404, {})
     assert "Tokio puslapio nėra" in page
     assert '<p class="other-language" lang="en">There is no page at this address.' in page
     assert "hreflang" not in page[: page.index("</head>")]
-    assert "Page not found" in client.get("/en/none/").content.decode()
+    assert "Page not found" in markup(client.get("/en/none/"))
 
 
 @pytest.mark.django_db
@@ -347,7 +348,7 @@ def test_a_failure_is_told_in_both_languages_without_database_or_context(anonymo
         raise ZeroDivisionError
     except ZeroDivisionError:
         response = server_error(anonymous)
-    page = response.content.decode()
+    page = markup(response)
     assert response.status_code == 500
     assert "<h1>Įvyko klaida</h1>" in page
     assert '<div class="other-language" lang="en">' in page
@@ -359,7 +360,7 @@ def test_a_database_that_is_away_is_told_as_such(anonymous):
     except OperationalError:
         response = server_error(anonymous)
     assert response.status_code == 503
-    assert "<h1>Portalas trumpam neveikia</h1>" in response.content.decode()
+    assert "<h1>Portalas trumpam neveikia</h1>" in markup(response)
 
 
 def test_the_demos_banner_does_not_say_that_email_stays_where_it_leaves(client, db, settings):
@@ -376,16 +377,16 @@ def test_the_page_on_personal_data_names_the_controller_and_the_time_emails_are_
     Member.objects.filter(is_coordinator=True).update(
         legal_name="UAB „Pažangios inovacijos“", email="duomenys@example.org", address="Vilnius, Gedimino pr. 1"
     )
-    page = client.get("/asmens-duomenys/").content.decode()
+    page = markup(client.get("/asmens-duomenys/"))
     for words in ("UAB „Pažangios inovacijos“", "Vilnius, Gedimino pr. 1", "21 dieną", "/paskyra/mano-duomenys/"):
         assert words in page
     assert '<a href="mailto:duomenys@example.org">' in page
-    assert "21 days" in client.get("/en/personal-data/").content.decode()
+    assert "21 days" in markup(client.get("/en/personal-data/"))
 
 
 def test_the_frame_to_copy_is_sound_whatever_the_cluster_is_called(client, db):
     Identity.objects.update(name_en='A "B" <script>', name_lt='A "B" <script>', name_genitive_lt='A "B" <script>')
-    page = unescape(client.get("/en/embed/").content.decode())
+    page = unescape(markup(client.get("/en/embed/")))
     assert 'title="Members of the A &quot;B&quot; &lt;script&gt;"' in page
     assert '?founders=1" title="Founders of the A &quot;B&quot; &lt;script&gt;"' in page
 

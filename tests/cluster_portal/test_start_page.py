@@ -19,6 +19,7 @@ from cluster_portal.operations.models import Backup
 from members.models import Member, User
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -41,7 +42,7 @@ def test_what_waits_is_there_with_its_age_until_it_is_done(desk):
     member = factories.member("Alfa")
     Member.objects.filter(pk=member.pk).update(created_at=timezone.now() - timedelta(days=21))
     assert waits(desk)["members-without-owner"] == ["Alfa"]
-    assert ">21 diena</time>" in desk.get("/admin/").content.decode()
+    assert ">21 diena</time>" in markup(desk.get("/admin/"))
     member.representatives.create(user=factories.person(), role="owner")
     assert "members-without-owner" not in waits(desk)
 
@@ -144,7 +145,7 @@ def test_the_settings_are_one_page_that_says_what_each_is_for(desk):
 def test_a_task_waits_for_its_assignee_from_its_day_until_it_is_done(desk, coordinator):
     member, today = factories.member("Alfa"), timezone.localdate()
     page = desk.get(reverse("admin:members_member_change", args=[member.pk]))
-    about = page.content.decode().split('name="about" value="')[1].split('"')[0]
+    about = markup(page).split('name="about" value="')[1].split('"')[0]
     typed = {"about": about, "text": "Paskambinti", "due_on": today + timedelta(days=3), "assignee": coordinator.pk}
     assert desk.post(reverse("admin:desk_task_add"), typed).url == page.wsgi_request.path
     assert "tasks" not in waits(desk)
@@ -155,7 +156,7 @@ def test_a_task_waits_for_its_assignee_from_its_day_until_it_is_done(desk, coord
     assert desk.post(reverse("admin:desk_task_done", args=[task.pk])).url == page.wsgi_request.path
     assert "tasks" not in waits(desk)
     again = desk.post(reverse("admin:desk_task_done", args=[task.pk]), follow=True)
-    assert "Užduotis jau buvo atlikta" in again.content.decode()
+    assert "Užduotis jau buvo atlikta" in markup(again)
 
 
 def test_a_task_about_nothing_is_done_on_its_own_page(desk, coordinator):

@@ -22,6 +22,7 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.reports import documents
 from members.models import User
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 BACKEND = "django.contrib.auth.backends.ModelBackend"
@@ -41,7 +42,7 @@ def filled_in(response: Any) -> dict[str, Any]:
     form = response.context["adminform"].form
     values = {name: form[name].value() for name in form.fields if name != "mark"}
     if "mark" in form.fields:
-        values["mark-kept"] = "".join(re.findall('name="mark-kept" value="([^"]+)"', response.text))
+        values["mark-kept"] = "".join(re.findall('name="mark-kept" value="([^"]+)"', markup(response)))
     return {name: "" if value is None else str(value) for name, value in values.items()}
 
 
@@ -72,14 +73,14 @@ def test_what_is_saved_is_on_every_page_at_once_and_in_the_history(desk):
     assert save(desk, "texts", headline_lt="Prie upės").url == page("texts")
     assert save(desk, "looks", primary_colour="#7A1F5C", mark=upload(CIRCLE)).url == page("looks")
     stranger = Client()
-    home = stranger.get("/").content.decode()
+    home = markup(stranger.get("/"))
     for words in ("<title>Prie upės · Upės klasteris</title>", "/7a1f5c-", "mailto:labas@upe.example"):
         assert words in home
-    assert " · River cluster</title>" in stranger.get("/en/").content.decode()
-    assert "Upės klasterio nariai" in stranger.get("/itraukti/siena/").content.decode()
-    assert "Upės klasteris" in stranger.get("/naujienos/atom.xml").content.decode()
+    assert " · River cluster</title>" in markup(stranger.get("/en/"))
+    assert "Upės klasterio nariai" in markup(stranger.get("/itraukti/siena/"))
+    assert "Upės klasteris" in markup(stranger.get("/naujienos/atom.xml"))
     assert stranger.get("/api/v1/openapi.json").json()["info"]["description"].startswith("Upės klasteris: ")
-    history = desk.get(ADDRESS).content.decode().partition('id="history"')[2]
+    history = markup(desk.get(ADDRESS)).partition('id="history"')[2]
     for words in ("coordinator@example.org", "Pavadinimas (lietuviškai)", "Pagrindinė spalva"):
         assert words in history
     assert "Pavadinimo kilmininkas" in history
@@ -175,10 +176,10 @@ def test_a_drawing_is_cleaned_and_shown_in_the_colours_of_its_place(desk):
     assert stored("mark") == (KEPT_CIRCLE,)
     stranger = Client()
     for path in ("/", "/en/members/", "/paskyra/login/", "/nera/"):
-        shown = stranger.get(path).content.decode()
+        shown = markup(stranger.get(path))
         assert shown.count('<circle cx="5" cy="5" r="4"/>') == 2  # in the head and at the foot
         assert "alert(1)" not in shown
-    light, dark = (stranger.get(f"/mark/{mode}.svg").content.decode() for mode in ("light", "dark"))
+    light, dark = (markup(stranger.get(f"/mark/{mode}.svg")) for mode in ("light", "dark"))
     assert 'fill="#14532d"' in light
     assert "currentColor" not in light + dark
     assert light != dark
@@ -212,12 +213,12 @@ def test_any_other_picture_is_a_logo_on_pages_in_documents_and_as_an_icon(pictur
     assert save(desk, "looks", mark=upload(picture)).status_code == 302
     stranger = Client()
     logo = f'<img class="brand-mark" src="/mark/light.svg" width="{size[0]}" height="{size[1]}" alt="">'
-    assert logo in stranger.get("/").content.decode()
+    assert logo in markup(stranger.get("/"))
     icon = Image.open(BytesIO(stranger.get("/favicon.ico").content)).convert("RGB")
     assert icon.getpixel((24, 24))[1] < 100  # neither white nor empty
     assert documents.record("Įrašas", "", "", []).startswith(b"%PDF")
     assert save(desk, "looks", sender_name="Klasteris").status_code == 302  # the logo stays
-    assert logo in stranger.get("/").content.decode()
+    assert logo in markup(stranger.get("/"))
 
 
 @pytest.mark.parametrize(
@@ -233,7 +234,7 @@ def test_a_file_that_is_no_logo_is_refused_at_its_field_and_the_rest_is_kept(fil
     before = stored("mark", "sender_name")
     refused = save(desk, "looks", sender_name="Klasteris", mark=upload(file))
     assert list(faults(refused)) == ["mark"]
-    assert words in refused.content.decode()
+    assert words in markup(refused)
     assert stored("mark", "sender_name") == before
     assert filled_in(refused)["sender_name"] == "Klasteris"
 
@@ -280,7 +281,7 @@ def test_a_pair_of_colours_that_cannot_be_read_is_refused_with_the_figure(
 def test_the_preview_is_the_page_as_it_would_be_and_saves_nothing(desk):
     before = Identity.objects.values().get()
     shown = save(desk, "looks", primary_colour="#7a1f5c", mark=upload(png(30, 30)), _preview="home lt")
-    home = shown.content.decode()
+    home = markup(shown)
     assert shown.status_code == 200
     for words in (
         "/7a1f5c-",
@@ -291,7 +292,7 @@ def test_the_preview_is_the_page_as_it_would_be_and_saves_nothing(desk):
     assert "no-store" in shown["Cache-Control"]
     assert Identity.objects.values().get() == before
     for client in (Client(), desk):
-        assert "7a1f5c" not in client.get("/").content.decode()
+        assert "7a1f5c" not in markup(client.get("/"))
 
 
 @pytest.mark.parametrize(
@@ -303,8 +304,8 @@ def test_the_preview_is_the_page_as_it_would_be_and_saves_nothing(desk):
     ],
 )
 def test_each_page_with_the_clusters_texts_is_previewed_in_both_languages(desk, part, button, field, heading, notice):
-    assert f'name="_preview" value="{button}"' in desk.get(page(part)).content.decode()
-    shown = save(desk, part, **{field: "Nauja"}, _preview=button).content.decode()
+    assert f'name="_preview" value="{button}"' in markup(desk.get(page(part)))
+    shown = markup(save(desk, part, **{field: "Nauja"}, _preview=button))
     assert "Nauja" in shown.partition("<main")[2]
     assert f"<title>{heading}" in shown
     assert notice in shown
@@ -314,7 +315,7 @@ def test_a_long_text_in_the_history_begins_where_it_was_changed(desk):
     beginning = "Klasteris telkia gamintojus. " * 20
     for ending in ("Steigėjai penki.", "Steigėjai šeši."):
         save(desk, "texts", about_lt=beginning + ending)
-    history = desk.get(ADDRESS).content.decode().partition('id="history"')[2]
+    history = markup(desk.get(ADDRESS)).partition('id="history"')[2]
     assert "Steigėjai penki. → … " in history
     assert "Steigėjai šeši.</li>" in history
 

@@ -15,6 +15,7 @@ from cluster_portal.identity.models import Identity, LaidOut
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member
 from tests import factories
+from tests.markup import markup
 from tests.processes import after
 
 BACKEND = "django.contrib.auth.backends.ModelBackend"
@@ -229,12 +230,12 @@ CLOSED = [
 @pytest.mark.parametrize("path", CLOSED)
 def test_a_stranger_reads_in_both_languages_that_the_portal_is_being_set_up(path, client):
     answer = client.get(path)
-    page = answer.content.decode()
+    page = markup(answer)
     assert (answer.status_code, answer["Retry-After"]) == (503, "3600")
     assert "no-store" in answer["Cache-Control"]
     assert dict(answer.cookies) == {}
     assert "<h1>Portalas kuriamas</h1>" in page
-    assert '<div class="other-language" lang="en">\n  <h2>The portal is being set up</h2>' in page
+    assert '<div class="other-language" lang="en"><h2>The portal is being set up</h2>' in page
     assert "noindex" in page
 
 
@@ -253,7 +254,7 @@ def test_a_form_that_is_sent_meanwhile_is_not_taken(client):
 @pytest.mark.parametrize("path", ["/paskyra/login/", "/en/account/login/code/", "/nera/"])
 def test_pages_that_are_open_already_lead_to_none_that_is_not(path, client):
     client.get("/")  # the process has seen that there is no cluster
-    page = client.get(path).content.decode()
+    page = markup(client.get(path))
     assert not re.findall(r'<a [^>]*href="(?:/en)?/(?:nariai|members|naujienos|news|apie|about)/', page)
     assert 'role="search"' not in page
 
@@ -278,9 +279,9 @@ def test_the_superuser_may_choose_a_language_first(client, superuser):
     client.force_login(superuser)
     assert client.get("/paskyra/pranesimai/").status_code == 200
     page = client.get("/paskyra/mano-duomenys/")
-    assert (page.status_code, "/asmens-duomenys/" in page.content.decode()) == (200, False)
+    assert (page.status_code, "/asmens-duomenys/" in markup(page)) == (200, False)
     client.post("/paskyra/mano-duomenys/", {"first_name": "Ona", "last_name": "Onaitė", "language": "en"})
-    assert "<title>Set the portal up" in client.get(ADDRESS).content.decode()
+    assert "<title>Set the portal up" in markup(client.get(ADDRESS))
 
 
 def test_everyone_may_log_in_and_the_superuser_comes_to_the_page(client, superuser):

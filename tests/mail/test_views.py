@@ -4,6 +4,7 @@ import pytest
 from django.utils import timezone
 
 from cluster_portal.mail.models import Content, OutgoingMail
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -24,8 +25,8 @@ def mail():
 def test_the_demo_lists_emails_and_shows_one_without_a_cookie(client, mail):
     page = client.get("/demo/mail/")
     assert (page.status_code, page.headers["Content-Language"], dict(page.cookies)) == (200, "lt", {})
-    assert f'<a lang="en" href="?mail={mail.pk}">Good news</a>' in page.content.decode()
-    page = client.get(f"/demo/mail/?mail={mail.pk}").content.decode()
+    assert f'<a lang="en" href="?mail={mail.pk}">Good news</a>' in markup(page)
+    page = markup(client.get(f"/demo/mail/?mail={mail.pk}"))
     assert "Text &lt;here&gt;" in page
     assert f'src="?mail={mail.pk}&amp;part=html"' in page
 

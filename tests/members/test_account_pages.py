@@ -7,6 +7,7 @@ from allauth.account.models import EmailAddress
 from django.urls import reverse
 
 from tests import factories
+from tests.markup import markup
 
 
 def title(page: str) -> str:
@@ -48,7 +49,7 @@ def test_a_single_address_has_no_buttons_and_no_marks(at_home, applicant):
     address = reverse("account_email")
 
     def marks() -> list[str]:
-        addresses = at_home.get(address).content.decode().partition('<ul class="addresses">')[2].partition("</ul>")[0]
+        addresses = markup(at_home.get(address)).partition('<ul class="addresses">')[2].partition("</ul>")[0]
         return re.findall(r"<button|badge", addresses)
 
     assert marks() == []

@@ -22,6 +22,7 @@ from members.accounts.adapter import AccountAdapter
 from members.mail_kinds import NOTICE
 from members.models import AccountChange, Representative
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -111,7 +112,7 @@ def test_every_account_page_is_shown_in_its_language(client, applicant, language
     def texts(names):
         with translation.override(language):
             addresses = [reverse(name) for name in names]
-        return [client.get(address, follow=True).content.decode() for address in addresses]
+        return [markup(client.get(address, follow=True)) for address in addresses]
 
     pages = texts(ANONYMOUS_PAGES)
     client.force_login(applicant)
@@ -189,7 +190,7 @@ def test_the_time_of_a_change_is_the_readers():
 
 def offered(client) -> dict[str, list[str]]:
     """Which steps the page of addresses offers, by address."""
-    page = client.get("/paskyra/email/").content.decode()
+    page = markup(client.get("/paskyra/email/"))
     forms = re.findall(r'<form [^>]*class="toolbar">.*?</form>', page, re.S)
     return {
         re.findall(r'name="email" value="([^"]+)"', form)[0]: re.findall(r'name="action_(\w+)"', form) for form in forms
@@ -315,16 +316,16 @@ def test_the_second_step_is_set_up_asked_for_and_has_recovery_codes(client, lang
     client.post(f"{start}/login/", log_in)
     page = client.get(f"{start}/2fa/totp/activate/")
     secret = page.context["form"].secret
-    assert f'<code class="user-select-all text-break">{secret}</code>' in page.content.decode()  # to copy on a phone
+    assert f'<code class="user-select-all text-break">{secret}</code>' in markup(page)  # to copy on a phone
     assert client.post(f"{start}/2fa/totp/activate/", {"code": "000000"}).status_code == 200
     assert client.post(f"{start}/2fa/totp/activate/", {"code": code(secret)}).url == f"{start}/2fa/recovery-codes/"
     recovery = Authenticator.objects.get(user=user, type="recovery_codes")
-    listed = client.get(f"{start}/2fa/recovery-codes/").content.decode()
+    listed = markup(client.get(f"{start}/2fa/recovery-codes/"))
     words = {"lt": "Prisijungti", "en": "Two-factor authentication"}[language]
     client.logout()
     asked = client.post(f"{start}/login/", log_in)
     assert asked.url == f"{start}/2fa/authenticate/"
-    page = client.get(asked.url).content.decode()
+    page = markup(client.get(asked.url))
     assert (f'<html lang="{language}">' in page, words in page) == (True, True)
     assert client.get(reverse("my-details")).status_code == 302  # not in yet
     one = RecoveryCodes(recovery).get_unused_codes()[0]
@@ -346,7 +347,7 @@ def test_who_tries_too_often_is_asked_kindly_to_wait(language, start, path, data
     # Each time as a new visitor: who waits for a code is led to where it is entered.
     answers = [Client().post(start + path, data) for _time in range(times)]
     assert 429 not in [answer.status_code for answer in answers[:-1]]
-    page = answers[-1].content.decode()
+    page = markup(answers[-1])
     refusals = {"lt": ("Per daug", "Palaukite"), "en": ("Too many", "Wait a few minutes")}[language]
     assert any(word in page for word in refusals)
     assert f'<html lang="{language}">' in page

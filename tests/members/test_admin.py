@@ -29,6 +29,7 @@ from members.permissions import founder_of
 from members.tasks import forget_sessions
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 from tests.processes import after
 
 pytestmark = pytest.mark.django_db
@@ -420,14 +421,14 @@ def test_a_list_that_is_not_filtered_offers_no_longer_one(desk):
 
 
 def test_a_list_leads_to_its_filters_which_a_phone_has_below_all_rows(desk):
-    shown = desk.get(page("member_changelist")).content.decode()
+    shown = markup(desk.get(page("member_changelist")))
     assert '<a href="#changelist-filter">Filtrai</a>' in shown.split('id="result_list"')[0]
     assert 'id="changelist-filter"' in shown
 
 
 def test_dates_stand_in_the_list_by_their_figures(desk):
     factories.member("Alfa", joined_on=date(2020, 4, 27))
-    assert '<td class="field-joined">2020-04-27</td>' in desk.get(page("member_changelist")).content.decode()
+    assert '<td class="field-joined">2020-04-27</td>' in markup(desk.get(page("member_changelist")))
 
 
 def test_the_export_holds_what_the_list_shows(desk):
@@ -499,9 +500,7 @@ def test_nothing_english_is_left_on_the_registers_pages(desk, founders, name):
 
     first = {"member": founders[0], "user": founders[0].voter}[name]
     for address in (page(f"{name}_changelist"), page(f"{name}_change", first.pk)):
-        text = re.sub(
-            r"<script.*?</script>|<style.*?</style>|<[^>]+>", " ", desk.get(address).content.decode(), flags=re.S
-        )
+        text = re.sub(r"<script.*?</script>|<style.*?</style>|<[^>]+>", " ", markup(desk.get(address)), flags=re.S)
         found = re.findall(r"\b(?:Add|Change|Delete|Save|View|History|Search|Member|Person|Select|and|the|of)\b", text)
         assert found == []
 

@@ -14,6 +14,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn, User
 from members.tasks import end_colleagues
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 PAGE = "/admin/colleagues/"
@@ -44,7 +45,7 @@ def test_a_colleague_works_at_the_desk_until_the_last_day(coordinator):
         ("ona@example.org", f"{coordinator} kviečia Jus dirbti koordinatoriaus darbastalyje iki {day}"),
         ("coordinator@example.org", "ona@example.org nuo šiol dirba koordinatoriaus darbastalyje"),
     }
-    assert f"Nariai, Naujienos, iki {today}" in browser(coordinator).get(PAGE).content.decode()
+    assert f"Nariai, Naujienos, iki {today}" in markup(browser(coordinator).get(PAGE))
     desk, members = browser(ona), reverse("admin:members_member_changelist")
     assert desk.get(members).status_code == 200
     assert end_colleagues() == 0
@@ -52,7 +53,7 @@ def test_a_colleague_works_at_the_desk_until_the_last_day(coordinator):
     assert (desk.get(members).status_code, ona in staff()) == (403, False)
     assert end_colleagues() == 1
     LogIn.objects.create(user=ona, client="127.0.0.1", means="password")
-    log = browser(coordinator).get("/admin/log/").content.decode()
+    log = markup(browser(coordinator).get("/admin/log/"))
     assert f'<option value="{ona.pk}">ona@example.org</option>' in log
     assert "Prisijungta (slaptažodis)" in log
 

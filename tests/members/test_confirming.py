@@ -15,6 +15,7 @@ from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import Member, Representative, YearlyConfirmation
 from members.organisation.confirming import ask_owners, link
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -76,11 +77,11 @@ def test_one_press_confirms_and_looking_confirms_nothing(client, member, owner, 
     assert address in OutgoingMail.objects.get().text
     BadAddress.objects.create(address="petras@example.org", answer="550")
     page = client.get(address, follow=True)
-    assert "https://alfa.example.org" in page.content.decode()
-    assert "petras@example.org (redaktorius) – <strong>el. laiškai nepasiekia</strong>" in page.content.decode()
+    assert "https://alfa.example.org" in markup(page)
+    assert "petras@example.org (redaktorius) – <strong>el. laiškai nepasiekia</strong>" in markup(page)
     assert Member.objects.get().confirmed_on is None
     shown = page.redirect_chain[-1][0]
-    assert "Patvirtinta, ačiū" in client.post(shown, follow=True).content.decode()
+    assert "Patvirtinta, ačiū" in markup(client.post(shown, follow=True))
     given = YearlyConfirmation.objects.get()
     assert (Member.objects.get().confirmed_on, given.confirmed_by) == (timezone.localdate(), owner)
     client.post(shown)

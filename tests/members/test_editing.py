@@ -18,6 +18,7 @@ from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import Area, Member, RecordChange, Representative, RepresentativeEvent, User
 from members.organisation import logo
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 PAGE = "/mano-organizacija/alfa/"
@@ -111,7 +112,7 @@ def test_of_two_who_edit_at_once_the_second_is_told_and_loses_nothing(client, me
     client.post(PAGE, onas | {"summary_lt": "Onos santrauka"})
     client.force_login(people[1], backend="django.contrib.auth.backends.ModelBackend")
     answer = client.post(PAGE, petrass | {"summary_lt": "Petro santrauka"})
-    page = answer.content.decode()
+    page = markup(answer)
     assert Member.objects.get().summary_lt == "Onos santrauka"
     assert "Kol rašėte, šį puslapį pakeitė Ona" in page
     assert "„Onos santrauka“" in page
@@ -186,11 +187,11 @@ def test_what_was_typed_while_the_session_had_ended_is_in_the_form_after_the_log
 def test_the_members_record_shows_who_changed_what_and_when(client, member, people, coordinator):
     client.post(PAGE, opened(client, people[0]) | {"summary_lt": "Nauja santrauka"})
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    page = client.get(reverse("admin:members_member_change", args=[member.pk])).content.decode()
+    page = markup(client.get(reverse("admin:members_member_change", args=[member.pk])))
     history = re.sub(r"\s+", " ", page.split('id="history"')[1])
-    assert "(Ona)</small> <ul><li>Santrauka (lietuviškai): Sena santrauka → Nauja santrauka</li></ul>" in history
+    assert "(Ona)</small><ul><li>Santrauka (lietuviškai): Sena santrauka → Nauja santrauka</li></ul>" in history
     assert "Įrašas sukurtas" in history
-    log = client.get(reverse("admin:members_member_history", args=[member.pk]), follow=True).content.decode()
+    log = markup(client.get(reverse("admin:members_member_history", args=[member.pk]), follow=True))
     assert "Nauja santrauka" in log
 
 
@@ -202,11 +203,11 @@ def test_areas_alone_changed_are_in_the_record_and_told_to_who_edits_next(client
     data = opened(client, people[0]) | {"areas": [second.pk]}
     assert client.post(PAGE, data).status_code == 302
     client.force_login(people[1], backend="django.contrib.auth.backends.ModelBackend")
-    assert "Ona" in client.post(PAGE, stale | {"offers": "lazeriai"}).content.decode()
+    assert "Ona" in markup(client.post(PAGE, stale | {"offers": "lazeriai"}))
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    page = client.get(reverse("admin:members_member_change", args=[member.pk])).content.decode()
+    page = markup(client.get(reverse("admin:members_member_change", args=[member.pk])))
     history = re.sub(r"\s+", " ", page.split('id="history"')[1])
-    assert f"(Ona)</small> <ul><li>Veiklos sritys: {first.name_lt} → {second.name_lt}</li></ul>" in history
+    assert f"(Ona)</small><ul><li>Veiklos sritys: {first.name_lt} → {second.name_lt}</li></ul>" in history
     assert f"Veiklos sritys: – → {first.name_lt}" in history
 
 
@@ -289,17 +290,17 @@ def test_who_loses_the_role_while_the_form_is_open_is_told_and_can_copy_what_was
     Representative.objects.filter(user=people[1]).delete()
     answer = client.post(PAGE, data)
     assert (answer.status_code, Member.objects.get().summary_lt) == (403, "Sena santrauka")
-    assert "paprašykite pagrindinio organizacijos atstovo" in answer.content.decode()
-    assert "<dd>Petro santrauka</dd>" in answer.content.decode()
+    assert "paprašykite pagrindinio organizacijos atstovo" in markup(answer)
+    assert '<span class="typed">Petro santrauka</span>' in markup(answer)
 
 
 @pytest.mark.parametrize("status", ["active", "suspended"])
 def test_the_preview_shows_the_public_page_and_saves_nothing(client, member, people, coordinator, status):
     Member.objects.update(status=status)
     page = client.post(PAGE, opened(client, people[0]) | {"summary_lt": "Nauja", "offers": "lazeriai", "_preview": ""})
-    assert "Tai peržiūra" in page.content.decode()
-    assert '<p class="lead" lang="lt">Nauja</p>' in page.content.decode()
-    assert "lazeriai" in page.content.decode()
+    assert "Tai peržiūra" in markup(page)
+    assert '<p class="lead" lang="lt">Nauja</p>' in markup(page)
+    assert "lazeriai" in markup(page)
     found = Member.objects.values_list("status", "summary_lt", "offers", "confirmed_on")
     assert (list(found), OutgoingMail.objects.count()) == ([(status, "Sena santrauka", [], None)], 0)
 
@@ -338,10 +339,10 @@ def test_what_waits_for_the_coordinator_is_not_called_missing(client, member, pe
 
 def test_the_public_page_leads_its_own_people_to_the_form(client, member, people):
     address, link = member.get_absolute_url(), f'href="{PAGE}">Redaguoti</a>'
-    assert link not in client.get(address).content.decode()
+    assert link not in markup(client.get(address))
     for person, is_own in ((people[1], True), (factories.person(), False)):
         client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-        assert (link in client.get(address).content.decode()) is is_own
+        assert (link in markup(client.get(address))) is is_own
 
 
 def test_the_history_tells_the_members_people_who_changed_what(client, member, people):
@@ -355,6 +356,6 @@ def test_an_address_that_takes_no_email_is_shown(client, member, people):
     client.force_login(people[0], backend="django.contrib.auth.backends.ModelBackend")
     BadAddress.objects.create(address="petras@example.org", answer="550 no such user")
     BadAddress.objects.create(address="kitas@example.org", answer="550 no such user")
-    page = client.get(PAGE).content.decode()
+    page = markup(client.get(PAGE))
     assert "<li>petras@example.org</li>" in page
     assert "kitas@example.org" not in page

@@ -21,6 +21,7 @@ from members.models import Area, Member, MemberInvitation, Municipality, Represe
 from members.people.contact_persons import invite_contacts
 from members.tasks import UPLOADS_KEPT, forget_uploads
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 PAGE = "/admin/members/transfer/import/"
@@ -57,7 +58,7 @@ def workbook(*rows, before: str = "") -> bytes:
 
 
 def text(page) -> str:
-    return " ".join(page.content.decode().split())
+    return " ".join(markup(page).split())
 
 
 # Importing

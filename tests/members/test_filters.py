@@ -15,6 +15,7 @@ from members.directory.query import DirectoryQuery
 from members.directory.views import FEW
 from members.models import Area, Tag
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -72,7 +73,7 @@ def test_a_few_members_have_no_filters_map_or_order_and_what_an_address_chooses_
     page = client.get("/nariai/?municipality=LT-25")
     assert (page.context["filters"], page.context["sorts"], len(page.context["views"])) == ([], [], 1)
     assert [card.member.name for card in page.context["cards"]] == ["Alfa"]
-    assert '<input type="hidden" name="municipality" value="LT-25">' in page.content.decode()
+    assert '<input type="hidden" name="municipality" value="LT-25">' in markup(page)
     for _number in range(FEW):
         factories.member()
     context = client.get("/nariai/").context
@@ -82,10 +83,10 @@ def test_a_few_members_have_no_filters_map_or_order_and_what_an_address_chooses_
 def test_who_finds_nothing_asks_the_coordinator_for_it(client):
     factories.founder("Alfa", is_coordinator=True)
     link = "/nariai/alfa/rasyti/?q=stog%C5%B3%20dangos"
-    assert f'href="{link}">Klausti koordinatoriaus' in client.get("/nariai/?q=stogų+dangos").content.decode()
+    assert f'href="{link}">Klausti koordinatoriaus' in markup(client.get("/nariai/?q=stogų+dangos"))
     page = client.get(link)
     assert page.context["form"]["subject"].value() == "Ieškome: stogų dangos"
-    assert "žinutę gaus koordinatorius" in page.content.decode()
+    assert "žinutę gaus koordinatorius" in markup(page)
 
 
 def test_of_equally_common_offers_those_looked_for_come_first():
@@ -151,7 +152,7 @@ def test_the_table_puts_offers_that_somebody_seeks_first(client):
         ("plienas", 0, 1),
     ]
     assert [member.name for member in rows[0].offers] == ["A", "B"]
-    assert '<a href="/nariai/?seeks=LED">ir dar 2</a>' in page.content.decode()
+    assert '<a href="/nariai/?seeks=LED">ir dar 2</a>' in markup(page)
     for page in ("9", "0", "x", "-1", "9" * 30, "٣"):
         assert len(client.get(f"/nariai/?view=matches&page={page}").context["page_obj"].object_list) == 3
 
@@ -212,7 +213,7 @@ def test_what_has_no_english_name_is_marked_as_lithuanian(client):
     factories.member("Beta", seeks=["žyma"], offers=["kita"])
     Tag.objects.get(name_lt="LED").rename("LED", "LED lights")
     pages = {
-        path: client.get(path).content.decode()
+        path: markup(client.get(path))
         for path in (
             "/en/members/",
             "/en/members/?q=zyma",
@@ -245,7 +246,7 @@ def test_a_card_tells_by_which_tag_it_was_found_in_the_language_of_the_page(clie
     factories.member("Alfa", offers=["šviestuvai", "kita"], seeks=["plienas"])
     for name_lt, name_en in (("šviestuvai", "luminaires"), ("plienas", "steel")):
         Tag.objects.get(name_lt=name_lt).rename(name_lt, name_en)
-    page = client.get(path).content.decode()
+    page = markup(client.get(path))
     assert shown in page
     assert ("luminaires" in page) == ("/en/" in path)
 
@@ -254,6 +255,6 @@ def test_what_members_typed_stays_text_in_the_filters_and_on_the_cards(client):
     for number in range(FEW + 1):
         factories.member(f"Narys {number}", offers=['"><i>led' if number % 2 else "plienas"], summary_lt="<i>led")
     for address in ("/nariai/", "/nariai/?q=led", "/en/members/?q=led"):
-        page = client.get(address).content.decode()
+        page = markup(client.get(address))
         assert "<i>" not in page
         assert 'value="&quot;&gt;&lt;i&gt;led"' in page

@@ -19,6 +19,7 @@ from members.models import Member
 from members.people.voters import create_voter
 from members.permissions import founder_of
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -117,25 +118,25 @@ def test_the_pages_and_the_open_data_name_founders_and_coordinator_as_they_are_n
 
     def founders_named() -> tuple[bool, bool, bool]:
         """Whether the page about the cluster, the directory's filter and the API have the member among the founders."""
-        about = desk.get("/apie/").content.decode().split('id="founders"')[1].split("</section>")[0]
+        about = markup(desk.get("/apie/")).split('id="founders"')[1].split("</section>")[0]
         chosen = desk.get("/api/v1/members", {"role": "founder"}).json()["results"]
         return (
             "Naujoji" in about,
-            "Naujoji" in desk.get("/nariai/", {"role": "founder"}).content.decode(),
+            "Naujoji" in markup(desk.get("/nariai/", {"role": "founder"})),
             {"Naujoji": True}.items() <= {one["name"]: one["is_founder"] for one in chosen}.items(),
         )
 
     def coordinating() -> list[bool]:
         """Whether the pages that name the coordinator name the member."""
         named = f'<dt>Koordinatorius</dt><dd><a href="/nariai/{member.slug}/"'
-        return [named in desk.get(path).content.decode() for path in ("/apie/", "/asmens-duomenys/")]
+        return [named in markup(desk.get(path)) for path in ("/apie/", "/asmens-duomenys/")]
 
     assert (founders_named(), coordinating()) == ((False, False, False), [False, False])
     desk.post(step(member, "found"))
     assert (founders_named(), coordinating()) == ((True, True, True), [False, False])
     desk.post(step(member, "coordinate"))
     assert coordinating() == [True, True]
-    assert "Klasterio steigėjas ir koordinatorius" in desk.get(f"/nariai/{member.slug}/").content.decode()
+    assert "Klasterio steigėjas ir koordinatorius" in markup(desk.get(f"/nariai/{member.slug}/"))
     desk.post(step(present, "coordinate"))
     desk.post(step(member, "end-founding"))
     assert (founders_named(), coordinating()) == ((False, False, False), [False, False])
@@ -162,7 +163,7 @@ def test_each_step_is_told_before_it_is_taken_and_one_that_cannot_be_has_no_butt
         (member, "coordinate", False),
         (present, "coordinate", False),
     ):
-        page = desk.get(step(who, name)).content.decode()
+        page = markup(desk.get(step(who, name)))
         main = page.split('id="content"')[1]
         assert headings[language][not may] in main
         assert headings[language][may] not in main
@@ -214,7 +215,7 @@ def test_the_steps_name_the_member_in_lithuanian(desk, founders):
     """A sentence of the list stands alone: „jis“ would have no noun before it."""
     member = factories.member("Naujoji")
     for one, name in ((member, "found"), (founders[0], "end-founding"), (founders[0], "coordinate")):
-        page = desk.get(step(one, name)).content.decode()
+        page = markup(desk.get(step(one, name)))
         assert not re.search(r"\b[Jj](?:is|o|ame)\b", page.split("<h2>Kas įvyks</h2>")[1].split("</ul>")[0]), name
-    page = desk.get(step(member, "found")).content.decode()
+    page = markup(desk.get(step(member, "found")))
     assert "narys turės vieną balsą ir bus skaičiuojamas nustatant kvorumą." in page

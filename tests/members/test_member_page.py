@@ -20,6 +20,7 @@ from members.directory.highlight import highlight
 from members.models import Area, Member, Tag
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -43,7 +44,7 @@ def test_a_post_has_one_day_on_every_page(client):
     at_night = datetime(2026, 11, 25, 22, 30, tzinfo=UTC)  # half past midnight in Vilnius
     Post.objects.create(slug="alfa", title_lt="Alfa", member=member, status="published", published_at=at_night)
     for path in ("/nariai/alfa/", "/naujienos/", "/naujienos/alfa/"):
-        assert re.findall(r'<time datetime="(2026-11-2\d)', client.get(path).content.decode()) == ["2026-11-26"], path
+        assert re.findall(r'<time datetime="(2026-11-2\d)', markup(client.get(path))) == ["2026-11-26"], path
 
 
 def test_areas_come_in_their_order(client):
@@ -109,14 +110,14 @@ def test_who_left_has_a_note_in_the_place_of_its_page(client, status, path, word
 
 def test_contacts_can_be_used_at_once(client):
     factories.member("Alfa", email="info@alfa.example", phone="+370 343 12345 ext. 12")
-    page = client.get("/nariai/alfa/").content.decode()
+    page = markup(client.get("/nariai/alfa/"))
     assert '<a href="mailto:info@alfa.example">info@alfa.example</a>' in page
     assert '<a href="tel:+370-343-12345;ext=12">+370 343 12345 ext. 12</a>' in page
 
 
 def test_linked_data_tells_whose_member_it_is_and_cannot_break_out(client):
     factories.member("Alfa </script><b>", slug="alfa", company_code="121215434", municipality_id="LT-25")
-    page = client.get("/nariai/alfa/").content.decode()
+    page = markup(client.get("/nariai/alfa/"))
     [block] = re.findall(r'<script type="application/ld\+json">(.*?)</script>', page)
     organisation, crumbs = json.loads(block)["@graph"]
     assert (organisation["name"], organisation["identifier"]) == ("Alfa </script><b>", "121215434")
@@ -201,11 +202,11 @@ def test_the_search_finds_members_and_news(client):
     factories.member("Alfa", summary_lt="Lazeriai ir optika.")
     Post.objects.create(slug="a", title_lt="Optikos paroda", body_lt="Tekstas", status="published")
     Post.objects.create(slug="b", title_lt="Optikos juodraštis", body_lt="Tekstas")
-    page = client.get("/paieska/?q=optikai").content.decode()
+    page = markup(client.get("/paieska/?q=optikai"))
     assert "<mark>Optikos</mark> paroda" in page
     assert "Lazeriai ir <mark>optika</mark>." in page
     assert "juodraštis" not in page
-    assert 'name="q"' in client.get("/en/search/").content.decode()
+    assert 'name="q"' in markup(client.get("/en/search/"))
 
 
 def test_all_the_news_found_can_be_reached(client):
@@ -216,8 +217,8 @@ def test_all_the_news_found_can_be_reached(client):
     while path:
         page = client.get(path)
         found += [post.slug for post in page.context["posts"]]
-        assert ("Optika</mark></a></h3>" in page.content.decode()) == (path == "/paieska/?q=optika")
-        following = re.search(r'rel="next" href="([^"]+)"', page.content.decode())
+        assert ("Optika</mark></a></h3>" in markup(page)) == (path == "/paieska/?q=optika")
+        following = re.search(r'rel="next" href="([^"]+)"', markup(page))
         path = "/paieska/" + unescape(following[1]) if following else ""
     assert sorted(found) == sorted(f"p{number}" for number in range(20))
 
@@ -225,8 +226,8 @@ def test_all_the_news_found_can_be_reached(client):
 def test_a_typo_is_reported(client):
     factories.member("Baltled")
     response = client.get("/paieska/?q=baltlet")
-    assert (response.context["did_you_mean"], "<mark>Baltled</mark>" in response.content.decode()) == ("baltled", True)
-    page = client.get("/en/members/?q=baltlet").content.decode()
+    assert (response.context["did_you_mean"], "<mark>Baltled</mark>" in markup(response)) == ("baltled", True)
+    page = markup(client.get("/en/members/?q=baltlet"))
     assert "Showing results for <strong>baltled</strong>" in page
 
 

@@ -22,6 +22,7 @@ from django.urls import reverse
 from cluster_portal.desk.permissions import DeskArea
 from members.models import LogIn, User
 from tests import factories
+from tests.markup import markup
 from tests.processes import after
 
 pytestmark = pytest.mark.django_db
@@ -144,7 +145,7 @@ def test_whoever_comes_by_the_link_sets_the_second_factor_up_without_an_email(cl
 def test_whoever_was_logged_in_before_is_told_and_logged_out_first(client, applicant):
     client.force_login(applicant)
     link = create()[1]
-    assert f"<strong>{applicant.email}</strong>; nuo šios" in client.get(link, follow=True).content.decode()
+    assert f"<strong>{applicant.email}</strong>; nuo šios" in markup(client.get(link, follow=True))
     client.post(link)
     assert client.get("/").wsgi_request.user.email == ONA
 
@@ -152,7 +153,7 @@ def test_whoever_was_logged_in_before_is_told_and_logged_out_first(client, appli
 def test_whoever_opens_the_used_link_again_is_led_to_the_desk(client):
     link = create()[1]
     client.post(link)
-    again = client.get(link, follow=True).content.decode()
+    again = markup(client.get(link, follow=True))
     assert ('href="/admin/">Atverti' in again, "portal create-coordinator" in again) == (True, False)
 
 

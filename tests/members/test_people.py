@@ -21,6 +21,7 @@ from members.people.voters import create_voter
 from members.privacy.erasure import anonymise
 from tests import factories
 from tests.forms import filled_in
+from tests.markup import markup
 from tests.members.test_entrance import by_code
 
 pytestmark = pytest.mark.django_db
@@ -96,7 +97,7 @@ def test_whoever_has_no_account_gets_one_on_the_way_without_typing_the_address_a
     visitor = browser()
     opened = visitor.get(link(address), follow=True)
     page = opened.request["PATH_INFO"]
-    sent = dict(re.findall(r'type="hidden" name="(email|next)" value="([^"]*)"', opened.content.decode()))
+    sent = dict(re.findall(r'type="hidden" name="(email|next)" value="([^"]*)"', markup(opened)))
     assert sent == {"email": address, "next": page}
     by_code(sent["email"], visitor, sent["next"])
     assert visitor.post(page, NAME).url == "/mano-organizacija/alfa/"
@@ -246,8 +247,8 @@ def test_a_founders_owner_appoints_a_voter_who_waits_and_agrees_to_leave_it_with
     voter = f"{PAGE}{founder.voter.pk}/"
     answer = browser(owner).post(voter, {"role": "editor"})
     assert answer.status_code == 422
-    assert f'name="without_voter" value="{founder.pk}"' in answer.content.decode()
-    assert "niekas negalės balsuoti" in browser(owner).get(f"{voter}pasalinti/").content.decode()
+    assert f'name="without_voter" value="{founder.pk}"' in markup(answer)
+    assert "niekas negalės balsuoti" in markup(browser(owner).get(f"{voter}pasalinti/"))
     assert browser(owner).post(voter, {"role": "editor", "without_voter": founder.pk}).status_code == 302
     assert browser(owner).post(f"{PAGE}{owner.pk}/", {"role": "owner", "votes": "on"}).status_code == 302
     assert required(founder.representatives.get(role="voter").waits_until) > timezone.now()
@@ -384,7 +385,7 @@ def test_one_press_invites_the_contact_person_of_every_member_without_a_main_rep
     desk = browser(coordinator)
     shown = desk.get("/admin/members/member/")
     assert set(shown.context["with_address"]) == {*many}
-    assert "Be adreso</a></li>" in shown.content.decode()
+    assert "Be adreso</a></li>" in markup(shown)
     assert "members-without-owner" in [group.source.name for group in waiting()]
     for _press in range(2):
         desk.post("/admin/members/member/invite/")
@@ -397,7 +398,7 @@ def test_one_press_invites_the_contact_person_of_every_member_without_a_main_rep
     assert roles(many[7]) == {("7@example.org", "owner")}
     User.objects.filter(pk=coordinator.pk).update(is_staff=False)
     refused = browser().get(link("8@example.org"), follow=True)
-    assert (refused.status_code, "klasterio koordinatoriaus" in refused.content.decode()) == (410, True)
+    assert (refused.status_code, "klasterio koordinatoriaus" in markup(refused)) == (410, True)
 
 
 def test_the_coordinator_revokes_an_invitation_that_went_to_a_wrong_address(coordinator):

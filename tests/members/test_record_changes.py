@@ -13,6 +13,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.desk.merging import obstacles
 from members.models import Member, MemberAddress, RecordChange, Representative
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 RECORD = "/mano-organizacija/alfa/duomenys/"
@@ -244,7 +245,7 @@ def test_a_drawing_that_is_none_or_reaches_for_other_files_is_refused_in_words(c
 
 
 def test_a_chosen_logo_stays_where_another_field_is_refused(client, member, people):
-    page = ask(client, people[0], logo=drawing(), name="").content.decode()
+    page = markup(ask(client, people[0], logo=drawing(), name=""))
     (kept,) = re.findall('name="logo-kept" value="([^"]+)"', page)
     assert ask(client, people[0], **{"logo-kept": "data:image/png;base64,ž"}).url == RECORD  # no picture
     assert not RecordChange.objects.exists()

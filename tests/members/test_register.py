@@ -19,6 +19,7 @@ from members.models import Area, Mailing, Member, MembershipStep, Representative
 from news.models import Post
 from tests import factories
 from tests.forms import filled_in
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 LIST = "/admin/members/member/"
@@ -45,14 +46,14 @@ def test_a_renamed_member_is_found_at_its_old_address_and_what_has_the_old_name_
     member = factories.member("Alfa")
     Post.objects.create(slug="alfa-tapo-nare", title_lt="„Alfa“ tapo klasterio nare", body_lt="x", member=member)
     question = desk.get(page("rename", member))
-    assert "„Alfa“ tapo klasterio nare" in question.content.decode()
+    assert "„Alfa“ tapo klasterio nare" in markup(question)
     opened = question.context["step"]["seen"].value()
     answer = desk.post(page("rename", member), {"name": "Beta", "follows": "on"}, follow=True)
-    assert "Naujas nario pavadinimas – „Beta“." in answer.content.decode()
-    assert 'kai kur liko: <a href="/admin/search/?q=Alfa">Alfa</a>' in answer.content.decode()
+    assert "Naujas nario pavadinimas – „Beta“." in markup(answer)
+    assert 'kai kur liko: <a href="/admin/search/?q=Alfa">Alfa</a>' in markup(answer)
     late = desk.post(page("rename", member), {"name": "Gama", "seen": opened})
     assert (list(late.context["step"].errors), Member.objects.get().name) == (["__all__"], "Beta")
-    assert "„Alfa“ tapo klasterio nare" in desk.get("/admin/").content.decode()
+    assert "„Alfa“ tapo klasterio nare" in markup(desk.get("/admin/"))
     for old, new in (("/nariai/alfa/", "/nariai/beta/"), ("/en/members/alfa/", "/en/members/beta/")):
         moved = desk.get(old)
         assert (moved.status_code, moved["Location"]) == (301, new)
@@ -87,7 +88,7 @@ def test_a_name_that_nobody_can_see_is_refused(desk):
 
 def test_a_name_that_a_member_has_is_refused_with_a_link_to_it(desk):
     alfa, other = factories.member("Žalia <b>alfa</b>"), factories.member("Beta")
-    answer = desk.post(page("rename", other), {"name": "ZALIA <b>ALFA</b>"}).content.decode()
+    answer = markup(desk.post(page("rename", other), {"name": "ZALIA <b>ALFA</b>"}))
     assert f'<a href="../../{alfa.pk}/change/">Žalia &lt;b&gt;alfa' in answer
     assert Member.objects.get(pk=other.pk).name == "Beta"
 
@@ -119,7 +120,7 @@ def test_two_records_become_one_with_the_chosen_values_and_all_that_was_the_othe
     for member, logo in zip((kept, other), logos, strict=True):
         Member.objects.filter(pk=member.pk).update(logo=logo)
     assert other in desk.get(page("merge", kept)).context["members"]  # its name is much like the other's
-    question = desk.get(f"{page('merge', kept)}?other={other.pk}").content.decode()
+    question = markup(desk.get(f"{page('merge', kept)}?other={other.pk}"))
     assert f"Nario numeris bus {kept.number}; numerio {other.number} nebeturės niekas." in question
     with django_capture_on_commit_callbacks(execute=True):
         answer = merged(desk, kept, other, website="other", logo="other")
@@ -133,13 +134,13 @@ def test_two_records_become_one_with_the_chosen_values_and_all_that_was_the_othe
     assert (kept.logo.name, [default_storage.exists(logo) for logo in logos]) == (logos[1], [False, True])
     assert (other.status, other.merged_into, other.company_code) == ("merged", kept, "")
     assert desk.get("/nariai/alfa-uab/")["Location"] == "/nariai/alfa/"
-    assert f'<a href="{page("change", other)}">Alfa UAB</a>' in answer.content.decode()
+    assert f'<a href="{page("change", other)}">Alfa UAB</a>' in markup(answer)
     assert names(desk.get(LIST)) == ["Alfa"]
-    assert "Šis įrašas prijungtas prie kito" in desk.get(page("change", other)).content.decode()
+    assert "Šis įrašas prijungtas prie kito" in markup(desk.get(page("change", other)))
     assert desk.get(page("rename", other)).status_code == 403
     stale = desk.post(page("change", other), {"website": "https://nauja.example"}, follow=True)
     assert stale.redirect_chain == [(page("change", kept), 302)]
-    assert "Pakeitimai neišsaugoti: įrašas „Alfa UAB“ tuo metu prijungtas prie šio" in stale.content.decode()
+    assert "Pakeitimai neišsaugoti: įrašas „Alfa UAB“ tuo metu prijungtas prie šio" in markup(stale)
 
 
 def test_of_two_contact_persons_one_stays_whole_and_a_record_without_one_gets_the_others(desk):
@@ -234,15 +235,11 @@ def test_a_filter_is_saved_for_all_who_work_at_the_desk_and_removed(desk, client
     saving = {"page": "members.member", "query": "status__exact=active&p=2&q=alfa", "name": "Aktyvios alfos"}
     assert desk.post("/admin/filters/", saving).url == f"{LIST}?q=alfa&status__exact=active"
     client.force_login(factories.person(is_staff=True), backend="django.contrib.auth.backends.ModelBackend")
-    assert (
-        'aria-current="true">Aktyvios alfos</a>' in client.get(f"{LIST}?status__exact=active&q=alfa").content.decode()
-    )
-    assert "Aktyvios alfos" not in client.get("/admin/members/user/").content.decode()
+    assert 'aria-current="true">Aktyvios alfos</a>' in markup(client.get(f"{LIST}?status__exact=active&q=alfa"))
+    assert "Aktyvios alfos" not in markup(client.get("/admin/members/user/"))
     client.post("/admin/filters/", {**saving, "query": "status__exact=former"})  # the same name: another filter
     assert SavedFilter.objects.get().query == "status__exact=former"
-    assert (
-        "Pavadinkite filtrą." in client.post("/admin/filters/", {**saving, "name": " "}, follow=True).content.decode()
-    )
+    assert "Pavadinkite filtrą." in markup(client.post("/admin/filters/", {**saving, "name": " "}, follow=True))
     client.post("/admin/filters/", {"page": "members.member", "remove": "Aktyvios alfos"})
     assert not SavedFilter.objects.exists()
     assert client.post("/admin/filters/", {**saving, "page": "auth.group"}).status_code == 404
@@ -315,7 +312,7 @@ def test_a_member_admitted_elsewhere_is_entered_with_its_decision_and_its_contac
         "decision": "Visuotinio susirinkimo protokolas Nr. 3",
     }
     asked = desk.post(f"{LIST}add/", typed)
-    assert "Žąsis</a> (buvęs): tas pats pavadinimas" in asked.content.decode()
+    assert "Žąsis</a> (buvęs): tas pats pavadinimas" in markup(asked)
     assert Member.objects.count() == 1
     answer = desk.post(f"{LIST}add/", {**filled_in(asked), "company_code": "301844044"})
     member = Member.objects.get(company_code="301844044")

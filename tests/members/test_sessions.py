@@ -21,6 +21,7 @@ from members.privacy.erasure import anonymise
 from members.retention import RULES
 from members.tasks import forget_log_ins, forget_sessions
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 DAY = 86400
@@ -146,7 +147,7 @@ def test_a_long_record_is_shown_page_by_page_newest_first(applicant):
 
 def test_the_desk_shows_a_persons_last_log_ins(coordinator, applicant):
     logged_in(applicant, REMOTE_ADDR="192.0.2.7")
-    page = logged_in(coordinator).get(reverse("admin:members_user_change", args=[applicant.pk])).content.decode()
+    page = markup(logged_in(coordinator).get(reverse("admin:members_user_change", args=[applicant.pk])))
     assert "192.0.2.7</li>" in page
 
 

@@ -9,6 +9,7 @@ from cluster_portal.base.required import required
 from members.directory.views import FEW
 from members.models import Member, MemberEvent, Tag, TagName
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
@@ -144,16 +145,16 @@ def test_the_coordinator_merges_after_seeing_what_happens(desk):
     chosen = {"action": "merge", "_selected_action": list(Tag.objects.values_list("pk", flat=True))}
     asked = desk.post(address, chosen)
     assert (asked.status_code, Tag.objects.count()) == (200, 2)
-    assert "Pasirinkite, kurį pavadinimą palikti." in asked.content.decode()
+    assert "Pasirinkite, kurį pavadinimą palikti." in markup(asked)
     mistake = "Pasirinkite, kuris pavadinimas lieka."
-    assert mistake not in asked.content.decode()
-    sent = dict(re.findall('type="hidden" name="(asked|action)" value="([^"]*)"', asked.content.decode()))
+    assert mistake not in markup(asked)
+    sent = dict(re.findall('type="hidden" name="(asked|action)" value="([^"]*)"', markup(asked)))
     refused = desk.post(address, {**chosen, **sent})
     assert (refused.status_code, Tag.objects.count()) == (200, 2)
-    assert f'<ul class="errorlist" id="kept-error"><li>{mistake}</li></ul>' in refused.content.decode()
+    assert f'<ul class="errorlist" id="kept-error"><li>{mistake}</li></ul>' in markup(refused)
     kept = Tag.objects.get(name_lt="šviestuvai")
     done = desk.post(address, {**chosen, "kept": kept.pk}, follow=True)
-    assert "Pasirinktos žymos dabar vadinasi „šviestuvai“." in done.content.decode()
+    assert "Pasirinktos žymos dabar vadinasi „šviestuvai“." in markup(done)
     assert (tags("A"), Tag.objects.count()) == ((["šviestuvai"], []), 1)
 
 

@@ -7,6 +7,7 @@ from django.urls import reverse
 
 from members.models import Representative
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 WORDS = "Išsaugojus niekas negalės balsuoti"
@@ -47,8 +48,8 @@ def test_closing_the_account_of_the_only_voter_is_asked_about_once(desk, founder
     sent = sent_back(desk.get(address))
     del sent["is_active"]
     page = desk.post(address, sent)
-    assert WORDS in page.content.decode()
-    assert f'name="without_voter" value="{founders[0].pk}"' in page.content.decode()
+    assert WORDS in markup(page)
+    assert f'name="without_voter" value="{founders[0].pk}"' in markup(page)
     assert voters() == 5
     assert desk.post(address, {**sent, "without_voter": founders[0].pk}).status_code == 302
     assert voters() == 4

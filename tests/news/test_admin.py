@@ -13,6 +13,7 @@ from members.desk.merging import merge
 from news.announcement import announce
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 from tests.processes import after
 
 pytestmark = pytest.mark.django_db
@@ -86,13 +87,13 @@ def test_an_address_that_is_taken_is_refused(desk):
 def test_the_preview_shows_what_is_typed_and_keeps_nothing(desk):
     old = post()
     for address, typed in ((ADD, data(title_en="Oak feast")), (change(old), data(slug="a", title_en="Oak feast"))):
-        page, english = (desk.post(address, {**typed, "_preview": code}).content.decode() for code in ("lt", "en"))
+        page, english = (markup(desk.post(address, {**typed, "_preview": code})) for code in ("lt", "en"))
         assert ("Tai peržiūra" in page, '<h1 lang="lt">Ąžuolų šventė</h1>' in page) == (True, True)
         assert ("This is a preview" in english, '<h1 lang="en">Oak feast</h1>' in english) == (True, True)
     assert Post.objects.get().title_lt == "Alfa"
     refused = desk.post(ADD, data(title_lt="", _preview="lt"))
-    assert "Įrašykite lietuvišką antraštę." in refused.content.decode()
-    assert 'name="title_lt"' not in refused.content.decode()  # a second form would make a second post
+    assert "Įrašykite lietuvišką antraštę." in markup(refused)
+    assert 'name="title_lt"' not in markup(refused)  # a second form would make a second post
 
 
 def test_two_who_edit_one_post_do_not_overwrite_each_other(desk):
@@ -137,8 +138,8 @@ def test_two_who_edit_one_post_do_not_overwrite_each_other(desk):
 )
 def test_the_text_of_a_post_is_cleaned_on_the_page_and_in_the_feed(client, body, forbidden):
     post(status="published", body_lt=f"Tekstas {body}")
-    main = client.get("/naujienos/a/").content.decode().split('<div class="prose"')[1].split("</div>")[0]
-    feed = client.get("/naujienos/atom.xml").content.decode().split("<entry")[1]
+    main = markup(client.get("/naujienos/a/")).split('<div class="prose"')[1].split("</div>")[0]
+    feed = markup(client.get("/naujienos/atom.xml")).split("<entry")[1]
     assert "Tekstas" in main
     # What is no Markdown is shown as it was typed, letter for letter; it is the elements that must be harmless.
     elements, in_feed = (" ".join(re.findall("<[^>]*>", text)) for text in (main, html.unescape(feed)))
@@ -178,10 +179,10 @@ def test_a_correction_is_shown_below_the_post_with_its_day_in_both_languages(des
     assert refused == {"corrections_en": ["Parašykite ir angliškai: naujiena turi anglišką tekstą."]}
     assert desk.post(change(public), {**typed, "corrections_en": "a name"}).status_code == 302
     today = f"{timezone.localdate():%Y-%m-%d}"
-    shown = " ".join(re.sub("<[^>]*>", "", client.get("/naujienos/a/").content.decode()).split())
+    shown = " ".join(re.sub("<[^>]*>", "", markup(client.get("/naujienos/a/"))).split())
     assert f"Pataisyta 2026-01-02: pataisyta dataPataisyta {today}: pataisytas vardas" in shown
     in_words = f"{timezone.localdate().day} {timezone.localdate():%B %Y}"
-    assert f'Corrected <span lang="en">{in_words}: a name' in client.get("/en/news/a/").content.decode()
+    assert f'Corrected <span lang="en">{in_words}: a name' in markup(client.get("/en/news/a/"))
 
 
 def test_an_announcement_that_is_saved_as_it_stands_has_not_changed(desk):
@@ -196,15 +197,15 @@ def test_a_table_is_a_table_and_a_list_needs_no_empty_line_before_it(client):
     post(
         status="published", body_lt="Vietos:\n1. Kaunas\n2. Alytus\n\n| Metai | Nariai |\n| --- | ---: |\n| 2026 | 7 |"
     )
-    page = client.get("/naujienos/a/").content.decode()
+    page = markup(client.get("/naujienos/a/"))
     assert "<li>Kaunas</li>" in page
     assert '<div class="table-scroll" tabindex="0"><table>' in page
     assert '<td align="right">7</td>' in page
 
 
 def test_a_post_says_what_it_lacks_in_english(desk):
-    assert "Dar neišversta į anglų kalbą:</span>" not in desk.get(ADD).content.decode()
-    page = desk.get(change(post(title_en="Alpha", summary_lt="Trumpai"))).content.decode()
+    assert "Dar neišversta į anglų kalbą:</span>" not in markup(desk.get(ADD))
+    page = markup(desk.get(change(post(title_en="Alpha", summary_lt="Trumpai"))))
     assert "Dar neišversta į anglų kalbą: santrauka, tekstas" in page
 
 

@@ -17,6 +17,7 @@ from members.files.downloads import workbook
 from news.models import Document, Post
 from tests import factories
 from tests.forms import filled_in
+from tests.markup import markup
 from tests.news.events.people import edit
 
 pytestmark = pytest.mark.django_db
@@ -118,7 +119,7 @@ def sent_again(desk, post, refused, **changes):
 
 
 def kept_on(page) -> list[str]:
-    return re.findall('name="new_files-kept" value="([^"]+)"', page.text)
+    return re.findall('name="new_files-kept" value="([^"]+)"', markup(page))
 
 
 def pdf(name: str, version: bytes = b"") -> SimpleUploadedFile:

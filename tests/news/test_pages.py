@@ -10,6 +10,7 @@ from django.utils import timezone, translation
 from cluster_portal.base.required import required
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 
 ATOM = {"a": "http://www.w3.org/2005/Atom"}
 
@@ -65,7 +66,7 @@ def test_a_post_shows_clean_markdown_its_member_and_its_neighbours(client, db):
     older, newer = make_post("sena", 9), make_post("nauja", 1)
     make_post("vidurine", 5, body_lt="**Svarbu** <script>alert(1)</script>", member=member)
     response = client.get("/naujienos/vidurine/")
-    page = response.content.decode()
+    page = markup(response)
     assert "<strong>Svarbu</strong>" in page
     assert "alert(1)" not in page
     assert member.get_absolute_url() in page
@@ -79,7 +80,7 @@ def test_a_former_member_is_not_linked(client, db):
 
 def test_text_that_falls_back_to_lithuanian_is_marked_on_the_english_page(client, db):
     make_post("a")
-    page = client.get("/en/news/a/").content.decode()
+    page = markup(client.get("/en/news/a/"))
     assert '<h1 lang="lt">Naujiena a</h1>' in page
     assert '<div class="prose" lang="lt">' in page
 

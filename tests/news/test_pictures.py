@@ -16,6 +16,7 @@ from cluster_portal.operations import seals
 from news.models import Picture, Post
 from news.pictures import remove_unshown
 from tests.cluster_portal.test_pictures import encoded
+from tests.markup import markup
 from tests.processes import s3_bucket
 
 pytestmark = pytest.mark.django_db
@@ -59,15 +60,13 @@ def test_a_post_shows_its_picture_with_room_for_it_and_the_feed_shows_it_with_a_
     name = Picture.objects.get().name
     small = name.replace(".webp", "-small.webp")
     Post.objects.create(slug="a", title_lt="A", body_lt=f"![Nariai](/media/{name})", status="published")
-    (shown,) = re.findall(
-        '<img [^>]*alt="Nariai"[^>]*>|<img [^>]*Nariai[^>]*>', client.get("/naujienos/a/").content.decode()
-    )
+    (shown,) = re.findall('<img [^>]*alt="Nariai"[^>]*>|<img [^>]*Nariai[^>]*>', markup(client.get("/naujienos/a/")))
     assert f'srcset="/media/{small} 720w, /media/{name} 1440w"' in shown
     assert 'width="1440" height="720"' in shown
     answer = client.get(f"/media/{small}")
     assert b"".join(answer.streaming_content).startswith(b"RIFF")
     assert answer["Content-Type"] == "image/webp"
-    feed = client.get("/naujienos/atom.xml").content.decode()
+    feed = markup(client.get("/naujienos/atom.xml"))
     assert f"https://klasteris.example/media/{name}" in feed
     assert "srcset" not in feed
 
@@ -94,7 +93,7 @@ def test_a_preview_says_that_the_chosen_picture_waits_and_keeps_nothing(desk):
 
 
 def test_a_picture_need_not_be_chosen_again_when_its_form_is_refused(desk):
-    page = send(desk, title_lt="").content.decode()
+    page = markup(send(desk, title_lt=""))
     (kept,) = re.findall('name="picture-kept" value="([^"]+)"', page)
     send(desk, **{"picture": "", "picture-kept": kept})
     assert Picture.objects.get().name in Post.objects.get().body_lt

@@ -14,6 +14,7 @@ from news.models import Post, Registration
 from news.tasks import mail_new_posts
 from tests import factories
 from tests.forms import filled_in
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 PUBLISH, TAKE_BACK = "/admin/news/post/publish/", "/admin/news/post/take-back/"
@@ -92,7 +93,7 @@ def test_a_scheduled_post_appears_by_itself_and_no_time_is_in_the_past(desk, cli
 def test_the_list_gives_a_draft_no_time_at_which_it_appears(desk):
     planned = post(status="published", published_at=timezone.now() + timedelta(days=1))
     desk.post(f"{TAKE_BACK}?post={planned.pk}")
-    assert '<td class="field-public_from">–</td>' in desk.get("/admin/news/post/").content.decode()
+    assert '<td class="field-public_from">–</td>' in markup(desk.get("/admin/news/post/"))
 
 
 def test_a_test_goes_to_who_asks_for_it_alone_whatever_they_have_chosen(desk, coordinator, readers):

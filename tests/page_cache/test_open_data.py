@@ -9,15 +9,14 @@ from cluster_portal.base.required import required
 from cluster_portal.identity.models import Identity, Licence
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 
 
 def linked(client, path: str) -> dict[str, dict]:
     """The page's JSON-LD, by type."""
-    text = required(
-        re.search(r'<script type="application/ld\+json">(.*?)</script>', client.get(path).content.decode())
-    )[1]
+    text = required(re.search(r'<script type="application/ld\+json">(.*?)</script>', markup(client.get(path))))[1]
     return {each["@type"]: each for each in json.loads(text)["@graph"]}
 
 
@@ -25,10 +24,10 @@ def linked(client, path: str) -> dict[str, dict]:
 @pytest.mark.parametrize("path", ["/atviri-duomenys/", "/en/open-data/"])
 def test_the_licence_stands_wherever_the_data_are_given(licence, path, client):
     Identity.objects.update(licence=licence)
-    page = client.get(path).content.decode()
+    page = markup(client.get(path))
     assert f'href="{licence.url}" rel="license">{licence.label}</a>' in page
     assert linked(client, path)["Dataset"]["license"] == licence.url
-    assert f"<rights>{licence.label}, {licence.url}</rights>" in client.get("/naujienos/atom.xml").content.decode()
+    assert f"<rights>{licence.label}, {licence.url}</rights>" in markup(client.get("/naujienos/atom.xml"))
     described = client.get("/api/v1/openapi.json").json()["info"]["license"]
     assert described == {"name": licence.label, "url": licence.url}
 
@@ -56,11 +55,11 @@ def test_the_wall_shows_the_founders_then_the_newest_and_no_one_who_left(client,
     factories.member("Sena", joined_on="2021-01-01")
     factories.member("Nauja", joined_on="2026-01-01")
     factories.member("Buvusi", status="former")
-    names = re.findall(r"<span[^>]*>([^<]+)</span></a>", client.get("/itraukti/siena/").content.decode())
+    names = re.findall(r"<span[^>]*>([^<]+)</span></a>", markup(client.get("/itraukti/siena/")))
     assert (names[:5], names[5:]) == (sorted(founder.name for founder in founders), ["Nauja", "Sena"])
-    only = re.findall(r"<span[^>]*>([^<]+)</span></a>", client.get("/en/embed/wall/?founders=1").content.decode())
+    only = re.findall(r"<span[^>]*>([^<]+)</span></a>", markup(client.get("/en/embed/wall/?founders=1")))
     assert only == names[:5]
-    assert "Narių katalogas: 7 nariai" in client.get("/itraukti/siena/?founders=1").content.decode()
+    assert "Narių katalogas: 7 nariai" in markup(client.get("/itraukti/siena/?founders=1"))
     assert client.get("/itraukti/siena/?founders=0").content == client.get("/itraukti/siena/").content
 
 

@@ -26,6 +26,7 @@ from cluster_portal.page_cache import generation, pages
 from members.models import Area, Member, Municipality, Tag
 from news.models import Post
 from tests import factories
+from tests.markup import markup
 from tests.processes import broker_at, database_url, free_port
 from tests.test_permissions import addresses
 
@@ -88,7 +89,7 @@ def text(path: str, **headers: str) -> str:
     """What a stranger sees there."""
     response = Client(headers=headers).get(path)
     assert response.status_code == 200, path
-    return response.content.decode()
+    return markup(response)
 
 
 def is_kept(path: str, client: Client | None = None) -> bool:

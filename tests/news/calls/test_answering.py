@@ -9,6 +9,7 @@ from members.models import Member, Representative, User
 from news.models import CallAnswer, Post
 from tests import factories
 from tests.forms import filled_in
+from tests.markup import markup
 from tests.news.calls.answers import answer, link, logged_in, said
 from tests.news.events.moments import at
 from tests.processes import after
@@ -38,7 +39,7 @@ def test_a_colleague_does_not_write_over_an_answer_that_they_have_not_seen(membe
     answer(call, "alfa", "Pirmas")
     refused = colleague.post(FORM, typed)
     assert (refused.status_code, said(call)) == (422, {"Alfa": "Pirmas"})
-    assert "<blockquote>Pirmas" in refused.text
+    assert "<blockquote>Pirmas" in markup(refused)
     colleague.post(FORM, filled_in(refused, "text"))
     assert said(call) == {"Alfa": "Antras"}
 

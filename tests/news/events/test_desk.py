@@ -16,6 +16,7 @@ from news.events import registering, reports
 from news.models import Post, Registration
 from tests import factories
 from tests.forms import filled_in
+from tests.markup import markup
 from tests.members.test_my_data import downloaded
 from tests.news.events.moments import at
 from tests.news.events.people import edit, mails, register, statuses, subjects
@@ -74,7 +75,7 @@ def test_the_test_email_is_the_invitation_and_leads_to_the_preview(desk, coordin
     desk.post(f"/admin/news/post/publish/?post={draft.pk}", {"_test": ""})
     mail = OutgoingMail.objects.get(language="en")
     assert (mail.subject, mail.text.count(step(draft, "look/en/"))) == ("Test: Invitation: Mokymai", 2)
-    assert "Register</button>" in desk.get(step(draft, "look/en/")).text
+    assert "Register</button>" in markup(desk.get(step(draft, "look/en/")))
 
 
 def test_an_event_that_people_expect_is_cancelled_before_it_is_unpublished_and_deleted(desk, event):

@@ -16,6 +16,7 @@ from news import emails
 from news.models import Post
 from news.respondents import Respondent
 from tests import factories
+from tests.markup import markup
 from tests.news.events.moments import at
 from tests.news.events.people import mails, register, statuses
 
@@ -40,11 +41,11 @@ def test_what_comes_is_first_and_what_was_below(client):
     for title, day in (("Seniausias", 1), ("Vėlesnis", 20), ("Buvęs", 3), ("Atšauktas", 5), ("Artimas", 6)):
         factories.event(f"d{day}", title_lt=title, starts_at=at(day, 10), cancelled_at=at(4, 9) if day == 5 else None)
     in_order = ["Atšauktas", "Artimas", "Vėlesnis", "Buvęs", "Seniausias"]
-    headings = re.findall(r"<h[23][^>]*>(?:<a [^>]*>)?([^<]+)", client.get("/renginiai/").text)
+    headings = re.findall(r"<h[23][^>]*>(?:<a [^>]*>)?([^<]+)", markup(client.get("/renginiai/")))
     assert headings == ["Artimiausi renginiai", *in_order[:3], "Praėję renginiai", *in_order[3:]]
     assert [one["title"] for one in client.get("/api/v1/events").json()["results"]] == in_order
-    assert re.search(r"Artimiausias renginys: <a [^>]*>Artimas<", client.get("/").text)
-    assert [path for path in ("/naujienos/", "/sitemap.xml") if "/renginiai/" not in client.get(path).text] == []
+    assert re.search(r"Artimiausias renginys: <a [^>]*>Artimas<", markup(client.get("/")))
+    assert [path for path in ("/naujienos/", "/sitemap.xml") if "/renginiai/" not in markup(client.get(path))] == []
 
 
 def test_programs_are_told_when_and_where(client, settings):
@@ -68,14 +69,14 @@ def test_programs_are_told_when_and_where(client, settings):
             "url": url,
         }
     ]
-    (data,) = re.findall(r'ld\+json">(.*?)</script>', client.get("/en/news/mokymai/").text)
+    (data,) = re.findall(r'ld\+json">(.*?)</script>', markup(client.get("/en/news/mokymai/")))
     (event,) = [thing for thing in json.loads(data)["@graph"] if thing["@type"] == "Event"]
     assert (event["startDate"], event["eventStatus"]) == (
         "2027-05-14T10:00:00+03:00",
         "https://schema.org/EventScheduled",
     )
     assert [place["@type"] for place in event["location"]] == ["Place", "VirtualLocation"]
-    assert "14 May 2027, 10:00–13:00" in client.get("/en/news/atom.xml").text
+    assert "14 May 2027, 10:00–13:00" in markup(client.get("/en/news/atom.xml"))
 
 
 def test_no_public_page_has_a_name_or_the_link_to_join(client):
@@ -104,13 +105,13 @@ def test_a_guest_is_registered_only_by_the_button_behind_the_emailed_link():
     (mail,) = mails("ona")
     assert "Pirk.lt" not in mail.text
     page = guest.get(re.search(r"/renginiai/nuoroda/\S+", mail.text)[0], follow=True)
-    assert ("Ona Pirk.lt</textarea>" in page.text, statuses(event)) == (True, {})
+    assert ("Ona Pirk.lt</textarea>" in markup(page), statuses(event)) == (True, {})
     typed = {
         "names": "Ona\r\n\r\n Jonas ",
         "organisation": "Kolegija",
         "csrfmiddlewaretoken": page.context["csrf_token"],
     }
-    assert "Registracija patvirtinta" in guest.post(page.request["PATH_INFO"], typed, follow=True).text
+    assert "Registracija patvirtinta" in markup(guest.post(page.request["PATH_INFO"], typed, follow=True))
     assert [(row.name, row.email, row.organisation) for row in event.registrations.all()] == [
         ("Ona", "ona@example.org", "Kolegija"),
         ("Jonas", "ona@example.org", "Kolegija"),
@@ -121,8 +122,8 @@ def test_a_guests_second_link_offers_the_second_name_until_it_is_registered(clie
     event = factories.event()
     register(event, "ona")
     page = own_page(client, event, name="Jonas")
-    assert re.search(r"(?s)<details open>.*Jonas</textarea>", client.get(page).text)
-    assert "<details open>" not in client.post(page, {"names": "Jonas Jonaitis"}, follow=True).text
+    assert re.search(r"(?s)<details open>.*Jonas</textarea>", markup(client.get(page)))
+    assert "<details open>" not in markup(client.post(page, {"names": "Jonas Jonaitis"}, follow=True))
     assert list(statuses(event)) == ["Ona", "Jonas Jonaitis"]
 
 
@@ -130,7 +131,7 @@ def test_whoever_got_no_place_still_reads_so_after_the_start(client, clock):
     event = factories.event(places=1)
     register(event, "ona", "Ona", "Jonas")
     clock(at(14, 11))
-    assert re.search(r"Jonas</strong><br>Laukiančiųjų sąraše", client.get(own_page(client, event)).text)
+    assert re.search(r"Jonas</strong><br>Laukiančiųjų sąraše", markup(client.get(own_page(client, event))))
 
 
 def test_the_names_stay_where_the_log_in_has_ended_or_the_event_is_gone(client):
@@ -171,7 +172,7 @@ def test_a_whole_office_can_register_but_one_client_cannot_write_to_everybody(cl
 def test_a_guest_who_has_cancelled_is_not_told_to_confirm(client):
     event = factories.event()
     (ona,) = register(event, "ona")
-    page = client.post(own_page(client, event), {"cancel": ona.pk}, follow=True).text
+    page = markup(client.post(own_page(client, event), {"cancel": ona.pk}, follow=True))
     assert "Apsigalvojote?" in page
     assert "Registracija dar nebaigta" not in page
     assert "Ona</textarea>" in page
@@ -187,7 +188,7 @@ def test_the_menu_leads_to_the_events_for_those_who_may_see_one(client, desk):
 @pytest.mark.parametrize("path", ["/", "/nariai/alfa/", "/naujienos/", "/paieska/?q=mokymai"])
 def test_lists_date_an_event_by_its_own_day(client, path):
     factories.event(member=factories.member("Alfa"))
-    assert set(re.findall(r'<time datetime="(2027-\d\d-\d\d)', client.get(path).text)) == {"2027-05-14"}
+    assert set(re.findall(r'<time datetime="(2027-\d\d-\d\d)', markup(client.get(path)))) == {"2027-05-14"}
 
 
 @pytest.mark.parametrize("text", ["Tekstas", "**Trys valandos** ceche. Ateikite."])
@@ -205,7 +206,7 @@ def test_a_members_person_who_is_logged_in_registers_on_the_page_and_no_other_si
     client = Client(enforce_csrf_checks=True)
     client.force_login(ona, backend="django.contrib.auth.backends.ModelBackend")
     page = client.get(PAGE)
-    assert ("Ona O</textarea>" in page.text, "organisation" in page.context["form"].fields) == (True, False)
+    assert ("Ona O</textarea>" in markup(page), "organisation" in page.context["form"].fields) == (True, False)
     assert client.post(FORM, {"names": "Ona O"}).status_code == 403
     assert client.post(FORM, {"names": "Ona O", "csrfmiddlewaretoken": page.context["csrf_token"]}).url == PAGE
     assert event.registrations.get().member.name == "Alfa"
