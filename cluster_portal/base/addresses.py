@@ -1,6 +1,6 @@
-"""The addresses of the portal's pages, each worked out once: to find one takes longer than to draw a member's card.
+"""A cached `reverse()`. Reversing a URL takes longer than rendering a member's card.
 
-They are kept in the process, so never give it what a visitor has typed, or a secret from a link in an email.
+The arguments stay in the process's memory, so never pass user input or the secret token of an emailed link.
 """
 
 from functools import lru_cache
@@ -9,16 +9,16 @@ from typing import Any
 from django.urls import reverse
 from django.utils.translation import get_language, override
 
-ADDRESSES_KEPT = 4096
+CACHE_SIZE = 4096
 
 
 def address(name: str, *args: Any) -> str:
-    """The path of the view `name` in the current language."""
+    """Return the URL path of the named view in the current language, using a per-process cache."""
     return address_in(get_language(), name, *args)
 
 
-@lru_cache(maxsize=ADDRESSES_KEPT)
+@lru_cache(maxsize=CACHE_SIZE)
 def address_in(language: str | None, name: str, *args: Any) -> str:
-    """The path of the view `name` in `language`; NoReverseMatch where there is none."""
+    """Return the URL path of the named view in `language`. Raises NoReverseMatch if there is none."""
     with override(language):
         return reverse(name, args=args)

@@ -1,4 +1,4 @@
-"""Work that takes much of the machine, a few at a time in a process, so that the others' pages still come at once."""
+"""Per-process limits on concurrent expensive work, so that other requests are still answered quickly."""
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -12,24 +12,26 @@ from django.shortcuts import render
 
 
 class Busy(Exception):
-    """So many are at it, and waiting, that another one would hold up everybody."""
+    """A `ConcurrencyLimit` has no free slot, and its queue is full or the wait has timed out."""
 
 
 class ConcurrencyLimit:
-    """`at_once` may work at the same time and `waiting` more wait for them; whoever comes then is told so at once.
+    """Let `at_once` threads work and `waiting` more queue. Any further thread gets `Busy` immediately.
 
-    Each that waits takes a thread of the web server, of which it has few (`Procfile`).
+    Keep the queue short: each waiting request occupies one of the web server's few threads (see `Procfile`).
     """
 
-    SECONDS = 20  # that one waits at most
+    # The longest time that a thread waits in the queue.
+    SECONDS = 20
 
     def __init__(self, at_once: int, waiting: int = 0) -> None:
-        self._room, self._work = BoundedSemaphore(at_once + waiting), BoundedSemaphore(at_once)
+        self._admitted = BoundedSemaphore(at_once + waiting)
+        self._work = BoundedSemaphore(at_once)
 
     @contextmanager
     def slot(self) -> Iterator[None]:
-        """Do the work within; raises Busy."""
-        if not self._room.acquire(blocking=False):
+        """Occupy a slot for the duration of the `with` block. Raises Busy if none becomes free."""
+        if not self._admitted.acquire(blocking=False):
             raise Busy
         try:
             if not self._work.acquire(timeout=self.SECONDS):
@@ -39,14 +41,14 @@ class ConcurrencyLimit:
             finally:
                 self._work.release()
         finally:
-            self._room.release()
+            self._admitted.release()
 
 
 def refused_while_busy(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
-    """The view, answering 503 and when to come again where there is no slot for it."""
+    """Decorate a view so that it responds with 503 and a Retry-After header when it raises `Busy`."""
 
     @wraps(view)
-    def answer(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+    def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         try:
             return view(request, *args, **kwargs)
         except Busy:
@@ -54,4 +56,4 @@ def refused_while_busy(view: Callable[..., HttpResponseBase]) -> Callable[..., H
             response["Retry-After"] = "10"
             return response
 
-    return answer
+    return wrapper

@@ -1,4 +1,4 @@
-"""What the portal asks of PostgreSQL beside Django's ORM: another role, locks, names of broken constraints."""
+"""PostgreSQL helpers that the ORM lacks: switching roles, explicit locks and the names of violated constraints."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -11,24 +11,26 @@ from environ import Env
 
 @contextmanager
 def as_owner() -> Iterator[None]:
-    """Be the owner of the tables in the database, as DATABASE_OWNER_URL says, and not the role that the portal runs as.
+    """Connect as the role that owns the tables (DATABASE_OWNER_URL) for the duration of the `with` block.
 
-    Without that variable there is one role for both.
+    If that setting is empty, the portal's usual role is the owner and nothing changes.
     """
     if not settings.DATABASE_OWNER_URL:
         yield
         return
     owner = Env.db_url_config(settings.DATABASE_OWNER_URL)
-    address = {name: owner[name] for name in ("USER", "PASSWORD", "HOST", "PORT")}
-    options = {**connection.settings_dict["OPTIONS"], **owner.get("OPTIONS", {})}  # a socket's folder is one
-    with connected_with(**address, OPTIONS=options):
+    credentials = {name: owner[name] for name in ("USER", "PASSWORD", "HOST", "PORT")}
+    # The directory of a Unix socket is given among the options.
+    options = {**connection.settings_dict["OPTIONS"], **owner.get("OPTIONS", {})}
+    with connected_with(**credentials, OPTIONS=options):
         yield
 
 
 @contextmanager
 def connected_with(**changes: Any) -> Iterator[None]:
-    """Connect with these settings of Django's instead; `NAME=None` is the database `postgres`, which every
-    server has.
+    """Reconnect with these changes to the database settings for the duration of the `with` block.
+
+    `NAME=None` selects the database `postgres`, which every server has.
     """
     usual = connection.settings_dict
     connection.close()
@@ -41,18 +43,21 @@ def connected_with(**changes: Any) -> Iterator[None]:
 
 
 def lock_table(model: type[models.Model]) -> None:
-    """Let nobody else write into the model's table until the transaction ends; reading goes on.
+    """Lock the model's table against writes by others until the transaction ends. Reads are not blocked.
 
-    For what is worked out from all rows: the next number, a free address. Whoever may need it takes it before any lock
-    of a row: to write, a row's holder waits for the table's, who may be waiting for the row.
+    Use it for values that depend on all rows, such as the next number or an unused slug. Take it before any row lock.
+    Otherwise it can deadlock: the holder of the row lock needs the table in order to write, while the holder of the
+    table lock waits for the row.
     """
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute(f"LOCK TABLE {connection.ops.quote_name(model._meta.db_table)} IN SHARE ROW EXCLUSIVE MODE")
 
 
 def lock_for_share(rows: models.QuerySet[Any]) -> bool:
-    """Whether there are such rows now; until the transaction ends nobody deletes them, nor changes them after
-    `select_for_update`. Others may hold them as well, and refer to them.
+    """Lock the rows with FOR KEY SHARE and return whether there are any.
+
+    Until the transaction ends, others cannot delete the rows or lock them with `select_for_update`. They can still take
+    the same lock and add foreign keys to the rows.
     """
     statement, values = rows.order_by().values("pk").query.sql_with_params()
     with connection.cursor() as cursor:
@@ -61,8 +66,9 @@ def lock_for_share(rows: models.QuerySet[Any]) -> bool:
 
 
 def violated_constraint(error: IntegrityError) -> str:
-    """The name of the constraint or unique index that the statement would have broken; empty where there is none.
+    """Return the name of the constraint or unique index that caused the error, or "" if there is none.
 
-    Whoever catches an IntegrityError asks for the one that it has words for, and raises any other again.
+    Code that catches an IntegrityError should handle only the constraints that it expects, and re-raise any other.
     """
-    return getattr(getattr(error.__cause__, "diag", None), "constraint_name", None) or ""
+    diagnostics = getattr(error.__cause__, "diag", None)
+    return getattr(diagnostics, "constraint_name", None) or ""

@@ -1,4 +1,4 @@
-"""Dates as people read them, and validators of the days and years that they enter."""
+"""Localised date formatting, and validators for dates and years."""
 
 import re
 from datetime import date, datetime
@@ -14,14 +14,16 @@ _STORED_DATE = re.compile(r"^\d{4}-\d\d-\d\d(?=[:,] )|(?<=\()\d{4}-\d\d-\d\d \d\
 
 
 def short_date(value: date | None) -> str:
-    """A date, or a date with its local time, in the reader's language. `str()` would give ISO in every language."""
+    """Format a date, or a datetime in local time, for the current language. None gives ""."""
     if isinstance(value, datetime):
         return date_format(timezone.localtime(value), "SHORT_DATETIME_FORMAT")
-    return date_format(value, "SHORT_DATE_FORMAT") if value else ""
+    if not value:
+        return ""
+    return date_format(value, "SHORT_DATE_FORMAT")
 
 
 def localize_stored_date(text: str) -> str:
-    """A text that was stored with an ISO date, with that date in the reader's language."""
+    """Return the text with its leading ISO date, or its trailing ISO time, formatted for the current language."""
     found = _STORED_DATE.search(text)
     if found is None:
         return text
@@ -34,18 +36,18 @@ def localize_stored_date(text: str) -> str:
 
 
 def year_until_now(year: int) -> None:
-    """The year in which an organisation was founded; raises ValidationError for a typo."""
+    """Validate that a founding year is between 1000 and the current year."""
     if not 1000 <= year <= timezone.localdate().year:
         raise ValidationError(_("Enter a year from 1000 to the current one."), "year")
 
 
 def day_until_now(day: date) -> None:
-    """A day on which something has happened; raises ValidationError for a typo."""
+    """Validate that a date is between 1900 and today."""
     if day.year < FIRST_YEAR or day > timezone.localdate():
         raise ValidationError(_("Enter a date between 1900 and today."), "day")
 
 
 def day_or_moment_to_come(day: date) -> None:
-    """A day, or a moment, that may still lie ahead; raises ValidationError for a typo."""
+    """Validate that a date or datetime is not before 1900. It may be in the future."""
     if day.year < FIRST_YEAR:
         raise ValidationError(_("Enter a date from 1900 on."), "day")

@@ -1,22 +1,26 @@
-"""What each variable of `.env.example` may be: a value that nobody can have meant ends the start, and is named."""
+"""Validation of the environment variables in `.env.example`. An invalid value stops the portal from starting."""
 
 import re
 from collections.abc import Mapping
 
-# What a switch is written as
-ON, OFF = ("1", "true", "on", "yes", "y", "ok"), ("0", "false", "off", "no", "n")
+# The accepted spellings of a boolean variable.
+ON = ("1", "true", "on", "yes", "y", "ok")
+OFF = ("0", "false", "off", "no", "n")
+
+# Each format is a pair: a regular expression, and its description for the error message.
 SWITCH = "(?i:" + "|".join(ON + OFF) + ")", "1 or 0"
 NUMBER = r"\d{1,9}", "a whole number"
 POSITIVE = r"0*[1-9]\d{0,8}", "a whole number from 1 up"
-# django-environ takes one that does for the name of another variable.
+# django-environ reads a value that begins with $ as the name of another variable.
 TEXT = r"[^$].*", "a text that does not begin with $"
-# In passwords and names these letters are percent-encoded: @ : / ? #
+# The "user:password@" part of a URL, in which the characters @ : / ? # must be percent-encoded.
 PERSON = r"[^:@/?#\s]*(:[^@/?#\s]*)?@"
 HOST = r"([^:@/?#\s]+|\[[0-9a-fA-F:.]+\])(:\d+)?"
 POSTGRES = (
     rf"(postgres(ql)?|pgsql|psql)://({PERSON})?({HOST})?/[^/?#\s]+(\?\S*)?",
     "postgres://ROLE:PASSWORD@HOST:5432/DATABASE, the password percent-encoded",
 )
+# The required format of each variable.
 WANTED = {
     "SECRET_KEY": TEXT,
     "SECRET_KEY_FALLBACKS": TEXT,
@@ -63,9 +67,10 @@ WANTED = {
     "STATIC_ROOT": TEXT,
     "PORT": (r"0*[1-9]\d{0,4}", "a port as 8000"),
 }
-# What earlier versions read → what to do instead
+# Variables that only earlier versions read, each with advice on what to do instead.
 UNREAD = {"POSTAL_ADDRESS": "write the address into the cluster’s data at the desk, and take the variable out"}
-# With these the doctor goes on to look at the rest where there are no right ones; nothing answers there.
+# Placeholders for required variables that are missing or invalid, so that `doctor` can still run its other checks.
+# Nothing listens on these ports.
 NOWHERE = {
     "SECRET_KEY": "missing",
     "DATABASE_URL": "postgres://127.0.0.1:1/missing",
@@ -75,31 +80,38 @@ NOWHERE = {
 
 
 def missing(environ: Mapping[str, str]) -> list[str]:
-    """The names of those without which the portal does not start."""
-    always = ["DATABASE_URL", "REDIS_URL"]
-    required = always if environ.get("DEBUG", "").lower() in ON else ["SECRET_KEY", *always, "ALLOWED_HOSTS"]
+    """Return the names of the required variables that are unset or empty."""
+    if environ.get("DEBUG", "").lower() in ON:
+        required = ["DATABASE_URL", "REDIS_URL"]
+    else:
+        required = ["SECRET_KEY", "DATABASE_URL", "REDIS_URL", "ALLOWED_HOSTS"]
     return [name for name in required if not environ.get(name)]
 
 
 def wrong(environ: Mapping[str, str]) -> dict[str, str]:
-    """What those must be that are something else, by name. What they are is not repeated: it may hold a password."""
+    """Return a description of the expected format for each variable whose value is invalid.
+
+    The value itself is left out, because it may contain a password.
+    """
     return {
-        name: words
-        for name, (pattern, words) in WANTED.items()
+        name: description
+        for name, (pattern, description) in WANTED.items()
         if environ.get(name) and not re.fullmatch(pattern, environ[name])
     }
 
 
 def refusal(environ: Mapping[str, str]) -> str:
-    """What there is to correct, as the end of a sentence; empty where all is well."""
-    absent = ", ".join(missing(environ))
-    parts = [f"set {absent} in the environment"] * bool(absent)
-    return "; ".join([*parts, *(f"{name} must be {words}" for name, words in wrong(environ).items())])
+    """Return the end of an error message that lists the missing and invalid variables, or "" if all are valid."""
+    problems = []
+    if missing_names := missing(environ):
+        problems.append(f"set {', '.join(missing_names)} in the environment")
+    for name, description in wrong(environ).items():
+        problems.append(f"{name} must be {description}")
+    return "; ".join(problems)
 
 
 def usable(environ: Mapping[str, str]) -> dict[str, str]:
-    """What is set and right, with an address of nowhere for what must be there; one that is set to nothing
-    is not set.
-    """
-    right = {name: value for name, value in environ.items() if value and name not in wrong(environ)}
-    return right | {name: NOWHERE[name] for name in missing(right)}
+    """Return the environment without empty and invalid values, and with placeholders for missing required ones."""
+    invalid = wrong(environ)
+    valid = {name: value for name, value in environ.items() if value and name not in invalid}
+    return valid | {name: NOWHERE[name] for name in missing(valid)}

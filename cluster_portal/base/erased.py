@@ -1,13 +1,16 @@
-"""The addresses that stand for people whose data have been erased."""
+"""Placeholder email addresses for people whose data have been erased."""
 
-DOMAIN = "anonymised.invalid"  # RFC 2606: no email ever gets there
-FORGOTTEN = f"forgotten@{DOMAIN}"  # in the place of an address that had no account
+# RFC 2606 reserves ".invalid", so no email can be delivered there.
+DOMAIN = "anonymised.invalid"
+# This replaces an email address that had no account.
+FORGOTTEN = f"forgotten@{DOMAIN}"
 
 
 def stand_in(number: int) -> str:
-    """The address of the person with this number, once nobody may know who it was."""
+    """Return the placeholder email address for the erased user with this primary key."""
     return f"person-{number}@{DOMAIN}"
 
 
 def is_erased(address: str) -> bool:
+    """Return whether the email address is a placeholder for an erased one."""
     return address.endswith(f"@{DOMAIN}")

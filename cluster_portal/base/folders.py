@@ -1,15 +1,23 @@
-"""Where the portal's files are: all in its repository, or, where it was installed as a package, in that and in the
-person's home.
+"""The locations of the portal's files.
+
+In a checkout, everything is inside the repository. When the portal is installed as a package, its data and
+configuration are in the user's home directory.
 """
 
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]  # the packages are imported from here
-IS_INSTALLED = (ROOT / "cluster_portal" / "templates").is_dir()  # where pyproject.toml puts them
+# The directory from which the packages are imported.
+ROOT = Path(__file__).resolve().parents[2]
+# pyproject.toml puts the templates inside the package when it is built.
+IS_INSTALLED = (ROOT / "cluster_portal" / "templates").is_dir()
 if IS_INSTALLED:
     BASE_DIR = ROOT / "cluster_portal"
     DATA_DIR = Path.home() / ".local" / "share" / "cluster-portal"
-    ENV_FILE = Path.home() / ".config" / "cluster-portal.env"  # `reset` empties the folder above
+    # This is outside DATA_DIR, because `reset` empties that directory.
+    ENV_FILE = Path.home() / ".config" / "cluster-portal.env"
 else:
-    BASE_DIR, DATA_DIR, ENV_FILE = ROOT, ROOT / ".local", ROOT / ".env"
-COMMAND = "cluster-portal" if IS_INSTALLED else "make"  # what a person calls with `run` and `reset`
+    BASE_DIR = ROOT
+    DATA_DIR = ROOT / ".local"
+    ENV_FILE = ROOT / ".env"
+# The program that the user calls with `run` and `reset`.
+COMMAND = "cluster-portal" if IS_INSTALLED else "make"

@@ -1,61 +1,76 @@
-"""A record's history as the database keeps it (pghistory's `events`), in words."""
+"""A readable change history of a record, built from its django-pghistory `events`."""
 
 from dataclasses import dataclass
 from datetime import datetime
 from operator import attrgetter
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from django.contrib.auth import get_user_model
 
 from cluster_portal.base.forms.changes import Change, changes, values
 
+if TYPE_CHECKING:
+    from members.models import User
+
 HISTORY_SHOWN = 50
-KNOWN = "known"  # the label of a first row for a record that was there before its history began
+# The label of the first history row of a record that already existed when tracking began.
+KNOWN = "known"
+# Changes that are tracked in another table, as {timestamp: (history row, change)}.
 ExtraChanges = dict[datetime, tuple[Any, Change]]
 
 
 @dataclass(frozen=True)
 class HistoryEntry:
-    """One line of a record's history; `who` (a user) is None for what was done outside the portal's pages."""
+    """One entry in a record's history. `who` is None if no logged-in user made the change."""
 
     at: datetime
-    who: Any
+    who: "User | None"
     is_first: bool
     changes: list[Change]
 
 
 def revisions(record: Any, besides: ExtraChanges | None = None) -> list[HistoryEntry]:
-    """The record's history, the newest first, at most HISTORY_SHOWN lines of it.
+    """Return the record's latest HISTORY_SHOWN history entries, newest first.
 
-    `besides`: changes of which its own rows do not tell, by their moments, each with a history row that tells who made
-    it.
+    `besides` adds changes that the record's own history table lacks, such as those of many-to-many fields. The history
+    row that comes with each of them identifies its author.
     """
-    besides = dict(besides or {})
+    extra_changes = dict(besides or {})
+    # One more row is read, so that the oldest entry that is shown has a row to be compared with.
     rows = list(record.events.select_related("pgh_context").order_by("-pgh_id")[: HISTORY_SHOWN + 1])
-    people = get_user_model()._base_manager.in_bulk(
-        {key for row in [*rows, *(row for row, _change in besides.values())] if (key := user_key(row))}
-    )
+    extra_rows = [row for row, _change in extra_changes.values()]
+    user_pks = {user_key(row) for row in rows + extra_rows} - {None}
+    users = get_user_model()._base_manager.in_bulk(user_pks)
     names = kept_fields(type(record))
-    lines = []
-    for row, before in zip(rows, [*rows[1:], None], strict=True):
+    entries = []
+    for row, previous in zip(rows, [*rows[1:], None], strict=True):
         if row.pgh_label == KNOWN:
             continue
-        changed = changes(type(record), values(before, names), values(row, names)) if before else []
-        if row.pgh_created_at in besides:  # both were saved in one transaction
-            changed.append(besides.pop(row.pgh_created_at)[1])
-        lines.append(HistoryEntry(row.pgh_created_at, people.get(user_key(row)), before is None, changed))
-    lines += [HistoryEntry(at, people.get(user_key(row)), False, [change]) for at, (row, change) in besides.items()]
-    return sorted(lines, key=attrgetter("at"), reverse=True)[:HISTORY_SHOWN]
+        changed = []
+        if previous is not None:
+            changed = changes(type(record), values(previous, names), values(row, names))
+        # Equal timestamps mean that both were saved in one transaction.
+        if row.pgh_created_at in extra_changes:
+            _extra_row, change = extra_changes.pop(row.pgh_created_at)
+            changed.append(change)
+        author = users.get(user_key(row))
+        entries.append(HistoryEntry(at=row.pgh_created_at, who=author, is_first=previous is None, changes=changed))
+    for at, (row, change) in extra_changes.items():
+        entries.append(HistoryEntry(at=at, who=users.get(user_key(row)), is_first=False, changes=[change]))
+    return sorted(entries, key=attrgetter("at"), reverse=True)[:HISTORY_SHOWN]
 
 
 def kept_fields(model: Any) -> list[str]:
-    """The fields whose changes the model's history tells; what the portal works out by itself is no change that
-    somebody made.
+    """Return the names of the editable fields that the model's history table tracks.
+
+    Fields that are not editable are computed by the portal, so they are not shown as someone's change.
     """
-    kept = {field.name for field in model.events.rel.related_model._meta.concrete_fields}
-    return [field.name for field in model._meta.concrete_fields if field.name in kept and field.editable]
+    tracked = {field.name for field in model.events.rel.related_model._meta.concrete_fields}
+    return [field.name for field in model._meta.concrete_fields if field.name in tracked and field.editable]
 
 
 def user_key(row: Any) -> int | None:
-    """The key of the person who did what the history row tells of; None for a scheduled task, a command or psql."""
-    return row.pgh_context.metadata.get("user") if row.pgh_context else None
+    """Return the primary key of the user who caused a history row, or None for a task, a command or psql."""
+    if not row.pgh_context:
+        return None
+    return row.pgh_context.metadata.get("user")

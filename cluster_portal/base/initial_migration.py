@@ -1,4 +1,4 @@
-"""A migration that makes an app's first tables."""
+"""A faster base class for the migration that creates an app's first tables."""
 
 from django.db import migrations
 from django.db.backends.base.schema import BaseDatabaseSchemaEditor
@@ -6,10 +6,10 @@ from django.db.migrations.state import ProjectState
 
 
 class InitialMigration(migrations.Migration):
-    """Makes everything from the models as they are after its last operation.
+    """A migration that runs every operation against the final state of the models.
 
-    Django rebuilds the models after each operation, which takes longer than all else. That is needed only where an
-    operation changes what an earlier one has made, and here each makes something new.
+    Django rebuilds the model state after each operation, which takes most of a migration's time. That is needed only if
+    an operation alters something that an earlier one created. Here every operation creates something new.
     """
 
     initial = True
@@ -17,7 +17,8 @@ class InitialMigration(migrations.Migration):
     def apply(
         self, project_state: ProjectState, schema_editor: BaseDatabaseSchemaEditor, collect_sql: bool = False
     ) -> ProjectState:
-        if collect_sql:  # `sqlmigrate` shows the statements of each operation
+        if collect_sql:
+            # `sqlmigrate` prints the statements of each operation separately.
             return super().apply(project_state, schema_editor, collect_sql)
         state = self.mutate_state(ProjectState(project_state.models, project_state.real_apps), preserve=False)
         for operation in self.operations:

@@ -2,7 +2,7 @@ from django.db import models
 
 
 class CacheEntry(models.Model):
-    """What Django's cache keeps in the database; it finds the columns by these names."""
+    """The table of Django's database cache backend, which expects exactly these column names."""
 
     cache_key = models.CharField(max_length=255, primary_key=True)
     value = models.TextField()
@@ -13,7 +13,7 @@ class CacheEntry(models.Model):
 
 
 class Limit(models.Model):
-    """How often something has happened since its window began (`requests/rate_limits.py`)."""
+    """A rate-limit counter and the end of its time window (see `requests/rate_limits.py`)."""
 
     key = models.CharField(max_length=64, primary_key=True)
     count = models.PositiveIntegerField()
@@ -24,11 +24,12 @@ class Limit(models.Model):
 
 
 class UnsentForm(models.Model):
-    """A form that waits for its sender to log in (`forms/unsent.py`), found by a key in the sender's browser."""
+    """Form input that is stored until its sender logs in again. A cookie has the key (see `forms/unsent.py`)."""
 
     key = models.CharField(max_length=32, primary_key=True)
     path = models.TextField()
-    fields = models.TextField()  # as JSON; PostgreSQL's own would refuse some of what a stranger may send
+    # This is JSON in a text column, because PostgreSQL's JSON types reject some strings that a visitor can send.
+    fields = models.TextField()
     kept_at = models.DateTimeField(auto_now_add=True, db_index=True)
 
     def __str__(self) -> str:
@@ -36,7 +37,7 @@ class UnsentForm(models.Model):
 
 
 class ChosenFile(models.Model):
-    """An upload that waits while its form is being corrected (`uploads/chosen.py`)."""
+    """An upload that is stored while the user corrects its form (see `uploads/chosen.py`)."""
 
     key = models.CharField(max_length=64, primary_key=True)
     content = models.BinaryField()
@@ -47,7 +48,7 @@ class ChosenFile(models.Model):
 
 
 class RestoredCopy(models.Model):
-    """The one row that is there while this portal is a copy from a backup that nobody has resumed (`restored.py`)."""
+    """A single row that exists while this portal is a restored backup that has not been resumed (see `restored.py`)."""
 
     backed_up_at = models.DateTimeField()
     is_drill = models.BooleanField()

@@ -1,4 +1,4 @@
-"""Numbers that are given one after another, without gaps and doubles."""
+"""Sequential numbers without gaps or duplicates."""
 
 from typing import Any
 
@@ -8,15 +8,19 @@ from cluster_portal.base.database import lock_table
 
 
 def next_number(model: type[Model], field: str = "number", **scope: Any) -> int:
-    """The number to give to a new row. The table is locked until the transaction ends, so nobody else gets it; if the
-    transaction comes to nothing, it is given again.
+    """Lock the model's table and return the next number for a new row among those that match `scope`.
+
+    The lock lasts until the transaction ends, so nobody else gets the same number. After a rollback the number is used
+    again.
     """
     lock_table(model)
     return number_after_the_last(model, field, **scope)
 
 
 def number_after_the_last(model: type[Model], field: str = "number", **scope: Any) -> int:
-    """The number after the highest of the model's rows (of those in `scope`), from 1: to be shown, or given under a
-    lock.
+    """Return the highest value of `field` plus one among the rows that match `scope`, or 1 if there are none.
+
+    This takes no lock. Use it to display the number, or when the table is already locked.
     """
-    return (model._base_manager.filter(**scope).aggregate(highest=Max(field))["highest"] or 0) + 1
+    highest = model._base_manager.filter(**scope).aggregate(highest=Max(field))["highest"]
+    return (highest or 0) + 1

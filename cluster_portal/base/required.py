@@ -1,4 +1,4 @@
-"""Values that may be missing by their type, and cannot be at this place."""
+"""A helper for values that are typed as optional but cannot be None where they are used."""
 
 from typing import TypeVar
 
@@ -6,7 +6,10 @@ T = TypeVar("T")
 
 
 def required(value: T | None) -> T:
-    """The value that a status or a constraint of the database says is there; raises LookupError where it is not."""
+    """Return the value, or raise LookupError if it is None.
+
+    Use it where a status or a database constraint guarantees the value, but the type checker cannot know that.
+    """
     if value is None:
         raise LookupError("a required value is missing")
     return value

@@ -1,6 +1,7 @@
-"""Whether this portal is a copy from a backup. Until `manage.py resume` such a copy is quiet: no task acts in it
-(`cluster_portal/celery.py`), so it emails nobody, closes no ballot and reminds nobody beside the portal that it was
-taken of.
+"""The marker for a portal that has been restored from a backup.
+
+Until `manage.py resume` is run, such a copy executes no tasks (see `cluster_portal/celery.py`). It therefore sends no
+emails or reminders and closes no ballots while the original portal may still be running.
 """
 
 from datetime import datetime
@@ -9,10 +10,10 @@ from cluster_portal.base.models import RestoredCopy
 
 
 def restored_copy() -> RestoredCopy | None:
-    """The copy that this portal is; None where it is no copy, or goes on in the other's place."""
+    """Return the marker row if this portal is a restored backup that has not been resumed, otherwise None."""
     return RestoredCopy.objects.first()
 
 
 def mark_as_copy(backed_up_at: datetime, is_drill: bool) -> None:
-    """Keep this portal quiet; a drill for ever."""
+    """Mark this portal as a restored backup, which stops its tasks. The copy of a drill can never be resumed."""
     RestoredCopy.objects.update_or_create(pk=1, defaults={"backed_up_at": backed_up_at, "is_drill": is_drill})

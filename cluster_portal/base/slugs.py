@@ -1,4 +1,4 @@
-"""Slugs: the words by which a record's page is addressed."""
+"""Generation and validation of the slugs in the URLs of records."""
 
 from collections.abc import Iterator
 from itertools import count
@@ -14,18 +14,19 @@ from django.utils.translation import override
 
 from cluster_portal.base.forms.changes import own_field
 
-# Room for "-2" and the like at the end of a slug.
-ROOM = 10
+# The number of characters that are reserved for a suffix such as "-2".
+SUFFIX_LENGTH = 10
 
 
 def free_slug(model: type[Model], text: str, fallback: str, used: set[str] | None = None) -> str:
-    """A slug made of `text` that no row has, and that leads to no other page: "alfa", then "alfa-2".
+    """Return a slug for `text` that no row uses and whose URL is not another page's: "alfa", then "alfa-2".
 
-    `fallback` stands for a text without a letter of the alphabet. Whoever goes on to write the row locks the table
-    first (`lock_table`). `used` are the slugs of all rows, where many are given at once; the new one joins them.
+    `fallback` is used if the text gives an empty slug. A caller that saves the row must call `lock_table` first. To
+    generate many slugs without a query for each, pass the slugs of all rows as `used`. The new slug is added to that
+    set.
     """
     length = own_field(model, "slug").max_length or 0
-    base = slugify(text)[: length - ROOM].strip("-_") or fallback
+    base = slugify(text)[: length - SUFFIX_LENGTH].strip("-_") or fallback
     if used is None:
         used = set(model._base_manager.filter(slug__startswith=base).values_list("slug", flat=True))
     slug = next(slug for slug in numbered(base) if slug not in used and not is_of_another_page(model, slug))
@@ -34,16 +35,18 @@ def free_slug(model: type[Model], text: str, fallback: str, used: set[str] | Non
 
 
 def numbered(base: str) -> Iterator[str]:
-    """The slug, and with "-2", "-3" … after it."""
-    return (base if number == 1 else f"{base}-{number}" for number in count(1))
+    """Yield `base`, then `base` with the suffixes "-2", "-3" and so on without end."""
+    yield base
+    for number in count(2):
+        yield f"{base}-{number}"
 
 
 def is_of_another_page(model: type[Model], slug: str) -> bool:
-    """Whether the address of a record with this slug is another page's, in any language: "/naujienos/prenumerata/".
+    """Return whether a record with this slug would have the URL of another page, in any language.
 
-    Records without a page of their own (areas) have no such address.
+    An example is "/naujienos/prenumerata/". Models without `get_absolute_url`, such as areas, never collide.
     """
-    record: Any = model(slug=slug)
+    record = model(slug=slug)
     if not hasattr(record, "get_absolute_url"):
         return False
     for language, _name in settings.LANGUAGES:
@@ -54,13 +57,14 @@ def is_of_another_page(model: type[Model], slug: str) -> bool:
 
 
 class PageSlugField(SlugField):
-    """The slug of a record's page: none whose page nobody could open, whether it comes from a form, a file or a
-    command.
+    """A slug field that rejects a slug whose URL belongs to another page.
+
+    The check is on the model field, so it applies to imports and commands as well as to forms.
     """
 
-    def validate(self, value: Any, model_instance: Any) -> None:
+    def validate(self, value: Any, model_instance: Model | None) -> None:
         super().validate(value, model_instance)
-        if is_of_another_page(type(model_instance), value):
+        if is_of_another_page(self.model, value):
             raise ValidationError(
-                _("“%(slug)s” is the address of another page. Choose another."), "taken", {"slug": value}
+                _("“%(slug)s” is the address of another page. Choose another."), code="taken", params={"slug": value}
             )

@@ -8,7 +8,7 @@ from cluster_portal.base.uploads import chosen
 
 @shared_task
 def forget_expired() -> None:
-    """Delete expired rate limits and cache entries, and the forms and files whose senders did not come back."""
+    """Delete expired rate-limit counters, cache entries, stored form input and stored uploads."""
     Limit.objects.filter(ends__lte=timezone.now()).delete()
     CacheEntry.objects.filter(expires__lte=timezone.now()).delete()
     UnsentForm.objects.filter(kept_at__lte=unsent.an_hour_ago()).delete()

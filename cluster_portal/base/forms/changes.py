@@ -1,11 +1,10 @@
-"""What changed in a record, in words, and against pages that have gone stale."""
+"""Snapshots of a record's field values, and readable descriptions of the differences between them."""
 
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 from difflib import SequenceMatcher
-from itertools import takewhile
 from pathlib import PurePath
 from typing import Any, NamedTuple
 
@@ -20,11 +19,12 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.dates import short_date
 
-WORDS_BEFORE = 60  # characters of what has not changed
+# The number of unchanged characters that are shown around a difference.
+CONTEXT_LENGTH = 60
 
 
 def own_field(model: models.Model | type[models.Model], name: str) -> models.Field:
-    """The field of that name; raises FieldDoesNotExist where it is a relation that only points here."""
+    """Return the model's field of this name. Raises FieldDoesNotExist for a reverse relation too."""
     field = model._meta.get_field(name)
     if not isinstance(field, models.Field):
         raise FieldDoesNotExist(name)
@@ -32,32 +32,38 @@ def own_field(model: models.Model | type[models.Model], name: str) -> models.Fie
 
 
 def values(record: models.Model, names: Iterable[str]) -> dict[str, Any]:
-    """The record's value of each named field in a form that can be kept and compared: related objects by their keys."""
-    found: dict[str, Any] = {}
-    for name in names:
-        field = own_field(record, name)
-        if field.many_to_many:
-            found[name] = sorted(item.pk for item in getattr(record, name).all()) if record.pk else []
-        elif isinstance(field, models.FileField):
-            found[name] = getattr(record, name).name or ""
-        else:
-            found[name] = comparable(getattr(record, field.attname))
-    return found
+    """Return a snapshot of the named fields for later comparison, with related objects as primary keys."""
+    return {name: _snapshot_value(record, name) for name in names}
 
 
-def comparable(value: Any) -> Any:
-    """A value of a record or a form in a shape that can be kept and compared: rows by their keys."""
+def _snapshot_value(record: models.Model, name: str) -> object:
+    """Return the value of one field in the form that `values` uses."""
+    field = own_field(record, name)
+    if field.many_to_many:
+        if not record.pk:
+            return []
+        return sorted(item.pk for item in getattr(record, name).all())
+    if isinstance(field, models.FileField):
+        return getattr(record, name).name or ""
+    return comparable(getattr(record, field.attname))
+
+
+def comparable(value: object) -> object:
+    """Normalise a model or form value so that the two can be compared. Model instances become primary keys."""
     if isinstance(value, models.Model):
         return value.pk
     if isinstance(value, models.QuerySet):
         return sorted(row.pk for row in value)
     if isinstance(value, datetime):
-        return value.astimezone(UTC)  # as the database gives it; a form gives the local time
-    return value if isinstance(value, int | float | list | date | None) else str(value)
+        # The database returns UTC, whereas a form returns local time.
+        return value.astimezone(UTC)
+    if isinstance(value, int | float | list | date | None):
+        return value
+    return str(value)
 
 
 class Passage(NamedTuple):
-    """Some words of a value, and whether the other value lacks them."""
+    """A run of words in a diff. `differs` is true if the other side of the diff lacks it."""
 
     text: str
     differs: bool
@@ -65,11 +71,11 @@ class Passage(NamedTuple):
 
 @dataclass(frozen=True)
 class Change:
-    """One field's change; its label and values are put into words in the language of the moment."""
+    """A change to one field. Its label and values are rendered in the language that is active when they are read."""
 
-    field: Any
-    before: Any
-    after: Any
+    field: models.Field
+    before: object
+    after: object
 
     @property
     def label(self) -> str:
@@ -77,95 +83,130 @@ class Change:
 
     @property
     def old(self) -> str:
-        return "" if self.is_picture else in_words(self.field, self.before)
+        """Return the previous value as readable text, or "" for a picture."""
+        if self.is_picture:
+            return ""
+        return in_words(self.field, self.before)
 
     @property
     def new(self) -> str:
-        return self.logo_notice if self.is_picture else in_words(self.field, self.after)
+        """Return the new value as readable text, or a short notice for a picture."""
+        if self.is_picture:
+            return self.logo_notice
+        return in_words(self.field, self.after)
 
     @property
     def logo_notice(self) -> str:
-        """What is shown in place of the two values when the field is a logo."""
+        """Return the text that is shown instead of the old and new values of a logo."""
         return _("New logo") if self.after else _("Logo removed")
 
     @property
     def language(self) -> str:
-        """That of a field for texts in one language; empty for others."""
-        return next((code for code in ("lt", "en") if self.field.name.endswith(f"_{code}")), "")
+        """Return the language code of a field whose name ends in `_lt` or `_en`, or "" for other fields."""
+        for code in ("lt", "en"):
+            if self.field.name.endswith(f"_{code}"):
+                return code
+        return ""
 
     @property
     def is_picture(self) -> bool:
-        """The name of a picture's file and the code of a drawing tell nobody anything."""
+        """Return whether the value is an image file or SVG source, which is not worth showing as text."""
         return isinstance(self.field, models.ImageField) or str(self.after).startswith("<svg ")
 
     @property
     def difference(self) -> tuple[str, str]:
-        """Both values from a few words before they differ: of a long text a list shows only the beginning."""
-        old, new = self.old, self.new
-        alike = sum(1 for _same in takewhile(lambda pair: pair[0] == pair[1], zip(old, new, strict=False)))
-        start = old.rfind(" ", 0, max(0, alike - WORDS_BEFORE)) + 1
-        return (f"… {old[start:]}", f"… {new[start:]}") if start else (old, new)
+        """Return the old and new text, starting shortly before their first difference.
+
+        Lists truncate long texts, which would otherwise hide the change.
+        """
+        old = self.old
+        new = self.new
+        common_length = _common_prefix_length(old, new)
+        start = old.rfind(" ", 0, max(0, common_length - CONTEXT_LENGTH)) + 1
+        if start == 0:
+            return old, new
+        return f"… {old[start:]}", f"… {new[start:]}"
 
     @property
     def sides(self) -> dict[str, list[Passage]]:
-        """Both values, `old` and `new`, in the parts in which they are alike or differ; of long ones alike only the
-        ends.
-        """
-        old, new = (re.findall(r"\S+\s*", f"{text} ") for text in (self.old, self.new))
+        """Return a word-by-word diff under the keys "old" and "new". Long unchanged passages are shortened."""
+        old = re.findall(r"\S+\s*", f"{self.old} ")
+        new = re.findall(r"\S+\s*", f"{self.new} ")
         sides: dict[str, list[Passage]] = {"old": [], "new": []}
-        for kind, *ends in SequenceMatcher(None, old, new).get_opcodes():
-            for side, words in (("old", old[ends[0] : ends[1]]), ("new", new[ends[2] : ends[3]])):
-                text = "".join(words)
-                if text:
-                    sides[side].append(Passage(text, True) if kind != "equal" else Passage(shortened(text), False))
+        for operation, old_start, old_end, new_start, new_end in SequenceMatcher(a=old, b=new).get_opcodes():
+            texts = {"old": "".join(old[old_start:old_end]), "new": "".join(new[new_start:new_end])}
+            for side, text in texts.items():
+                if not text:
+                    continue
+                if operation == "equal":
+                    sides[side].append(Passage(shortened(text), differs=False))
+                else:
+                    sides[side].append(Passage(text, differs=True))
         return sides
 
 
+def _common_prefix_length(first: str, second: str) -> int:
+    """Return the number of leading characters that two texts share."""
+    for index, (first_character, second_character) in enumerate(zip(first, second, strict=False)):
+        if first_character != second_character:
+            return index
+    return min(len(first), len(second))
+
+
 def shortened(text: str) -> str:
-    """The beginning and the end of a long text."""
-    if len(text) <= 3 * WORDS_BEFORE:
+    """Replace the middle of a long text with an ellipsis, cutting between words."""
+    if len(text) <= 3 * CONTEXT_LENGTH:
         return text
-    return f"{text[:WORDS_BEFORE].rpartition(' ')[0]} … {text[-WORDS_BEFORE:].partition(' ')[2]}"
+    beginning = text[:CONTEXT_LENGTH].rpartition(" ")[0]
+    end = text[-CONTEXT_LENGTH:].partition(" ")[2]
+    return f"{beginning} … {end}"
 
 
 def changes(model: type[models.Model], before: dict[str, Any], after: dict[str, Any]) -> list[Change]:
-    """The fields whose values (see `values`) differ."""
+    """Return a `Change` for each field that differs between two snapshots made by `values`."""
     return [
-        Change(model._meta.get_field(name), old, after[name])
+        Change(own_field(model, name), old, after[name])
         for name, old in before.items()
         if (old or "") != (after[name] or "")
     ]
 
 
 def in_words(field: Any, value: Any) -> str:
-    """A field's value (see `values`) as a person reads it; empty for nothing."""
+    """Return a field's value, as given by `values`, as readable text. An empty value gives "".
+
+    Related objects may also be passed as instances, which saves queries if the caller has loaded them in bulk.
+    """
     if isinstance(value, bool):
         return _("yes") if value else _("no")
     if value in (None, "", []):
         return ""
     if hasattr(field, "in_words"):
         return field.in_words(value)
-    if isinstance(value, list) and isinstance(value[0], models.Model):  # read already, with many others
+    if isinstance(value, list) and isinstance(value[0], models.Model):
         return "; ".join(map(str, value))
     if field.many_to_many:
-        found = field.related_model.objects.in_bulk(value)
-        return "; ".join(str(found[key]) if key in found else _("(since removed)") for key in value)
-    if isinstance(value, models.Model | Promise):  # read already, with many others
+        related = field.related_model.objects.in_bulk(value)
+        return "; ".join(str(related.get(pk, _("(since removed)"))) for pk in value)
+    if isinstance(value, models.Model | Promise):
         return str(value)
     if field.is_relation:
         return str(field.related_model.objects.filter(pk=value).first() or value)
     if field.choices:
         return str(dict(field.flatchoices).get(value, value))
     if isinstance(value, list):
-        names = dict(field.base_field.flatchoices) if hasattr(field, "base_field") else {}
-        return ", ".join(str(names.get(one, one)) for one in value)
+        labels = {}
+        if hasattr(field, "base_field"):
+            labels = dict(field.base_field.flatchoices)
+        return ", ".join(str(labels.get(item, item)) for item in value)
     if isinstance(value, date):
         return short_date(value)
-    return PurePath(value).name if isinstance(field, models.FileField) else str(value)
+    if isinstance(field, models.FileField):
+        return PurePath(value).name
+    return str(value)
 
 
 def last_editor(record: models.Model) -> AbstractBaseUser | None:
-    """Who changed the record last at the desk, as far as its log knows."""
-    kind = ContentType.objects.get_for_model(record)
-    entry = LogEntry.objects.filter(content_type=kind, object_id=record.pk).select_related("user").first()
+    """Return the user of the record's latest entry in the admin log, or None if there is no entry."""
+    content_type = ContentType.objects.get_for_model(record)
+    entry = LogEntry.objects.filter(content_type=content_type, object_id=record.pk).select_related("user").first()
     return entry.user if entry else None

@@ -1,24 +1,30 @@
-"""Forms that know what they were opened on."""
+"""Forms with optimistic locking: they detect that the data changed after their page was rendered."""
 
 import json
 import re
+from collections.abc import Mapping
 from copy import copy
 from hashlib import sha256
 from typing import Any, ClassVar
 
 from django import forms
 from django.contrib.auth.base_user import AbstractBaseUser
-from django.db.models import Manager
+from django.db.models import Field, Manager, Model
+from django.http import QueryDict
+from django.utils.datastructures import MultiValueDict
 from django.utils.functional import Promise, cached_property
 from django.utils.translation import gettext
 
-from cluster_portal.base.forms.changes import changes, comparable, in_words, last_editor, values
+from cluster_portal.base.forms.changes import Change, changes, comparable, in_words, last_editor, own_field, values
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.required import required
 
+# The number of characters of a stored value that the message about an edit conflict quotes.
+QUOTED_LENGTH = 200
+
 
 class SeenField(forms.CharField):
-    """The hidden state of the record when its page was opened."""
+    """A hidden field that carries the record's state at the time when the page was rendered."""
 
     widget = forms.HiddenInput
 
@@ -27,11 +33,13 @@ class SeenField(forms.CharField):
 
 
 class SeenForm(Prompts, forms.Form):
-    """A form on what its page shows: it is refused once where that, its `state`, is another by now. The caller holds
-    it.
+    """A form that rejects the first submit if `state` has changed since the page was rendered.
+
+    The caller must lock the record before computing `state`.
     """
 
-    stale: str | Promise  # why, and what to do
+    # The error message for a stale page. It says what has changed and what to do.
+    stale: str | Promise
 
     seen = SeenField(label="", required=False)
 
@@ -40,40 +48,44 @@ class SeenForm(Prompts, forms.Form):
         self.initial["seen"] = state
 
     def why_stale(self) -> str:
+        """Return the error message for a page that is out of date."""
         return str(self.stale)
 
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean() or {}
         cleaned.pop("seen", None)
-        now = self.initial["seen"]
-        if self.data.get("seen", now) != now:
-            why = self.why_stale()
-            data: Any = copy(self.data)  # QueryDict's copy may be written to
-            data["seen"] = now
-            self.data = data
-            raise forms.ValidationError(why, "stale")
+        current_state = self.initial["seen"]
+        if self.data.get("seen", current_state) != current_state:
+            message = self.why_stale()
+            # The page is shown again with the current state, so that a second submit is accepted.
+            self.data = _copy_with(self.data, "seen", current_state)
+            raise forms.ValidationError(message, code="stale")
         return cleaned
 
 
 class OpenedForm(Prompts, forms.ModelForm):
-    """A form that knows what it was opened on: the page carries a fingerprint of each stored value in `seen`.
+    """A model form whose hidden field `seen` carries a fingerprint of each value that the page displayed.
 
-    The caller locks the record and loads it under the lock.
+    The caller must lock the record, and load it after taking the lock.
     """
 
-    holds_unsaved: ClassVar[bool] = False  # whether the record holds before anybody has saved it, as a default does
+    # True if an unsaved instance is already in effect (a default), so that it can be stale too.
+    holds_unsaved: ClassVar[bool] = False
 
     seen = SeenField(label="", required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.names = [name for name in self.fields if name in {field.name for field in model_fields(self.instance)}]
-        # What is stored; the form's own cleaning writes into the instance.
-        self.stored = values(self.instance, self.names) if self.instance.pk or self.holds_unsaved else {}
+        model_field_names = {field.name for field in model_fields(self.instance)}
+        self.names = [name for name in self.fields if name in model_field_names]
+        # The stored values are copied first, because validation writes the submitted ones into the instance.
+        self.stored: dict[str, Any] = {}
+        if self.instance.pk or self.holds_unsaved:
+            self.stored = values(self.instance, self.names)
         self.initial["seen"] = json.dumps(digests(self.stored))
 
     def fingerprints(self) -> dict[str, str]:
-        """The fingerprints that the page carried."""
+        """Return the fingerprints submitted in `seen` by field name, or {} if they are missing or malformed."""
         try:
             seen = json.loads(self.data.get(self.add_prefix("seen")) or "{}")
         except (ValueError, RecursionError):
@@ -81,142 +93,192 @@ class OpenedForm(Prompts, forms.ModelForm):
         return seen if isinstance(seen, dict) else {}
 
     def changed_meanwhile(self) -> list[str]:
-        """The names of the fields whose stored value is no longer the one that the page showed."""
+        """Return the names of the fields whose stored value has changed since the page was rendered."""
         seen = self.fingerprints()
-        return [name for name, now in digests(self.stored).items() if seen.get(name, now) != now]
+        return [name for name, current in digests(self.stored).items() if seen.get(name, current) != current]
 
     def leave_to_others(self) -> None:
-        """Take out of `cleaned_data` what somebody else has changed meanwhile and this page only sent back as it had
-        shown it: two who change different fields both get what they want.
+        """Remove from `cleaned_data` the fields that someone else has changed and this user has not edited.
+
+        Two people who edit different fields then both keep their changes.
         """
         for name in self.changed_meanwhile():
             if name in self.cleaned_data and self.is_as_shown(name, self.cleaned_data[name]):
                 del self.cleaned_data[name]
 
-    def is_as_shown(self, name: str, sent: Any) -> bool:
-        """Whether the value that was sent is the one that the page carried."""
+    def is_as_shown(self, name: str, sent: object) -> bool:
+        """Return whether the submitted value of a field equals the value that the page displayed."""
         return digests({name: comparable(sent)})[name] == self.fingerprints()[name]
 
     def seen_once_saved(self, stored: dict[str, Any]) -> str:
-        """What the page carries on with after this form was saved and `stored` is there: it still shows what others
-        have changed as it was.
+        """Return the new value of `seen` for a page that stays open after this form was saved.
+
+        `stored` has the values after saving. Only the saved fields get new fingerprints, because the page still
+        displays the old values of the fields that others have changed.
         """
         saved = digests({name: stored[name] for name in self.names if name in self.cleaned_data})
         return json.dumps({**self.fingerprints(), **saved})
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
-        """Let the page that shows this form again carry `stored`, which it tells of: sending it again is a decision."""
-        data: Any = copy(self.data)  # QueryDict's copy may be written to
-        data[self.add_prefix("seen")] = json.dumps(digests(stored))
-        self.data = data
+        """Set `seen` to the fingerprints of `stored`, so that submitting the redisplayed form overwrites
+        those values.
+        """
+        self.data = _copy_with(self.data, self.add_prefix("seen"), json.dumps(digests(stored)))
 
     def stored_in_words(self, name: str) -> str:
-        """The stored value of a field as a person reads it."""
-        return in_words(self.instance._meta.get_field(name), self.stored[name])
+        """Return the stored value of a field as readable text."""
+        return in_words(own_field(self.instance, name), self.stored[name])
 
 
 class EditForm(OpenedForm):
-    """A form that does not silently overwrite what somebody else has saved since the page was opened.
+    """A model form that does not silently overwrite what someone else has saved since the page was rendered.
 
-    A stale page is refused once: what was typed stays, the message says who changed what, and saving again is then a
-    decision. Where nothing was typed, as in the other rows of a list, what others have saved stays.
+    A stale page is rejected once. The user's input is preserved, the error says who changed what, and a second submit
+    overwrites it. If the user edited nothing, as in the untouched rows of a list, the other person's changes are kept
+    without an error.
     """
 
     @cached_property
     def changed_data(self) -> list[str]:
-        """What was typed: not what the page sends back as it has shown it, while somebody else has changed it."""
-        moved = self.changed_meanwhile()
-        return [name for name in super().changed_data if name not in moved or self.is_typed(name)]
+        """Return the fields that this user edited, excluding those that only someone else has changed."""
+        changed_by_others = self.changed_meanwhile()
+        return [name for name in super().changed_data if name not in changed_by_others or self.is_edited(name)]
 
-    def is_typed(self, name: str) -> bool:
-        """Whether the field has come back with another value than the page carried, as a file always does."""
+    def is_edited(self, name: str) -> bool:
+        """Return whether the submitted value differs from the displayed one. Files and invalid values always do."""
         field = self.fields[name]
+        if isinstance(field, forms.FileField):
+            return True
         try:
-            return isinstance(field, forms.FileField) or not self.is_as_shown(name, field.clean(self[name].data))
+            submitted = field.clean(self[name].data)
         except forms.ValidationError:
             return True
+        return not self.is_as_shown(name, submitted)
 
     def clean(self) -> dict[str, Any]:
         super().clean()
-        moved = self.changed_meanwhile()
-        if moved and self.has_changed():
+        changed_by_others = self.changed_meanwhile()
+        if changed_by_others and self.has_changed():
             self.show_as_seen(self.stored)
             raise forms.ValidationError(
                 gettext(
                     "While you were writing, %(who)s changed this page. It now says: %(what)s. What you typed is kept"
                     " below; save again to replace it."
                 ),
-                "stale",
-                {
+                code="stale",
+                params={
                     "who": self.last_editor() or gettext("somebody else"),
-                    "what": "; ".join(f"{self.fields[name].label} – {self.shown(name)}" for name in moved),
+                    "what": "; ".join(
+                        f"{self.fields[name].label} – {self.quote_stored(name)}" for name in changed_by_others
+                    ),
                 },
             )
-        for name in moved:
+        for name in changed_by_others:
             stored = getattr(self.instance, name)
-            self.cleaned_data[name] = stored.all() if isinstance(stored, Manager) else stored
+            if isinstance(stored, Manager):
+                stored = stored.all()
+            self.cleaned_data[name] = stored
         return self.cleaned_data
 
     def last_editor(self) -> AbstractBaseUser | None:
-        """Who changed the record last, as far as the portal knows."""
+        """Return the user who last changed the record, or None if that is unknown."""
         return last_editor(self.instance)
 
-    def shown(self, name: str) -> str:
-        """The stored value of a field in words, not too long for a message."""
-        words = self.stored_in_words(name)
-        return f"„{words[:200]}{'…' if len(words) > 200 else ''}“" if words else gettext("empty")
+    def quote_stored(self, name: str) -> str:
+        """Return the stored value of a field in quotation marks, truncated to fit into an error message."""
+        text = self.stored_in_words(name)
+        if not text:
+            return gettext("empty")
+        if len(text) > QUOTED_LENGTH:
+            text = f"{text[:QUOTED_LENGTH]}…"
+        return f"„{text}“"
 
-    def edits(self) -> list:
-        """What saving has changed, as `Change`s; call it after `save`."""
+    def edits(self) -> list[Change]:
+        """Return the changes that `save` has made to the record. Call it after saving."""
         return changes(type(self.instance), self.stored, values(self.instance, self.names))
 
 
-def model_fields(record: Any) -> list:
-    """The fields of a record that a form can write."""
+def _copy_with(data: Mapping[str, Any], name: str, value: str) -> Mapping[str, Any]:
+    """Return a copy of a form's submitted data with one value replaced."""
+    if isinstance(data, MultiValueDict):
+        # Unlike the original, the copy of a QueryDict is mutable.
+        copied = copy(data)
+        copied[name] = value
+        return copied
+    return {**data, name: value}
+
+
+def model_fields(record: Model | type[Model]) -> list[Field]:
+    """Return the concrete and many-to-many fields of a model, which are the ones that a form can write."""
     return [*record._meta.concrete_fields, *record._meta.many_to_many]
 
 
 def digests(stored: dict[str, Any]) -> dict[str, str]:
-    """A short fingerprint of each value."""
+    """Return a short hash of each value in the dictionary, under the same key."""
     return {name: sha256(repr(value).encode()).hexdigest()[:16] for name, value in stored.items()}
 
 
-MORE_ROWS = 100  # than there are, sent at once
+# The number of extra rows that one POST may contain beyond those that exist.
+MORE_ROWS = 100
 
 
 class RecordRows(forms.BaseModelFormSet):
-    """Rows of records on one page. Those whose records somebody else has removed since the page was opened are left
-    out, and the page is refused once to say so.
+    """A model formset that tolerates records which someone else has deleted since the page was rendered.
+
+    Their rows are dropped, and the formset is rejected once with a message that says so.
     """
+
+    data: QueryDict
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.absolute_max = len(self.get_queryset()) + MORE_ROWS  # Django’s own two thousand take it half a minute
-        self.lacks_some = self.is_bound and self.leave_out_removed()
+        # Django's default allows 2,000 forms, which take half a minute to process.
+        self.absolute_max = len(self.get_queryset()) + MORE_ROWS
+        self.has_dropped_rows = False
+        if self.is_bound:
+            self.has_dropped_rows = self.drop_deleted_rows()
 
-    def leave_out_removed(self) -> bool:
-        """Whether there were any. The other rows that were sent move up."""
-        there, key = {str(record.pk) for record in self.get_queryset()}, required(required(self.model)._meta.pk).name
-        total = self.total_form_count()  # no more than are taken, whatever was sent
+    def drop_deleted_rows(self) -> bool:
+        """Remove the rows of deleted records from the submitted data, and return whether there were any."""
+        existing_pks = {str(record.pk) for record in self.get_queryset()}
+        pk_name = required(required(self.model)._meta.pk).name
+        # Django caps this count at `absolute_max`, whatever the request claims.
+        total = self.total_form_count()
         initial = min(self.initial_form_count(), total)
-        kept = [row for row in range(initial) if self.data.get(f"{self.add_prefix(row)}-{key}") in there]
-        if len(kept) == initial:
+        surviving = [
+            row for row in range(initial) if self.data.get(f"{self.add_prefix(row)}-{pk_name}") in existing_pks
+        ]
+        if len(surviving) == initial:
             return False
-        places = {str(row): place for place, row in enumerate([*kept, *range(initial, total)])}
-        data: Any = copy(self.data)
-        of_row = re.compile(rf"{re.escape(required(self.prefix))}-(\d+)-(.+)")
-        sent = [(match[1], match[2], data.pop(name)) for name in self.data if (match := of_row.fullmatch(name))]
-        for row, name, values_sent in sent:
-            if row in places:
-                data.setlist(f"{self.add_prefix(places[row])}-{name}", values_sent)
-        data[f"{self.prefix}-INITIAL_FORMS"], data[f"{self.prefix}-TOTAL_FORMS"] = len(kept), len(places)
-        self.data = data
+        remaining = [*surviving, *range(initial, total)]
+        self.data = self._renumbered_data(remaining)
+        self.data[f"{self.prefix}-INITIAL_FORMS"] = str(len(surviving))
+        self.data[f"{self.prefix}-TOTAL_FORMS"] = str(len(remaining))
+        # The cached management form still has the old counts.
         del self.management_form
         return True
 
+    def _renumbered_data(self, rows: list[int]) -> QueryDict:
+        """Return a mutable copy of the submitted data that has only these rows, renumbered from 0."""
+        new_indexes = {str(row): index for index, row in enumerate(rows)}
+        row_field = re.compile(rf"{re.escape(required(self.prefix))}-(?P<row>\d+)-(?P<field>.+)")
+        data = copy(self.data)
+        renamed = {}
+        for name, submitted in self.data.lists():
+            match = row_field.fullmatch(name)
+            if match is None:
+                continue
+            del data[name]
+            if match["row"] in new_indexes:
+                prefix = self.add_prefix(new_indexes[match["row"]])
+                renamed[f"{prefix}-{match['field']}"] = submitted
+        for name, submitted in renamed.items():
+            data.setlist(name, submitted)
+        return data
+
     def clean(self) -> None:
         super().clean()
-        if self.lacks_some:
+        if self.has_dropped_rows:
             raise forms.ValidationError(
                 gettext("A row has been removed since you opened this page. Look at the others and save again.")
             )

@@ -1,6 +1,6 @@
-"""Error messages that name the thing: "Enter the name of the organisation.", not "This field is required.\""""
+"""Specific form errors, such as "Enter the name of the organisation." instead of Django's generic ones."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any, ClassVar
 
 from django import forms
@@ -13,22 +13,19 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext_lazy
 from phonenumber_field.formfields import PhoneNumberField
 
-# Fields that refuse what is no number, date, address or choice: the prompt answers that as well.
-OF_ONE_FORM = (forms.IntegerField, forms.DateField, forms.DateTimeField, forms.EmailField, forms.ChoiceField)
-REFUSED = ("invalid", "invalid_choice", "min_value", "max_value")
+# For these field types, the prompt also replaces the errors about an invalid value.
+STRICT_FIELDS = (forms.IntegerField, forms.DateField, forms.DateTimeField, forms.EmailField, forms.ChoiceField)
+INVALID_VALUE_CODES = ("invalid", "invalid_choice", "min_value", "max_value")
 WRITE_THE_NUMBER = _("Write the number with the country’s code, for example, +370 612 34567.")
 
 
-class Prompts:
-    """Beside `forms.Form` or `forms.ModelForm`: says what to enter into a field that is empty or cannot be read, and by
-    how much a text is too long.
+class Prompts(forms.BaseForm):
+    """A form mixin whose errors say what to enter in an empty or invalid field, and by how much a text is too long.
 
-    `prompts` has the sentence by field name; a field without one gets a sentence with its label. What a field itself
-    declares in `error_messages` stays.
+    `prompts` maps field names to messages. A field that is not in it gets a message built from its label. Messages
+    that a field declares in its own `error_messages` are left alone.
     """
 
-    fields: dict[str, forms.Field]
-    hidden_fields: Any
     prompts: ClassVar[Mapping[str, str | Promise]] = {}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -36,48 +33,52 @@ class Prompts:
         self.prompt_fields()
 
     def prompt_fields(self) -> None:
-        """Called again by a form that adds fields when it is made."""
+        """Apply the prompts to all fields. A form that adds fields in `__init__` must call this again."""
         for name, field in self.fields.items():
-            prompt(name, field, self.prompts.get(name))
-            name_no_choice(field, self.prompts.get(name))
-            take_whole(field)
+            set_error_messages(name, field, self.prompts.get(name))
+            label_blank_choice(field, self.prompts.get(name))
+            allow_overlong_input(field)
 
     def non_field_errors(self) -> ErrorList:
-        """With what is wrong in hidden fields, beside which no page says it."""
-        form: Any = super()
-        errors: ErrorList = form.non_field_errors().copy()
+        """Include the errors of hidden fields, which the templates would not show otherwise."""
+        errors = super().non_field_errors().copy()
         for field in self.hidden_fields():
             errors.extend(field.errors.data)
         return errors
 
 
-def prompt(name: str, field: forms.Field, sentence: str | Promise | None) -> None:
-    """Put the sentence, or one with the field's label, in the place of Django's general messages."""
+def set_error_messages(name: str, field: forms.Field, prompt: str | Promise | None) -> None:
+    """Replace the field's default error messages with the prompt, or with a message built from its label."""
     messages: dict[str, Any] = field.error_messages
-    if messages["required"] == general(field, "required"):
-        messages["required"] = sentence or format_lazy(_("Fill in “{label}”."), label=field.label or pretty_name(name))
-    if sentence and isinstance(field, OF_ONE_FORM):
-        messages.update({code: sentence for code in REFUSED if messages.get(code) == general(field, code)})
+    if messages["required"] == default_message(field, "required"):
+        messages["required"] = prompt or format_lazy(_("Fill in “{label}”."), label=field.label or pretty_name(name))
+    if prompt and isinstance(field, STRICT_FIELDS):
+        for code in INVALID_VALUE_CODES:
+            if messages.get(code) == default_message(field, code):
+                messages[code] = prompt
     if isinstance(field, PhoneNumberField):
         messages["invalid"] = WRITE_THE_NUMBER
 
 
-def name_no_choice(field: forms.Field, sentence: str | Promise | None) -> None:
-    """Say in words what Django's lists call “---------”: what to choose, or that nothing is chosen where
-    that will do.
-    """
-    words = str(sentence or (_("Choose") if field.required else _("Not chosen"))).removesuffix(".")
-    (dashes,) = BLANK_CHOICE_DASH
+def label_blank_choice(field: forms.Field, prompt: str | Promise | None) -> None:
+    """Replace the "---------" option of a choice field with the prompt, or else with "Choose" or "Not chosen"."""
+    if prompt:
+        label = str(prompt)
+    elif field.required:
+        label = str(_("Choose"))
+    else:
+        label = str(_("Not chosen"))
+    label = label.removesuffix(".")
+    blank_choice = BLANK_CHOICE_DASH[0]
     if isinstance(field, forms.ModelChoiceField):
-        if field.empty_label == dashes[1]:
-            field.empty_label = words
-    elif isinstance(field, forms.ChoiceField):
-        choices: Any = field.choices
-        field.choices = [("", words) if choice == dashes else choice for choice in choices]
+        if field.empty_label == blank_choice[1]:
+            field.empty_label = label
+    elif isinstance(field, forms.ChoiceField) and isinstance(field.choices, Iterable):
+        field.choices = [("", label) if choice == blank_choice else choice for choice in field.choices]
 
 
 class AtMost(MaxLengthValidator):
-    """Says by how many characters a text is too long; nothing is cut, so that people can shorten it themselves."""
+    """A maximum-length validator whose message says by how many characters the text is too long."""
 
     message = ngettext_lazy(
         "The text is %(excess)d character too long: at most %(limit_value)d fit.",
@@ -91,19 +92,24 @@ class AtMost(MaxLengthValidator):
             raise forms.ValidationError(self.message, self.code, {"excess": excess, "limit_value": self.limit_value})
 
 
-def take_whole(field: forms.Field) -> None:
-    """Let the page take what is typed or pasted whole: a browser cuts it at `maxlength` without a word. Where several
-    lines fit, a script counts (`portal.js`).
+def allow_overlong_input(field: forms.Field) -> None:
+    """Remove the widget's `maxlength`, at which browsers silently cut pasted text, and validate with `AtMost` instead.
+
+    Users can then shorten the text themselves. A textarea gets `data-limit`, for the character counter in `portal.js`.
     """
-    if limit := field.widget.attrs.pop("maxlength", None):
-        field.widget.attrs.update({"data-limit": limit} if isinstance(field.widget, forms.Textarea) else {})
-    field.validators = [
-        AtMost(check.limit_value) if type(check) is MaxLengthValidator else check for check in field.validators
-    ]
+    limit = field.widget.attrs.pop("maxlength", None)
+    if limit and isinstance(field.widget, forms.Textarea):
+        field.widget.attrs["data-limit"] = limit
+    validators = []
+    for validator in field.validators:
+        if type(validator) is MaxLengthValidator:
+            validator = AtMost(validator.limit_value)
+        validators.append(validator)
+    field.validators = validators
 
 
-def general(field: forms.Field, code: str) -> str | Promise | None:
-    """Django's message with that code for a field of this class."""
+def default_message(field: forms.Field, code: str) -> str | Promise | None:
+    """Return the default error message of the field's class for this error code, or None if it has none."""
     for cls in type(field).__mro__:
         messages: Mapping[str, str | Promise] = vars(cls).get("default_error_messages", {})
         if code in messages:

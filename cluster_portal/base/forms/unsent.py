@@ -1,11 +1,11 @@
-"""What was typed into a form that could not be taken, because the session had ended or the form's token was stale.
+"""Temporary storage for form input that was rejected because the session or the CSRF token had expired.
 
-It waits for an hour at most; the form's own page shows it after the log-in, in the browser that sent it. Nothing is
-saved until the person sends the form again. A form whose address is not one person's own names the person whom it was
-shown to in a hidden field, `person`: whoever else logs in at that computer does not see what was typed.
+The input is stored for at most an hour. After logging in, the user sees it again on the form's page, in the browser
+that submitted it. Nothing is saved until the form is submitted again. If several users share a form's URL, the form
+must name its user in the hidden field `person`. Someone else who logs in on that computer then does not see the input.
 
-Anybody may send a form without a log-in, so that what waits is bounded: by its size, by the client, and by all there
-is, of which the oldest goes first.
+Anonymous visitors can submit forms, so the storage is limited per form, per client and in total. When the total is
+exceeded, the oldest entries are deleted.
 """
 
 import json
@@ -25,20 +25,25 @@ from cluster_portal.base.requests.rate_limits import client, count_and_allow
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 COOKIE = f"{settings.COOKIE_PREFIX}unsent"
 SECONDS = 3600
-BYTES_MAX = 32_000  # of one form: the longest, a member's page, has 13,000 characters
-OF_ONE_CLIENT = 20  # in an hour
+# The maximum size of one form. The longest one, a member's page, has 13,000 characters.
+BYTES_MAX = 32_000
+# The number of forms that one client may store in an hour.
+OF_ONE_CLIENT = 20
+# The number of forms that are stored in total.
 OF_ALL = 200
 
 
 def keeps_typed(view: View) -> View:
-    """Mark a view whose POST may wait: the view asks `typed` what to show again when it answers a GET."""
+    """Mark a view whose POST data is stored if the session has expired. On GET the view reads it with `typed`."""
     vars(view)["keeps_typed"] = True
     return view
 
 
 def keep(request: HttpRequest, view: Callable[..., HttpResponseBase], response: HttpResponseBase) -> bool:
-    """Keep what was sent to `view`, and let `response` tell the browser where; false where there is nothing to keep or
-    it is too much. Files are not kept.
+    """Store the POST data that was sent to `view`, and set a cookie with its key on `response`.
+
+    Return False if the request is not a POST, the view is not marked with `keeps_typed`, or a limit is exceeded. Files
+    are not stored.
     """
     if request.method != "POST" or not getattr(view, "keeps_typed", False):
         return False
@@ -48,33 +53,44 @@ def keep(request: HttpRequest, view: Callable[..., HttpResponseBase], response: 
         if name != "csrfmiddlewaretoken" and not name.endswith("-kept")
     }
     text = json.dumps(fields, ensure_ascii=False)
-    if len(text.encode()) > BYTES_MAX or not count_and_allow("unsent", client(request), OF_ONE_CLIENT, SECONDS):
+    if len(text.encode()) > BYTES_MAX:
+        return False
+    if not count_and_allow("unsent", client(request), amount=OF_ONE_CLIENT, seconds=SECONDS):
         return False
     key = get_random_string(32)
-    UnsentForm.objects.filter(key=request.COOKIES.get(COOKIE, "")).delete()  # a browser has one
+    # Each browser has at most one stored form.
+    UnsentForm.objects.filter(key=request.COOKIES.get(COOKIE, "")).delete()
     UnsentForm.objects.create(key=key, path=request.path, fields=text)
-    UnsentForm.objects.filter(pk__in=UnsentForm.objects.order_by("-kept_at").values("pk")[OF_ALL:]).delete()
-    response.set_cookie(COOKIE, key, SECONDS, secure=settings.HTTPS, httponly=True, samesite="Lax")
+    oldest = UnsentForm.objects.order_by("-kept_at").values("pk")[OF_ALL:]
+    UnsentForm.objects.filter(pk__in=oldest).delete()
+    response.set_cookie(COOKIE, key, max_age=SECONDS, secure=settings.HTTPS, httponly=True, samesite="Lax")
     return True
 
 
 def an_hour_ago() -> datetime:
-    """What was kept before has waited in vain."""
+    """Return the time before which stored forms have expired."""
     return timezone.now() - timedelta(seconds=SECONDS)
 
 
 def typed(request: HttpRequest, path: str = "") -> QueryDict | None:
-    """What waits for this page, or for the one at `path`, or None; sending its form again settles it."""
+    """Return the stored POST data for the current page, or for the page at `path`, or None if there is none.
+
+    The stored data is deleted when its form is submitted again, or if it belongs to another user.
+    """
     key = request.COOKIES.get(COOKIE)
-    kept = UnsentForm.objects.filter(key=key, kept_at__gt=an_hour_ago()).first() if key else None
-    if not kept:
+    if not key:
         return None
-    path = path or request.path
+    stored = UnsentForm.objects.filter(key=key, kept_at__gt=an_hour_ago()).first()
+    if stored is None:
+        return None
     fields = QueryDict(mutable=True)
-    for name, values in json.loads(kept.fields).items():
+    for name, values in json.loads(stored.fields).items():
         fields.setlist(name, values)
-    is_settled = request.method == "POST" and kept.path == path
-    if is_settled or fields.get("person", "") not in ("", str(request.user.pk)):
-        kept.delete()
+    is_for_this_page = stored.path == (path or request.path)
+    is_resubmitted = request.method == "POST" and is_for_this_page
+    if is_resubmitted or fields.get("person", "") not in ("", str(request.user.pk)):
+        stored.delete()
         return None
-    return fields if kept.path == path else None
+    if not is_for_this_page:
+        return None
+    return fields

@@ -1,11 +1,11 @@
-"""Links in emails that act: whoever opens one may vote, subscribe or leave without a password.
+"""Emailed links that let their holder act without a password, for example to vote or unsubscribe.
 
-Such a link's token is a key, and an address is read by many: logs, the browser's history, whoever looks at the screen.
-So the first visit changes the token for a cookie, which is sent to that page alone, and leads on to an address that
-holds the link's reference, which opens nothing by itself. Looking changes nothing, however often an email scanner does.
+The token in such a link is a secret, but URLs end up in logs, in browser history and on screen. The first visit
+therefore moves the token into a cookie that is limited to that page. It then redirects to a URL that contains only a
+reference, which grants no access by itself. A GET changes no data, so email scanners do no harm.
 
-A link is one person's, and may have been forwarded: a view that acts or shows something in that person's name says so
-by `only_for`.
+A link belongs to one person but may have been forwarded. A view that acts or shows data in that person's name must call
+`only_for`.
 """
 
 import re
@@ -30,10 +30,11 @@ from cluster_portal.base.required import required
 
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 SALT = "cluster_portal.emailed_links"
-SECONDS = 3600  # since the last look at the page
+# The lifetime of the cookie, counted from the latest visit to the page.
+SECONDS = 3600
 REFERENCE = re.compile("[0-9a-f]{16}")
 
-# Why a link opens nothing: the view was given a wrong token, or none.
+# The messages for a view that receives an invalid token, or an empty one.
 NOT_VALID = _("This link is not valid: it may not have been copied in full. Open it again from the email.")
 OPEN_AGAIN = _(
     "Open the link in the email again: its page works for an hour. If you have just opened it, allow cookies for this "
@@ -42,12 +43,12 @@ OPEN_AGAIN = _(
 
 
 def reference(token: str) -> str:
-    """What stands for the link in addresses: always the same, so that its page is found again, and no key."""
+    """Return the stable, non-secret hash that replaces the token in URLs."""
     return salted_hmac(SALT, token, algorithm="sha256").hexdigest()[:16]
 
 
 class ForAnother(Exception):
-    """Whoever is logged in is not the person whose link was opened."""
+    """The logged-in user is not the person to whom the link was sent."""
 
     def __init__(self, typed: str) -> None:
         super().__init__()
@@ -55,74 +56,80 @@ class ForAnother(Exception):
 
 
 def only_for(person: AbstractBaseUser, request: HttpRequest, typed: str = "") -> None:
-    """Refuse the link, which is this person's, while somebody else is logged in: the page says how to go on, and shows
-    them what they have `typed`. Without a log-in the link is a key.
+    """Raise ForAnother if someone other than the link's owner, `person`, is logged in.
+
+    The error page explains how to continue, and displays `typed` so that the user's input is not lost. Anonymous
+    visitors are allowed, because the link itself authenticates them.
     """
     if request.user.is_authenticated and request.user != person:
         raise ForAnother(typed)
 
 
 def by_emailed_link(view: View) -> View:
-    """Give the view the token of the link that was opened; "" where the browser no longer holds it, or never did.
+    """Decorate a view that is opened by an emailed link, so that its token moves from the URL into a cookie.
 
-    A POST to the link's own address holds its token as well: mail programs unsubscribe so, without a cookie (RFC 8058).
+    The view receives the real token, or "" if the cookie is missing or has expired. A POST may also have the token in
+    its URL, because email clients unsubscribe that way, without cookies (RFC 8058).
     """
 
     @login_not_required
     @never_cache
     @wraps(view)
-    def opened(request: HttpRequest, token: str, **kwargs: Any) -> HttpResponseBase:
+    def wrapper(request: HttpRequest, token: str, **kwargs: Any) -> HttpResponseBase:
         is_reference = REFERENCE.fullmatch(token) is not None
         if not is_reference and request.method != "POST":
-            return led_to(address(request, token), request, token)
+            return redirect_with_cookie(path_with_reference(request, token), request, token)
         if is_reference:
             token = token_in_cookie(request, token)
         try:
             response = view(request, token, **kwargs)
         except ForAnother as refusal:
-            context = {"page": address(request, token), "typed": refusal.typed}
+            context = {"page": path_with_reference(request, token), "typed": refusal.typed}
             response = render(request, "another_account.html", context, status=403)
         if is_reference and token:
-            keep_in_cookie(response, request, token)
+            set_token_cookies(response, request, token)
         return response
 
-    return cast(View, opened)
+    return cast(View, wrapper)
 
 
 def lead_on(request: HttpRequest, view_name: str, token: str) -> HttpResponseBase:
-    """To the page of another link of the same kind, which the browser holds from now on: what was done by the first one
-    spent it.
+    """Redirect to `view_name` with a new token in the cookie, after an action has used up the previous token.
+
+    The new token must be for the same kind of link as the current page.
     """
-    return led_to(reverse(view_name, kwargs={"token": reference(token)}), request, token)
+    return redirect_with_cookie(reverse(view_name, kwargs={"token": reference(token)}), request, token)
 
 
-def led_to(page: str, request: HttpRequest, token: str) -> HttpResponseBase:
-    response = HttpResponseRedirect(page)
-    keep_in_cookie(response, request, token)
+def redirect_with_cookie(url: str, request: HttpRequest, token: str) -> HttpResponseBase:
+    """Return a redirect to `url` that also stores the link's token in cookies."""
+    response = HttpResponseRedirect(url)
+    set_token_cookies(response, request, token)
     return response
 
 
-def address(request: HttpRequest, token: str) -> str:
-    """The address of the page asked for, in the current language, with the link's reference in the token's place."""
+def path_with_reference(request: HttpRequest, token: str) -> str:
+    """Return the path of the requested page in the current language, with the token replaced by its reference."""
     match = required(request.resolver_match)
     return reverse(match.view_name, kwargs={**match.kwargs, "token": reference(token)})
 
 
 def cookie_name(link: str) -> str:
+    """Return the name of the token cookie for the link with this reference, in the current language."""
     prefix = "__Secure-" if settings.HTTPS else ""
     return f"{prefix}link-{link}-{translation.get_language()}"
 
 
-def keep_in_cookie(response: HttpResponseBase, request: HttpRequest, token: str) -> None:
-    """Let the browser keep the token for an hour from now, for the link's page and what lies below it.
+def set_token_cookies(response: HttpResponseBase, request: HttpRequest, token: str) -> None:
+    """Store the signed token for an hour in cookies that are limited to the link's page and the paths below it.
 
-    The page has an address in each language, and a cookie for each.
+    The page has a different path in each language, so each language gets its own cookie.
     """
     link = reference(token)
     for language, _name in settings.LANGUAGES:
         with translation.override(language):
             name = cookie_name(link)
-            path = address(request, token).partition(link)[0] + f"{link}/"
+            path = path_with_reference(request, token).partition(link)[0] + f"{link}/"
         response.set_cookie(
             name,
             signing.dumps(token, salt=SALT + link),
@@ -135,7 +142,7 @@ def keep_in_cookie(response: HttpResponseBase, request: HttpRequest, token: str)
 
 
 def token_in_cookie(request: HttpRequest, link: str) -> str:
-    """The token that the browser holds for the link of this reference, or ""."""
+    """Return the token from the cookie for the reference `link`, or "" if it is missing, invalid or expired."""
     try:
         return signing.loads(request.COOKIES.get(cookie_name(link), ""), salt=SALT + link, max_age=SECONDS)
     except signing.BadSignature:

@@ -1,4 +1,4 @@
-"""What a line of the log looks like, and to which request it belongs."""
+"""Log formatters and filters, and the request ID that every log line includes."""
 
 import json
 import logging
@@ -13,16 +13,19 @@ request_id: ContextVar[str] = ContextVar("request_id", default="-")
 
 
 def begin_request(given: str | None = None) -> str:
-    """What this thread logs from now on is of one request, or of the task that it has caused; returns its id: the one
-    that was given, if it is well-formed.
+    """Set and return the request ID for the following log lines of this thread.
+
+    `given` is used if it is well-formed, which lets a task log under the ID of the request that caused it. Otherwise a
+    random ID is generated.
     """
-    known = given if given and WELL_FORMED.fullmatch(given) else secrets.token_hex(16)
-    request_id.set(known)
-    return known
+    if not given or not WELL_FORMED.fullmatch(given):
+        given = secrets.token_hex(16)
+    request_id.set(given)
+    return given
 
 
 class ShortRefusals(logging.Filter):
-    """What a visitor is refused is a line in the log; only a fault of ours comes with its traceback."""
+    """Remove the traceback from log records with a status code below 500. Only server errors need one."""
 
     def filter(self, record: logging.LogRecord) -> bool:
         if getattr(record, "status_code", 500) < 500:
@@ -31,7 +34,7 @@ class ShortRefusals(logging.Filter):
 
 
 class LineFormatter(logging.Formatter):
-    """The time in UTC, and a message that is one line: what somebody sent cannot look like an entry of its own."""
+    """A formatter that uses UTC and escapes control characters, so that user input cannot forge a log entry."""
 
     def formatTime(self, record: logging.LogRecord, datefmt: str | None = None) -> str:
         return datetime.fromtimestamp(record.created, UTC).isoformat(timespec="milliseconds")
@@ -46,7 +49,7 @@ class LineFormatter(logging.Formatter):
 
 
 class JsonFormatter(LineFormatter):
-    """The same for programs: one JSON object a line, with the traceback in it."""
+    """A formatter that writes one JSON object per line, including any traceback."""
 
     def format(self, record: logging.LogRecord) -> str:
         entry = {

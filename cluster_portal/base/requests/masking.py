@@ -1,13 +1,10 @@
-"""The tokens of links in emails are keys, so nothing that is kept of a request holds them: no log, history or error
-report.
-"""
+"""Masking of the secret tokens of emailed links, so that they reach no log, history table or error report."""
 
 import logging
 import re
 from typing import Any
 
-# The address as it is, and as part of another one, in which its slashes may be encoded several times; people also
-# double them
+# A URL may be nested in another one, with its slashes percent-encoded several times. Users also double slashes.
 SLASH = "(?:/|%(?:25)*2F)"
 TOKEN = re.compile(
     rf"({SLASH}(?:nuoroda|link|leave|prenumerata|subscribe|confirm-email|reset{SLASH}key|atsaukti-pakeitima|stop-change|"
@@ -18,22 +15,23 @@ TOKEN = re.compile(
 
 
 def masked(text: str) -> str:
-    """The text with "***" in place of every token that an address in it holds."""
+    """Return the text with the token of every emailed link in it replaced by "***"."""
     return TOKEN.sub(r"\1***", text)
 
 
 class TokenFilter(logging.Filter):
-    """Masks what a handler writes, tracebacks included."""
+    """A logging filter that masks tokens in messages and tracebacks."""
 
     def filter(self, record: logging.LogRecord) -> bool:
-        record.msg, record.args = masked(record.getMessage()), None
+        record.msg = masked(record.getMessage())
+        record.args = None
         if record.exc_info and not record.exc_text:
             record.exc_text = masked(logging.Formatter().formatException(record.exc_info))
         return True
 
 
 def masked_event(event: Any, _hint: Any = None) -> Any:
-    """An error report for Sentry (its `before_send`), all the texts in it masked."""
+    """Return a Sentry event with the tokens masked in all of its strings. This is the `before_send` hook."""
     if isinstance(event, str):
         return masked(event)
     if isinstance(event, dict):

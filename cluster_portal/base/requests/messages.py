@@ -1,4 +1,4 @@
-"""What a page tells after a step waits in a cookie, and in the session where it is long."""
+"""Storage for `django.contrib.messages`: a cookie, with the session as a fallback for long messages."""
 
 from typing import Any
 
@@ -13,10 +13,14 @@ COOKIE = f"{settings.COOKIE_PREFIX}messages"
 
 
 class MessagesCookie(CookieStorage):
+    """Django's cookie storage, with the portal's prefix on the cookie's name."""
+
     cookie_name = COOKIE
 
 
 class Messages(FallbackStorage):
+    """The portal's message storage, which also collapses doubled quotation marks in each message."""
+
     storage_classes = (MessagesCookie, SessionStorage)
 
     def add(self, level: int, message: Any, extra_tags: str | None = "") -> None:

@@ -1,6 +1,4 @@
-"""Every page asks for a log-in, what was shown under one is not stored, no path leads to another site, and changes are
-recorded with who made them.
-"""
+"""Middleware that rejects unsafe requests, requires a log-in, prevents caching and records who made a change."""
 
 import re
 from collections.abc import Callable
@@ -16,80 +14,93 @@ from django.utils.cache import patch_cache_control
 from django.utils.deprecation import MiddlewareMixin
 from django.utils.translation import gettext as _
 from django.views.defaults import bad_request
-from pghistory import middleware
+from pghistory import middleware as pghistory_middleware
 
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.requests.masking import masked
 
 METHODS = ("GET", "HEAD", "POST", "OPTIONS")
-SECRETS = {"token", "key", "uidb64"}  # parts of the addresses that are emailed to one person
-# In a link or a redirect, //evil.example/ leads away; browsers take a backslash for a slash, and drop tabs and line
-# breaks.
+# The names of the URL parameters that carry a secret from an emailed link.
+SECRETS = {"token", "key", "uidb64"}
+# A path such as //evil.example/ leads to another site when it is used in a link or a redirect. Browsers also read a
+# backslash as a slash, and ignore tabs and line breaks.
 OTHER_SITE = re.compile(r"/[\t\r\n]*[/\\]")
 
 
 def refuse_odd_requests(get_response: Callable[[HttpRequest], HttpResponseBase]) -> Callable:
-    """So that no view need think of them: TRACE and whatever else no page answers; and a path that a browser would take
-    for the address of another site, where a page links or leads back to it.
+    """Return middleware that rejects unsupported HTTP methods, and paths that a browser would read as another site.
+
+    Views can then safely link or redirect to `request.path`.
     """
 
-    def answer(request: HttpRequest) -> HttpResponseBase:
+    def middleware(request: HttpRequest) -> HttpResponseBase:
         if request.method not in METHODS:
             return HttpResponseNotAllowed(METHODS)
-        return bad_request(request, BadRequest()) if OTHER_SITE.match(request.path) else get_response(request)
+        if OTHER_SITE.match(request.path):
+            return bad_request(request, BadRequest())
+        return get_response(request)
 
-    return answer
+    return middleware
 
 
 class LogInMiddleware(LoginRequiredMiddleware):
-    """Every page asks for a log-in unless it says otherwise; what a form held when its session had ended is
-    not lost.
-    """
+    """Require a log-in unless the view is exempt, and preserve form input that arrives after the session ended."""
 
     def process_view(self, request: HttpRequest, view_func: Callable[..., HttpResponseBase], *arguments: Any) -> Any:
-        """Django's asks the database who is there before it looks whether the page is everybody's."""
-        return (
-            super().process_view(request, view_func, *arguments) if getattr(view_func, "login_required", True) else None
-        )
+        """Skip public views first, because Django would load the user from the database before checking that."""
+        if not getattr(view_func, "login_required", True):
+            return None
+        return super().process_view(request, view_func, *arguments)
 
     def handle_no_permission(
         self, request: HttpRequest, view_func: Callable[..., HttpResponseBase]
     ) -> HttpResponseRedirect:
-        to_the_log_in = super().handle_no_permission(request, view_func)
-        if request.method == "POST":
-            kept = _(
+        """Redirect to the log-in page. For a POST, try to store the input and tell the user whether that worked."""
+        response = super().handle_no_permission(request, view_func)
+        if request.method != "POST":
+            return response
+        if unsent.keep(request, view_func, response):
+            message = _(
                 "You were logged out in the meantime, so nothing is saved yet. Log in: what you typed has been kept."
             )
-            lost = _(
+        else:
+            message = _(
                 "You were logged out in the meantime, so nothing was saved. Go back, copy what you typed, and log in."
             )
-            messages.warning(request, kept if unsent.keep(request, view_func, to_the_log_in) else lost)
-        return to_the_log_in
-
-
-class PrivatePagesMiddleware(MiddlewareMixin):
-    """No browser and no proxy stores a private page: after the log-out, Back shows nothing of it.
-
-    Private is what needs a log-in or was opened by a link from an email, whatever a visitor with a session gets (a
-    public page names the person in its head, and so does an error page), and what sets a cookie (a log-in form). Files
-    that say themselves that they are public are the same for everybody.
-    """
-
-    def process_response(self, request: HttpRequest, response: HttpResponseBase) -> HttpResponseBase:
-        """The session itself is not asked."""
-        match = request.resolver_match
-        is_private = (
-            settings.SESSION_COOKIE_NAME in request.COOKIES
-            or response.cookies
-            or (match and (getattr(match.func, "login_required", True) or not SECRETS.isdisjoint(match.kwargs)))
-        )
-        if is_private and "public" not in response.get("Cache-Control", ""):
-            patch_cache_control(response, private=True, no_store=True)
+        messages.warning(request, message)
         return response
 
 
-class HistoryMiddleware(middleware.HistoryMiddleware):
-    """Who made a change, and on which page; the token of a link in an email is no part of that."""
+class PrivatePagesMiddleware(MiddlewareMixin):
+    """Forbid browsers and proxies to store private pages, so that the Back button shows nothing after a log-out.
+
+    A response is private in any of these cases:
+
+    - The view requires a log-in, or was opened by an emailed link.
+    - The visitor has a session. Even public pages and error pages show the user's name in their header.
+    - It sets a cookie, as the log-in form does.
+
+    Responses that declare themselves `public` in Cache-Control are the same for everyone and are left alone.
+    """
+
+    def process_response(self, request: HttpRequest, response: HttpResponseBase) -> HttpResponseBase:
+        if self._is_private(request, response) and "public" not in response.get("Cache-Control", ""):
+            patch_cache_control(response, private=True, no_store=True)
+        return response
+
+    def _is_private(self, request: HttpRequest, response: HttpResponseBase) -> bool:
+        """Return whether the response may contain personal data. This does not load the session."""
+        if settings.SESSION_COOKIE_NAME in request.COOKIES or response.cookies:
+            return True
+        match = request.resolver_match
+        if match is None:
+            return False
+        has_secret_in_url = not SECRETS.isdisjoint(match.kwargs)
+        return has_secret_in_url or getattr(match.func, "login_required", True)
+
+
+class HistoryMiddleware(pghistory_middleware.HistoryMiddleware):
+    """Record the user and the URL of each change in the history, with the tokens of emailed links masked."""
 
     def get_context(self, request: HttpRequest) -> dict[str, Any]:
         context = super().get_context(request)

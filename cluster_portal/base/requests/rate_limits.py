@@ -1,4 +1,4 @@
-"""Limits on how often something may happen, counted in PostgreSQL: they hold for all processes, and without Redis."""
+"""Rate limits. They are counted in PostgreSQL, so they apply across all processes and work without Redis."""
 
 from allauth.core.internal.ratelimit import get_ip
 from django.db import connection
@@ -8,12 +8,18 @@ from django.utils.crypto import salted_hmac
 from cluster_portal.base.models import Limit
 from cluster_portal.base.text.cleaning import mailbox
 
+HOUR = 3600
+DAY = 24 * HOUR
+
 
 def count_and_allow(name: str, key: str, amount: int, seconds: int) -> bool:
-    """Count one more `name` of `key`; false once there are more than `amount` in the `seconds` since the first.
+    """Count one event against the rate limit `name` for `key`, and return whether it is within the limit.
 
-    Ask outside of a transaction: whoever asks for the same key waits until it ends, and one that fails has counted
-    nothing. `key` (a client, an address, a person) is kept as a hash.
+    The limit is `amount` events in a window of `seconds`, which starts at the first event. `key` identifies who is
+    limited (an IP address, an email address or a user) and is stored only as a hash.
+
+    Call this outside a transaction. Inside one, other requests for the same key wait until it ends, and a rollback
+    undoes the count.
     """
     with connection.cursor() as cursor:
         cursor.execute(
@@ -31,30 +37,32 @@ def count_and_allow(name: str, key: str, amount: int, seconds: int) -> bool:
 
 
 def forget(name: str, key: str) -> None:
-    """Count from nought again: it was no misuse."""
+    """Reset the counter of the rate limit `name` for `key`, once its events have proved legitimate."""
     Limit.objects.filter(key=hashed(name, key)).delete()
 
 
 def hashed(name: str, key: str) -> str:
-    """What stands for a key of this kind, and does not tell it."""
+    """Return the keyed hash under which `key` is stored for the rate limit `name`."""
     return salted_hmac(name, key, algorithm="sha256").hexdigest()
 
 
 def client(request: HttpRequest) -> str:
-    """The address that the request came from, behind our proxies; of an IPv6 address the network, which is one
-    client's.
-    """
+    """Return the client's IP address, allowing for trusted proxies. An IPv6 address is reduced to its network."""
     return get_ip(request)
 
 
 def may_write_to(address: str, request: HttpRequest) -> bool:
-    """Whether a stranger's mailbox may be sent another email now.
+    """Count one email to `address` against the rate limits, and return whether this client may have it sent.
 
-    One client may ask for five an hour and ten a day. Once all clients together have asked for twenty in an hour, each
-    still has one, so that nobody can keep the mailbox's owner out.
+    One client may request five emails an hour and ten a day for a mailbox. Once all clients together have requested
+    twenty in an hour, each client still gets one, so that an attacker cannot lock the mailbox's owner out.
     """
-    box = mailbox(address)
-    pair = f"{box} {client(request)}"
-    if not (count_and_allow("strangers", pair, 5, 3600) and count_and_allow("strangers, a day", pair, 10, 24 * 3600)):
+    recipient = mailbox(address)
+    recipient_and_client = f"{recipient} {client(request)}"
+    if not count_and_allow("strangers", recipient_and_client, amount=5, seconds=HOUR):
         return False
-    return count_and_allow("strangers, all", box, 20, 3600) or count_and_allow("strangers, one", pair, 1, 3600)
+    if not count_and_allow("strangers, a day", recipient_and_client, amount=10, seconds=DAY):
+        return False
+    if count_and_allow("strangers, all", recipient, amount=20, seconds=HOUR):
+        return True
+    return count_and_allow("strangers, one", recipient_and_client, amount=1, seconds=HOUR)

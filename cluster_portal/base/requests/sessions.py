@@ -1,7 +1,9 @@
-"""When sessions end: two weeks after the log-in whatever happens, and those of the desk's staff once they are not used.
+"""Session expiry.
 
-Those of strangers, in which a log-in that is under way waits, end after an hour, and a client begins so many of them:
-nobody fills the table, which is read whole when a person's sessions are ended.
+Every session ends two weeks after the log-in. A staff session also ends after twelve hours without use.
+
+Anonymous sessions, which store a log-in in progress, end after an hour, and each client may create only a limited
+number of them. This keeps the session table small, which matters because `end_sessions` reads all of it.
 """
 
 import time
@@ -24,52 +26,68 @@ from django.utils.deprecation import MiddlewareMixin
 
 from cluster_portal.base.requests.rate_limits import client, count_and_allow
 
-STAFF_UNUSED = 12 * 3600  # seconds
-STRANGERS = 3600  # seconds
-STRANGERS_OF_ONE_CLIENT = 1000  # begun in that time
-ENDS_WITH_BROWSER = "ends with browser"  # what whoever is logging in has chosen
-NOTED_EVERY = 600  # seconds: so a session is not written at each look at a page
+STAFF_IDLE_SECONDS = 12 * 3600
+ANONYMOUS_SECONDS = 3600
+# The number of anonymous sessions that one client may create within ANONYMOUS_SECONDS.
+STRANGERS_OF_ONE_CLIENT = 1000
+# The session key for the user's choice, made while logging in, to end the session when the browser closes.
+ENDS_WITH_BROWSER = "ends with browser"
+# The time of last use is updated only this often, so that not every page view writes the session.
+LAST_USE_UPDATE_SECONDS = 600
 
 
 @receiver(user_logged_in)
-def begin(request: HttpRequest, **_context: Any) -> None:
+def start_session(request: HttpRequest, **_context: Any) -> None:
+    """Record the time of the log-in in the session, and set the expiry that the user chose."""
     request.session["began"] = request.session["used"] = time.time()
-    ends_with_browser = request.session.pop(ENDS_WITH_BROWSER, False)
-    request.session.set_expiry(0 if ends_with_browser else None)  # None: as the settings have it
+    if request.session.pop(ENDS_WITH_BROWSER, False):
+        request.session.set_expiry(0)
+    else:
+        # None selects the default from the settings.
+        request.session.set_expiry(None)
 
 
 class SessionEndMiddleware(MiddlewareMixin):
-    """Logs out whose session has ended; then the page asks for a log-in as ever, and keeps what was typed.
+    """Log out users whose session has expired, and limit anonymous sessions.
 
-    Only a page that needs a log-in asks for it: others, and files, come without the database where they can.
+    After the log-out, `LogInMiddleware` asks for a log-in as usual and preserves form input. Only views that require a
+    log-in are checked, so that public pages and files can be served without a query.
     """
 
     def process_view(self, request: HttpRequest, view: Callable[..., HttpResponseBase], *_arguments: Any) -> None:
         if not getattr(view, "login_required", True) or not request.user.is_authenticated:
             return
-        now, session = time.time(), request.session
-        unused = now - session.get("used", 0) if request.user.is_staff else 0
-        if now - session.get("began", 0) > settings.SESSION_COOKIE_AGE or unused > STAFF_UNUSED:
+        now = time.time()
+        session = request.session
+        age = now - session.get("began", 0)
+        idle_seconds = 0
+        if request.user.is_staff:
+            idle_seconds = now - session.get("used", 0)
+        if age > settings.SESSION_COOKIE_AGE or idle_seconds > STAFF_IDLE_SECONDS:
             auth.logout(request)
-        elif unused > NOTED_EVERY:
+        elif idle_seconds > LAST_USE_UPDATE_SECONDS:
             session["used"] = now
 
     def process_response(self, request: HttpRequest, response: HttpResponseBase) -> HttpResponseBase:
+        """Give an anonymous session its short expiry, or respond with 429 if the client has created too many."""
         session = request.session
-        if session.modified and not session.is_empty() and auth.SESSION_KEY not in session:
-            is_new = session.session_key is None
-            if is_new and not count_and_allow("sessions", client(request), STRANGERS_OF_ONE_CLIENT, STRANGERS):
-                session.clear()
-                return respond_429(request)
-            session.set_expiry(STRANGERS)
+        if not session.modified or session.is_empty() or auth.SESSION_KEY in session:
+            return response
+        is_new = session.session_key is None
+        if is_new and not count_and_allow(
+            "sessions", client(request), amount=STRANGERS_OF_ONE_CLIENT, seconds=ANONYMOUS_SECONDS
+        ):
+            session.clear()
+            return respond_429(request)
+        session.set_expiry(ANONYMOUS_SECONDS)
         return response
 
 
 @transaction.atomic
 def end_sessions(user: AbstractBaseUser, keep: str = "") -> None:
-    """End all sessions of the person but that of the key `keep`, and the log-ins that still wait for a code."""
+    """Delete the user's sessions, including log-ins that still wait for a code, except the session key `keep`."""
     for session in Session.objects.exclude(session_key=keep).iterator():
         data = session.get_decoded()
-        waiting = data.get(LOGIN_SESSION_KEY) or {}
-        if data.get(auth.SESSION_KEY) == str(user.pk) or waiting.get("user_pk") == user_pk_to_url_str(user):
+        pending_login = data.get(LOGIN_SESSION_KEY) or {}
+        if data.get(auth.SESSION_KEY) == str(user.pk) or pending_login.get("user_pk") == user_pk_to_url_str(user):
             session.delete()

@@ -1,8 +1,8 @@
-"""How long the web server waits for PostgreSQL: its few threads are not there to hang with a server that hangs.
+"""Client-side PostgreSQL timeouts, so that a hung database does not block the web server's few threads.
 
-A machine that has stopped takes connections and closes none, and by a Unix socket no time-out of TCP ends the waiting.
-So each wait is ours (psycopg2's wait callback): whoever has heard nothing for a moment asks, as a newcomer, whether
-anybody is there.
+A frozen server accepts connections and never closes them, and a Unix socket has no TCP timeout. The portal therefore
+does the waiting itself, in psycopg2's wait callback. After a short silence, it opens a second connection to check
+whether the server still responds.
 """
 
 import os
@@ -14,20 +14,24 @@ from typing import Any
 from psycopg2 import OperationalError
 from psycopg2.extensions import POLL_OK, POLL_READ
 
-SILENCE = 1.5  # seconds
-GREETING = 2.5  # seconds for each answer to somebody new, whom a busy server first makes a process for
-CONNECTED = 0  # libpq's CONNECTION_OK
-# "Do you speak TLS?", the one question that PostgreSQL and PgBouncer answer before they know who asks (protocol:
-# SSLRequest)
+# The seconds without a response after which the server is probed.
+SILENCE = 1.5
+# The seconds to wait for each response on a new connection. A busy server must first start a process for it.
+GREETING = 2.5
+# This is libpq's CONNECTION_OK.
+CONNECTED = 0
+# The protocol's SSLRequest, the only message that both PostgreSQL and PgBouncer answer before authentication.
 SSL_REQUEST = bytes([0, 0, 0, 8, 4, 210, 22, 47])
 
 
 class Timeouts:
-    """Waits for answers. Once the server was found silent, one connection at a time tries it again, and all others fail
-    at once.
+    """A psycopg2 wait callback that detects an unresponsive server and cancels slow statements.
 
-    A statement that takes more than `seconds` is cancelled (0: never). The client does it, as a pooler such as
-    PgBouncer takes no `statement_timeout`.
+    Once the server has been found unresponsive, one new connection at a time tries it again and the others fail
+    immediately.
+
+    A statement is cancelled after `seconds`, or never if that is 0. The client does this because a pooler such as
+    PgBouncer does not accept `statement_timeout`.
     """
 
     def __init__(self, seconds: float) -> None:
@@ -35,20 +39,25 @@ class Timeouts:
         self.given_up_until = 0.0
 
     def __call__(self, connection: Any) -> None:
-        """Raises OperationalError where the server says nothing; psycopg2 closes the connection then."""
-        begun, is_cancelled = monotonic(), False
+        """Wait until the connection's current operation completes.
+
+        Raises OperationalError if the server does not respond. psycopg2 then closes the connection.
+        """
+        begun = monotonic()
+        is_cancelled = False
         is_new = connection.info.status != CONNECTED
         if is_new and self.given_up_until:
             if begun < self.given_up_until:
                 raise OperationalError("PostgreSQL did not answer a moment ago")
             self.given_up_until = begun + 2 * SILENCE
+        timeout = GREETING if is_new else SILENCE
         while (state := connection.poll()) != POLL_OK:
-            hears = poll()
-            hears.register(connection.fileno(), POLLIN if state == POLL_READ else POLLOUT)
-            if not hears.poll(1000 * (GREETING if is_new else SILENCE)):
+            poller = poll()
+            poller.register(connection.fileno(), POLLIN if state == POLL_READ else POLLOUT)
+            if not poller.poll(1000 * timeout):
                 if is_cancelled:
                     raise OperationalError("the connection to PostgreSQL is lost")
-                if is_new or not is_there(connection):
+                if is_new or not server_responds(connection):
                     self.given_up_until = monotonic() + 2 * SILENCE
                     raise OperationalError("PostgreSQL does not answer")
             if self.seconds and not is_cancelled and monotonic() - begun > self.seconds:
@@ -57,13 +66,13 @@ class Timeouts:
         self.given_up_until = 0.0
 
 
-def is_there(connection: Any) -> bool:
-    """Whether the server of this connection answers somebody new."""
-    with socket.socket(fileno=os.dup(connection.fileno())) as ours, socket.socket(ours.family) as newcomer:
-        newcomer.settimeout(GREETING)
+def server_responds(connection: Any) -> bool:
+    """Return whether the server behind this psycopg2 connection answers on a new socket."""
+    with socket.socket(fileno=os.dup(connection.fileno())) as existing, socket.socket(existing.family) as probe:
+        probe.settimeout(GREETING)
         try:
-            newcomer.connect(ours.getpeername())
-            newcomer.sendall(SSL_REQUEST)
-            return bool(newcomer.recv(1))
+            probe.connect(existing.getpeername())
+            probe.sendall(SSL_REQUEST)
+            return bool(probe.recv(1))
         except OSError:
             return False

@@ -1,4 +1,4 @@
-"""`{{ member|text_language:"summary" }}`: the language in which a bilingual text is shown, for the `lang` attribute."""
+"""The filter `{{ member|text_language:"summary" }}`, which gives the `lang` attribute for a bilingual text."""
 
 from django import template
 

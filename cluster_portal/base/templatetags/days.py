@@ -16,13 +16,18 @@ DAY = re.compile(r"\d{4}-\d\d-\d\d(?: \d\d:\d\d)?")
 
 @register.filter
 def unbroken_days(text: str) -> SafeString:
-    """The text with each day as a <time>, which the style sheets keep on one line."""
+    """Escape the text and wrap each ISO date in a <time> element, which the style sheets keep on one line."""
     return mark_safe(DAY.sub(r"<time>\g<0></time>", conditional_escape(text)))
 
 
 @register.filter(expects_localtime=True)
 def iso_time(moment: date | None) -> str:
-    """The value of a `datetime` attribute. Django's `date:"c"` writes six decimals, and HTML allows three."""
+    """Format a date or datetime for a `datetime` attribute.
+
+    Django's `date:"c"` writes six decimal places, but HTML allows only three.
+    """
     if isinstance(moment, datetime):
         return moment.isoformat(timespec="seconds")
-    return moment.isoformat() if moment else ""
+    if not moment:
+        return ""
+    return moment.isoformat()

@@ -1,4 +1,4 @@
-"""`{{ question|message }}`, `{{ text|written }}`: texts that people write (`base/text/rendering.py`)."""
+"""The filters `message` and `written`, which render user-written text as HTML (see `base/text/rendering.py`)."""
 
 from django import template
 

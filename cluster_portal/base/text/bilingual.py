@@ -1,4 +1,4 @@
-"""Content in two languages: a pair of fields `<name>_lt` and `<name>_en`, read through one accessor."""
+"""Bilingual content: a pair of fields, `<name>_lt` and `<name>_en`, that is read through one attribute."""
 
 from typing import Any
 
@@ -6,7 +6,10 @@ from django.utils.translation import get_language
 
 
 class Bilingual:
-    """`name = Bilingual()` reads `name_en` on English pages and `name_lt` elsewhere; where that is empty, the other."""
+    """A descriptor that reads `<name>_en` in English and `<name>_lt` otherwise.
+
+    If that field is empty, it falls back to the other one. Declare it on a model as `name = Bilingual()`.
+    """
 
     def __set_name__(self, owner: type, name: str) -> None:
         self.name = name
@@ -14,17 +17,21 @@ class Bilingual:
     def __get__(self, instance: Any, owner: type | None = None) -> Any:
         if instance is None:
             return self
-        first, other = field_order(self.name)
-        return getattr(instance, first) or getattr(instance, other)
+        preferred, fallback = field_order(self.name)
+        return getattr(instance, preferred) or getattr(instance, fallback)
 
 
 def field_order(name: str) -> tuple[str, str]:
-    """The pair of field names of `name`, the one in the current language first."""
-    pair = (f"{name}_lt", f"{name}_en")
-    return (pair[1], pair[0]) if get_language() == "en" else pair
+    """Return the field names `<name>_lt` and `<name>_en`, with that of the current language first."""
+    if get_language() == "en":
+        return f"{name}_en", f"{name}_lt"
+    return f"{name}_lt", f"{name}_en"
 
 
-def text_language(instance: Any, name: str) -> str:
-    """The language ("lt" or "en") in which `instance.<name>` is shown now, for the page's `lang` attribute."""
-    first, other = field_order(name)
-    return (first if getattr(instance, first) or not getattr(instance, other) else other)[-2:]
+def text_language(instance: object, name: str) -> str:
+    """Return the language ("lt" or "en") of the text that `instance.<name>` gives, for the `lang` attribute."""
+    preferred, fallback = field_order(name)
+    shown_field = preferred
+    if not getattr(instance, preferred) and getattr(instance, fallback):
+        shown_field = fallback
+    return shown_field.removeprefix(f"{name}_")

@@ -1,10 +1,10 @@
-"""Text on the way in: what people type, paste, import and search for, brought to one form.
+"""Normalisation of the text that users type, paste, import and search for.
 
-Two places see to it, so that no form has to: `CleanTextMiddleware` for all that a request brings, and the model fields
-below for all that is kept, whoever writes it (an import, a command, a data file).
+It happens in two places, so that no form has to do it. `CleanTextMiddleware` cleans the parameters of every request.
+The model fields in this module clean what is stored, including data from imports, commands and data files.
 
-What is done: letters are composed (NFC: a Mac types "Š" as two characters), characters that nobody sees go, and a text
-of one line has single blanks. A text with nothing to see in it is an empty one.
+Letters are composed (NFC), because a Mac types "Š" as two characters. Invisible characters are removed, and white space
+is collapsed in single-line text. A text without any visible character becomes empty.
 """
 
 import re
@@ -20,104 +20,118 @@ from django.db import models
 from django.http import HttpRequest, QueryDict, UnreadablePostError
 from django.utils.deprecation import MiddlewareMixin
 from django.utils.encoding import punycode
+from django.utils.functional import Promise
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext_lazy as _
 
 LINE_BREAK = re.compile("\r\n|[\r\x0b\x0c\x1c-\x1e\x85\u2028\u2029]")
-# Symbols that a variation selector or a joiner may turn into another picture.
+# The symbols that a variation selector or a joiner can turn into another emoji.
 EMOJI = (
     "\u00a9\u00ae\u203c\u2049\u2122\u2139\u2190-\u21ff\u2300-\u27bf"
     "\u2900-\u297f\u2b00-\u2bff\u3030\u303d\u3297\u3299\U0001f000-\U0001faff"
 )
-# Controls, soft hyphen, zero-width characters, marks and overrides of direction (which make a headline run backwards),
-# fillers, blanks of Braille and of hieroglyphs with what arranges these, a note without its head, what stands for a
-# lost object, halves of characters, tags, and selectors that select nothing.
+# Control characters, the soft hyphen, zero-width characters, direction marks and overrides (which can reverse a
+# headline), fillers, blank Braille and hieroglyph characters, hieroglyph format controls, the musical null notehead,
+# the object replacement character, surrogates, tags, and variation selectors that do not follow an emoji.
 INVISIBLE = re.compile(
     "[\0-\x08\x0e-\x1b\x1f\x7f-\x84\x86-\x9f\u00ad\u034f\u061c\u115f\u1160\u17b4\u17b5\u180b-\u180f\u200b\u200c\u200e\u200f"
     "\u202a-\u202e\u2060-\u206f\u2800\u3164\ufe00-\ufe0d\ufeff\uffa0\ufff0-\ufffc\ufffe\uffff\ud800-\udfff"
     "\U00013430-\U0001343f\U00013441\U00013442\U00016fe4\U0001bca0-\U0001bca3\U0001d159\U0001d173-\U0001d17a\U000e0000-\U000e0fff]"
     f"|(?<![{EMOJI}])[\ufe0e\ufe0f](?!\u20e3)"
 )
-# Blanks but a no-break space by itself.
+# Any run of white space, except a single no-break space.
 BLANKS = re.compile(r"(?!(?<!\s)\xa0(?!\s))\s+")
-# The joiner of emoji ("a family" is three of them joined); elsewhere nobody sees it.
+# A zero-width joiner that is not between two emoji. Between emoji it is needed to form one such as "family".
 LOOSE_JOINER = re.compile(f"(?<![{EMOJI}\ufe0f])\u200d|\u200d(?![{EMOJI}])")
 
 
 def clean_text(text: str) -> str:
-    """`text` in the form in which it is kept.
+    """Normalise text that may have several lines: unify line breaks and remove invisible characters.
 
-    Of several lines, blanks and indents stay as they are; of one, the no-break spaces between words, as in a date.
+    Multi-line text keeps its spaces and indentation. Single-line text is stripped and its white space is collapsed, but
+    a single no-break space, as in a date, is preserved. Text without a visible character becomes "".
     """
     text = without_invisible(LINE_BREAK.sub("\n", text))
     if "\n" not in text.strip():
         text = BLANKS.sub(" ", text.strip())
-    return text if is_visible(text) else ""
+    if not is_visible(text):
+        return ""
+    return text
 
 
 def clean_line(text: str) -> str:
-    """`text` on one line: single blanks, and empty where there is nothing to see. For names, words that are searched
-    for.
-    """
+    """Normalise a name or a search query to one line with single spaces, or to "" if nothing in it is visible."""
     text = " ".join(without_invisible(LINE_BREAK.sub("\n", text)).split())
-    return text if is_visible(text) else ""
+    if not is_visible(text):
+        return ""
+    return text
 
 
 def without_invisible(text: str) -> str:
-    """`text` in NFC without the characters that nobody sees."""
+    """Return the text in Unicode NFC, without invisible characters."""
+    # This shortcut applies to most cells of a large import.
     if text.isascii() and text.isprintable():
-        return text  # most texts of a long table
+        return text
     text = unicodedata.normalize("NFC", text)
-    # Again, for what was dropped may have stood between a letter and its accent.
+    # The text is normalised again, because a removed character may have separated a letter from its accent.
     return unicodedata.normalize("NFC", LOOSE_JOINER.sub("", INVISIBLE.sub("", text)))
 
 
 def bare(text: str) -> str:
-    """`text` in lower case without diacritics, as names and words are compared."""
+    """Return the text in lower case and without diacritics, for comparing names and words."""
     letters = unicodedata.normalize("NFKD", text.lower())
     return "".join(letter for letter in letters if not unicodedata.combining(letter))
 
 
 def bare_words(text: str) -> list[str]:
-    """The words of `text`, each in that shape."""
+    """Split the text into words, in lower case and without diacritics."""
     return re.findall(r"[^\W_]+", bare(text))
 
 
 DOUBLED_MARKS = re.compile("([„“”])(</?a[^>]*>)?\\1")
 
 
-def single_marks(words: Any) -> Any:
-    """A sentence that quotes a name with a quotation at its end: of marks that meet one is written. HTML stays HTML."""
-    single = DOUBLED_MARKS.sub(lambda match: (match[2] or "") + match[1], str(words))
-    return mark_safe(single) if isinstance(words, SafeString) else single
+def single_marks(words: str | Promise) -> str:
+    """Collapse doubled quotation marks, which appear when a message quotes a name that already ends with one.
+
+    A string that is marked as safe HTML stays safe.
+    """
+    collapsed = DOUBLED_MARKS.sub(lambda match: (match[2] or "") + match[1], str(words))
+    if isinstance(words, SafeString):
+        return mark_safe(collapsed)
+    return collapsed
 
 
 def is_visible(text: str) -> bool:
-    """Whether a text without invisible characters has a letter, figure, sign or picture: an accent by
-    itself is none.
+    """Return whether the text has a letter, number, punctuation mark or symbol. A lone accent does not count.
+
+    Invisible characters must have been removed already.
     """
     return any(unicodedata.category(character)[0] in "LNPS" for character in text)
 
 
 def clean_address(address: str) -> str:
-    """An email address in the form in which it is kept and shown, so that one mailbox is one: see `clean_domain`.
+    """Normalise the domain of an email address with `clean_domain`, so that each mailbox has one spelling.
 
-    The part before the "@" stays as typed. What is no address comes back cleaned, for the validators to refuse.
+    The local part keeps its case. Text that is not an email address is only cleaned, and left for validators to reject.
     """
     local, at, domain = clean_line(address).rpartition("@")
-    return f"{local}{at}{clean_domain(domain)}" if at else domain
+    if not at:
+        return domain
+    return f"{local}@{clean_domain(domain)}"
 
 
 def mailbox(address: str) -> str:
-    """Where emails to the address arrive: what follows a plus is a label of its owner's, and some providers
-    skip dots.
+    """Return the email address in lower case, without a "+tag" or dots in its local part.
+
+    Many providers deliver all such variants to the same mailbox.
     """
     name, _at, domain = address.lower().rpartition("@")
     return f"{name.partition('+')[0].replace('.', '')}@{domain}"
 
 
 def clean_website(address: str) -> str:
-    """The address of a website with its domain as domains are kept."""
+    """Return the URL on one clean line, with its domain normalised by `clean_domain`."""
     address = clean_line(address)
     with suppress(ValueError):
         if domain := urlsplit(address).netloc:
@@ -125,15 +139,15 @@ def clean_website(address: str) -> str:
     return address
 
 
-# Parts of domains with letters that are their own since 2010 (IDNA 2008). Python's codec would make another domain of
-# them, with "ss" and "σ"; it leaves alone what is in the form for servers.
+# Domain labels with letters that IDNA 2008 allows. Python's older codec would change these letters to "ss" and "σ",
+# which gives a different domain. It leaves such a label alone if that is already in Punycode.
 LATER_LETTERS = re.compile("[^.:@]*[ßẞς][^.:@]*")
 
 
 def clean_domain(domain: str) -> str:
-    """A domain as people read it, in lower case: "žalgiris.lt", also for its other form, "xn--algiris-cxb.lt".
+    """Return the domain in lower-case Unicode: both "Žalgiris.lt" and "xn--algiris-cxb.lt" give "žalgiris.lt".
 
-    What is no domain stays as typed.
+    Text that is not a valid domain is returned as it was typed.
     """
     domain = LATER_LETTERS.sub(lambda label: f"xn--{label[0].lower().encode('punycode').decode()}", domain)
     try:
@@ -143,31 +157,33 @@ def clean_domain(domain: str) -> str:
 
 
 def ascii_address(address: str) -> str:
-    """A clean address as mail servers write it; Django does the same for recipients."""
+    """Return a cleaned email address with its domain in Punycode, as Django sends it to mail servers."""
     local, at, domain = address.rpartition("@")
     return f"{local}{at}{punycode(domain)}"
 
 
 class CleanTextMiddleware(MiddlewareMixin):
-    """Cleans what a request brings in its address and its form, for forms, the desk, searches and the API alike.
+    """Normalise the text of all GET and POST parameters before any view reads them.
 
-    Passwords stay as typed, and email addresses (`login`, `…email`) get the one form of their domain.
+    Passwords are left as typed. Email addresses (`login`, and names that end in `email`) also get a normalised domain.
     """
 
     PASSWORD = re.compile("password")
     ADDRESS = re.compile(r"login$|(.*[-_])?email2?$")
 
     def process_request(self, request: HttpRequest) -> None:
+        # The portal sets no cookie with a NUL character, and PostgreSQL would reject one in the session query.
         for name in [name for name, value in request.COOKIES.items() if "\0" in value]:
-            del request.COOKIES[name]  # none of ours, and the database of sessions could not be asked for it
+            del request.COOKIES[name]
         if request.META.get("QUERY_STRING"):
             request.GET = self.cleaned(request.GET, clean_line)
         if request.method == "POST":
-            with suppress(UnreadablePostError):  # the visitor is gone; the form is empty from here on
+            # If the client has disconnected, Django treats the form as empty from then on.
+            with suppress(UnreadablePostError):
                 request.POST = self.cleaned(request.POST, clean_text)
 
     def cleaned(self, fields: QueryDict, clean: Callable[[str], str]) -> Any:
-        """The same fields with their values cleaned."""
+        """Return an immutable copy of the parameters with every value cleaned."""
         result = QueryDict(mutable=True, encoding=fields.encoding)
         for name, values in fields.lists():
             result.setlist(name, [self.clean_value(name, value, clean) for value in values])
@@ -175,14 +191,18 @@ class CleanTextMiddleware(MiddlewareMixin):
         return result
 
     def clean_value(self, name: str, value: str, clean: Callable[[str], str]) -> str:
+        """Clean one parameter: a password not at all, an email address with `clean_address`, others with `clean`."""
         if self.PASSWORD.search(name):
             return value
-        return clean_address(value) if self.ADDRESS.match(name) else clean(value)
+        if self.ADDRESS.match(name):
+            return clean_address(value)
+        return clean(value)
 
 
 class PlainInMigrations(models.Field):
-    """For migrations the field is the one of Django that it extends: the table has nothing of what ours
-    does besides.
+    """A field mixin that makes migrations record the built-in Django field instead of the subclass.
+
+    The subclasses add only Python behaviour, which does not affect the table.
     """
 
     def deconstruct(self) -> Any:
@@ -192,16 +212,18 @@ class PlainInMigrations(models.Field):
 
 
 class CleanField(PlainInMigrations):
-    """What the fields of cleaned text share."""
+    """The base of the model fields that apply `clean_value` to their text when it is validated or saved."""
 
     clean_value: Callable[[str], str]
 
     def to_python(self, value: Any) -> Any:
         value = super().to_python(value)
-        return type(self).clean_value(value) if isinstance(value, str) else value
+        if isinstance(value, str):
+            return type(self).clean_value(value)
+        return value
 
     def pre_save(self, model_instance: models.Model, add: bool) -> Any:
-        """The record itself shows what was written, as after a form."""
+        """Clean the value and also set it on the instance, so that the instance matches what is saved."""
         value = super().pre_save(model_instance, add)
         if isinstance(value, str):
             value = self.to_python(value)
@@ -210,13 +232,13 @@ class CleanField(PlainInMigrations):
 
 
 class LineField(CleanField, models.CharField):
-    """A text of one line: a name, a title, a summary."""
+    """A model field for one line of cleaned text, such as a name, a title or a summary."""
 
     clean_value = staticmethod(clean_line)
 
 
 class LongTextField(CleanField, models.TextField):
-    """A text of paragraphs. Its length is the model's matter as well: Django leaves it to forms."""
+    """A model field for cleaned multi-line text. It validates `max_length`, which TextField leaves to forms."""
 
     clean_value = staticmethod(clean_text)
 
@@ -227,23 +249,24 @@ class LongTextField(CleanField, models.TextField):
 
 
 class AddressField(CleanField, models.EmailField):
-    """An email address."""
+    """A model field for an email address with a normalised domain."""
 
     clean_value = staticmethod(clean_address)
 
 
 def refuse_mailbox(address: str) -> None:
-    """Raises ValidationError for an email address in the place of a website's: a browser would go to its domain."""
+    """Reject an email address that was entered as a website's URL. A browser would open its domain."""
     try:
         host = urlsplit(address).netloc
     except ValueError:
-        return  # no address at all, which Django's own check says
+        # Django's URL validator reports a malformed URL.
+        return
     if "@" in host:
         raise ValidationError(_("This is an email address. Enter the address of the website."), "mailbox")
 
 
 class WebsiteField(CleanField, models.URLField):
-    """An address typed without its scheme is taken for https, as Django itself will from version 6 on."""
+    """A model field for an HTTP or HTTPS URL. Its form field assumes https if no scheme is typed, as Django 6 does."""
 
     clean_value = staticmethod(clean_website)
     default_validators = [URLValidator(["http", "https"]), refuse_mailbox]

@@ -1,7 +1,8 @@
-"""The texts that people write, as pages and emails show them: posts, emails, messages.
+"""Rendering of user-written text (posts, emails and messages) as HTML or plain text.
 
-Paragraphs and lists may be typed or copied from Word. `[words](https://…)` is a link within a sentence, and a typed
-address can be pressed. All else is shown as it was typed; only posts may hold the rest of Markdown (`news/text.py`).
+Paragraphs and lists may be typed or pasted from Word. `[words](https://…)` makes a link, and bare URLs and email
+addresses become links too. Everything else is shown as it was typed. Only posts support the rest of Markdown (see
+`news/text.py`).
 """
 
 import re
@@ -17,120 +18,165 @@ from markdown_it.rules_core import StateCore
 from markdown_it.token import Token
 from markdown_it.utils import EnvType, OptionsDict
 
-# How a list comes from Word: signs, some of them letters of a font for symbols, or numbers, and a tab or many blanks.
+# A list marker pasted from Word: a bullet, or else a dash, a letter from a symbol font or a number that is followed by
+# a tab or several spaces.
 BULLET = re.compile(
     "(?m)^([ \t]*)(?:[•·▪●○◦‣■□\uf000-\uf0ff]|(?:[-–—o§Ø]|(\\d{1,3}[.)]))(?=\t|[ \xa0]{2}))[ \t\xa0]*(?=\\S)"
 )
 ITEM = re.compile(r"[ \t]*([-+*]|\d{1,9}[.)])[ \t]")
 SENTENCE_END = re.compile(r"[.!?…][\"'”“»)\]*_]*$")
-# A line, and how the next one begins where that is text and no sign of Markdown's; nor did a person write one at the
-# end.
+# A line and the first character of the next one, provided that the next line is ordinary text rather than Markdown
+# syntax, and that the line does not already end in a Markdown line break.
 LINE_END = re.compile(r"(?m)^(.*[^\s\\])[ \t\xa0]?\n(?![ \t>#|<=`~]|[-+*][ \t]|--|\*\*\*|\d{1,9}[.)][ \t])(?=(\S))")
-# Typed in a sentence: its punctuation and brackets are not the address's, but brackets may come in pairs.
+# A URL or email address in running text. Trailing punctuation and unbalanced brackets are not part of a URL.
 INNER = r"\([^\s(){}<>]*\)|[^\s(){}<>\"„“”»"
 ADDRESS = re.compile(
     rf"((?:https?://|\bwww\.)(?:{INNER}])*(?:{INNER}.,:;!?'*\]])|(?<![\w.+-])[\w.+-]+@[\w-]+(?:\.[\w-]+)+)",
     re.IGNORECASE,
 )
-PLUS = re.compile(r"(?m)^[ \t]*\+[ \t]+")  # before a phone number, and no sign of a list
+# A plus sign at the start of a line begins a phone number, not a list item.
+PLUS = re.compile(r"(?m)^[ \t]*\+[ \t]+")
 LINK = re.compile(r"\[([^\[\]]+)\]\(((?:[^()]|\([^()]*\))*)\)")
-LEADS_OUT = re.compile(r"(?:https?://(?:[^/?#]*@)?|mailto:)([^/?#]+)")  # and to which host or mailbox
+# An HTTP, HTTPS or mailto URL. The group captures its host or email address.
+EXTERNAL_URL = re.compile(r"(?:https?://(?:[^/?#]*@)?|mailto:)([^/?#]+)")
 
 
 def as_markdown(text: str) -> str:
-    """`text` with its lists, paragraphs and deliberate ends of lines as Markdown has them."""
+    """Convert the lists, paragraphs and deliberate line breaks of typed or pasted text to Markdown syntax."""
     text = BULLET.sub(lambda item: f"{item[1]}{item[2] or '-'} ", text)
-    return text if is_wrapped(text) else LINE_END.sub(line_end, text)
+    if is_wrapped(text):
+        return text
+    return LINE_END.sub(with_markdown_break, text)
 
 
-def line_end(line: re.Match[str]) -> str:
-    """In Word each line is a paragraph; people also type lines that belong together, such as an address."""
-    words, next_begins = line.groups()
-    ends = (SENTENCE_END.search(words) or ITEM.match(words)) and not next_begins.islower() and "|" not in words
-    return f"{words}\n\n" if ends else f"{words}  \n"
+def with_markdown_break(match: re.Match[str]) -> str:
+    """Return the line that `LINE_END` matched, followed by a paragraph break or a hard line break.
+
+    Text pasted from Word has one paragraph on each line. People also type lines that belong together, such as a postal
+    address.
+    """
+    line, next_character = match.groups()
+    is_complete = SENTENCE_END.search(line) or ITEM.match(line)
+    if is_complete and not next_character.islower() and "|" not in line:
+        return f"{line}\n\n"
+    return f"{line}  \n"
 
 
 def is_wrapped(text: str) -> bool:
-    """Whether lines end where there was no more room: most of them within a sentence."""
-    ends = LINE_END.findall(text)
-    return 2 * sum(goes_on(*end) for end in ends) > len(ends)
+    """Return whether the text was wrapped at a fixed width, that is, most of its lines end within a sentence."""
+    line_ends = LINE_END.findall(text)
+    within_sentence = sum(sentence_continues(line, next_character) for line, next_character in line_ends)
+    return 2 * within_sentence > len(line_ends)
 
 
-def goes_on(line: str, next_begins: str) -> bool:
-    """Whether a sentence goes on in the next line; what is short ended because somebody wanted it to."""
-    if next_begins.islower():
+def sentence_continues(line: str, next_character: str) -> bool:
+    """Return whether the line seems to be wrapped within a sentence. A short line was ended on purpose."""
+    if next_character.islower():
         return len(line) > 40 and line[-1] not in ":;"
     return len(line) > 60 and not SENTENCE_END.search(line)
 
 
-def press_addresses(state: StateCore) -> None:
-    """Make links of typed addresses."""
+def autolink_rule(state: StateCore) -> None:
+    """Turn the bare URLs and email addresses outside existing links into links. This is a markdown-it core rule."""
     for block in state.tokens:
-        is_linked = False
+        is_inside_link = False
         for token in block.children or []:
-            if token.type == "text" and not is_linked:
-                texts = ADDRESS.split(token.content)  # every second one is an address
-                shown = [pressed(text, state.md) if at % 2 else escape(text) for at, text in enumerate(texts)]
-                token.type, token.content = "html_inline", "".join(shown)
+            if token.type == "text" and not is_inside_link:
+                token.type = "html_inline"
+                token.content = autolink(token.content, state.md)
             elif token.tag == "a" or re.match("</?a\\b", token.content, re.IGNORECASE):
-                is_linked = not is_linked
+                is_inside_link = not is_inside_link
 
 
-def pressed(address: str, markdown: MarkdownIt) -> str:
-    scheme = "" if "://" in address else "mailto:" if "@" in address else "https://"
-    return format_html('<a href="{}">{}</a>', markdown.normalizeLink(scheme + address), address)
+def autolink(text: str, markdown: MarkdownIt) -> str:
+    """Return the text as escaped HTML, with a link for each URL and email address in it."""
+    html = []
+    # The pattern has one group, so every second part is a URL or an email address.
+    for index, part in enumerate(ADDRESS.split(text)):
+        if index % 2:
+            html.append(link_to(part, markdown))
+        else:
+            html.append(escape(part))
+    return "".join(html)
+
+
+def link_to(target: str, markdown: MarkdownIt) -> SafeString:
+    """Return an HTML link for a typed URL or email address, adding the scheme if it is missing."""
+    if "://" in target:
+        url = target
+    elif "@" in target:
+        url = f"mailto:{target}"
+    else:
+        url = f"https://{target}"
+    return format_html('<a href="{}">{}</a>', markdown.normalizeLink(url), target)
 
 
 def with_addresses(markdown: MarkdownIt) -> MarkdownIt:
-    markdown.core.ruler.after("inline", "addresses", press_addresses)
+    """Make the parser turn bare URLs and email addresses into links, and return it."""
+    markdown.core.ruler.after("inline", "addresses", autolink_rule)
     return markdown
 
 
 class Plain(MarkdownIt):
-    """Paragraphs, lists and links that lead out; every other sign is text."""
+    """A Markdown parser for only paragraphs, lists and external links. All other syntax is treated as text."""
 
     def __init__(self, renderer: type[RendererHTML] = RendererHTML) -> None:
         super().__init__("zero", {"breaks": True}, renderer_cls=renderer)
         self.enable(["newline", "list", "link"])
 
     def validateLink(self, url: str) -> bool:
-        return LEADS_OUT.match(url) is not None
+        """Accept only HTTP, HTTPS and mailto URLs."""
+        return EXTERNAL_URL.match(url) is not None
 
 
-class TellingWhere(RendererHTML):
-    """Says after the words of a link to which host it leads."""
+class LinkHostRenderer(RendererHTML):
+    """A renderer that shows the host or email address of each Markdown link after the link's text."""
 
     def link_close(self, tokens: Sequence[Token], idx: int, options: OptionsDict, env: EnvType) -> str:
+        """Render the end of a link, followed by its host or email address in brackets."""
         link = next(token for token in reversed(tokens[:idx]) if token.type == "link_open")
-        host = LEADS_OUT.match(str(link.attrGet("href")))
-        return f"</a> ({escape(host[1])})" if host else "</a>"
+        target = EXTERNAL_URL.match(str(link.attrGet("href")))
+        if target is None:
+            return "</a>"
+        return format_html("</a> ({})", target[1])
 
 
 PLAIN = with_addresses(Plain())
-MESSAGE = with_addresses(Plain(TellingWhere))
+MESSAGE = with_addresses(Plain(LinkHostRenderer))
 
 
 def render(text: str, markdown: MarkdownIt) -> str:
-    """`text` as HTML in which nothing is markup but what `markdown` makes."""
+    """Render typed or pasted text as HTML with the given parser. The only markup is what that parser produces."""
     return markdown.render(as_markdown(text)).strip()
 
 
 def as_html(text: str, markdown: MarkdownIt = PLAIN) -> SafeString:
-    """The same for a page or an email, on one line: some pages show the ends of lines."""
+    """Render user-written text as safe HTML for a page or an email.
+
+    The result has no newlines, because the style of some pages would display them.
+    """
     return mark_safe(render(PLUS.sub("+\xa0", text), markdown).replace("\n", ""))
 
 
 def beginning(html: str) -> str:
-    """Of a text, as a page that is shared tells it."""
-    return Truncator(" ".join(unescape(strip_tags(html)).split())).chars(200)
+    """Return the first 200 characters of the HTML as plain text, for the description of a shared page."""
+    text = " ".join(unescape(strip_tags(html)).split())
+    return Truncator(text).chars(200)
 
 
 def as_text(text: str) -> str:
-    """The same for the plain text of an email: after the words of a link stands its address."""
-    text = LINK.sub(lambda link: f"{link[1]} <{link[2]}>" if LEADS_OUT.match(link[2]) else link[0], text)
-    return re.sub(r" +\n", "\n", text)
+    """Render user-written text for a plain-text email, with each external link written as `words <URL>`."""
+
+    def spell_out(link: re.Match[str]) -> str:
+        """Return an external Markdown link as `words <URL>`, and any other link unchanged."""
+        words, url = link.groups()
+        if EXTERNAL_URL.match(url):
+            return f"{words} <{url}>"
+        return link[0]
+
+    return re.sub(r" +\n", "\n", LINK.sub(spell_out, text))
 
 
 def message(text: str) -> SafeString:
-    """What one person writes to another, who may not know them: it says where its links lead."""
+    """Render a message from a possibly unknown sender as HTML that shows the host of each link."""
     return as_html(text, MESSAGE)

@@ -1,4 +1,4 @@
-"""Which files applications and posts take, known by their content and not by their names."""
+"""Validation of the files that are attached to applications and posts, by their content rather than their names."""
 
 import json
 from collections.abc import Mapping
@@ -20,25 +20,26 @@ from cluster_portal.base.uploads.confined import read_by
 from cluster_portal.base.uploads.names import with_extension
 from cluster_portal.base.uploads.pictures import HEIC_PHOTO, is_heic, is_picture, redrawn
 
-# The content type and the extensions of a picture, by its first bytes
+# The content type and the file extensions of each picture format, by its first bytes.
 PICTURES = {
     b"\x89PNG": ("image/png", ["png"]),
     b"\xff\xd8": ("image/jpeg", ["jpg", "jpeg"]),
     b"RIFF": ("image/webp", ["webp"]),
 }
 SIGNED = "application/vnd.etsi.asic-e+zip"
-ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.asice,.sce,.adoc"}  # what a file dialog offers
-# Readers look for the mark of a PDF this far: some programs put something before it.
+# The widget attribute that tells the browser's file dialog which files to offer.
+ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.asice,.sce,.adoc"}
+# PDF readers look for the header within this many bytes, because some programs write other data before it.
 PDF_MARK_WITHIN = 1024
 
 
 def size_limit() -> str:
-    """The largest size of one file, for people: "10 MB"."""
+    """Return the maximum size of one attachment as display text, such as "10 MB"."""
     return f"{floatformat(settings.ATTACHMENT_MAX_BYTES / 1024**2, -1)}\N{NO-BREAK SPACE}MB"
 
 
 class CheckedFile(NamedTuple):
-    """How an upload is kept; a container of signed documents with the names of those."""
+    """A validated upload, ready to be stored. `inner_files` names the documents in a signed container."""
 
     name: str
     content_type: str
@@ -52,7 +53,7 @@ _NOT_FOR_APPLICATIONS = gettext_lazy(
     "“%(name)s” is a kind of file that is not accepted. Attach a PDF, a picture (PNG, JPEG, WebP) or a signed document "
     "(ASiC-E, ADOC)."
 )
-# Why a file is refused, by the status of its inspection
+# The error messages, by the exit status of `inspection.py`.
 _REFUSALS = {
     inspection.TOO_MUCH: gettext_lazy(
         "“%(name)s” contains more than a signed document. Attach the documents themselves as PDF."
@@ -74,9 +75,10 @@ _OFFICE_REFUSALS = {
 
 
 def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
-    """How `upload` is kept; pictures are redrawn. Raises ValidationError in words for the person.
+    """Validate an upload by its content and return it ready to be stored. Pictures are re-encoded.
 
-    What is voted on must not change, so applications take no office documents.
+    Raises ValidationError with a message for the user. Office documents are accepted only with `takes_office`.
+    Applications do not accept them, because what is voted on must not be editable.
     """
     name = upload.name or ""
     if not upload.size:
@@ -86,20 +88,21 @@ def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
     content = upload.read()
     if is_picture(content):
         content = redrawn(content, settings.ATTACHMENT_MAX_BYTES)
-        kind, extensions = next(kept for mark, kept in PICTURES.items() if content.startswith(mark))
-        return CheckedFile(with_extension(name, extensions), kind, ContentFile(content), [])
+        content_type, extensions = next(kind for magic, kind in PICTURES.items() if content.startswith(magic))
+        return CheckedFile(with_extension(name, extensions), content_type, ContentFile(content), inner_files=[])
     if content.startswith((*inspection.ZIP, inspection.OLD_OFFICE)):
         return _inspected(name, content, takes_office)
     if b"%PDF-" in content[:PDF_MARK_WITHIN]:
         _check_pdf(content)
-        return CheckedFile(with_extension(name, ["pdf"]), "application/pdf", ContentFile(content), [])
+        return CheckedFile(with_extension(name, ["pdf"]), "application/pdf", ContentFile(content), inner_files=[])
     if is_heic(content):
         raise ValidationError(HEIC_PHOTO)
     raise _refusal(name, inspection.UNKNOWN, takes_office)
 
 
 def _check_pdf(content: bytes) -> None:
-    if b"%%EOF" not in content:  # the mark that ends every PDF
+    """Raise ValidationError if the PDF lacks its end-of-file marker or needs a password."""
+    if b"%%EOF" not in content:
         raise ValidationError(_("The PDF is damaged or incomplete. Save it again and try once more."))
     if b"/Encrypt" in content and read_by(inspection.__file__, content).returncode == inspection.LOCKED:
         raise ValidationError(
@@ -108,18 +111,21 @@ def _check_pdf(content: bytes) -> None:
 
 
 def _inspected(name: str, content: bytes, takes_office: bool) -> CheckedFile:
-    """A container of signed documents, or an office document. Raises ValidationError for anything else."""
-    ended = read_by(inspection.__file__, content)
-    if ended.returncode == inspection.SIGNED:
-        inner_files = [clean_line(inner)[:200] for inner in json.loads(ended.stdout)]
+    """Validate a signed container or, with `takes_office`, an office document. Raises ValidationError otherwise."""
+    result = read_by(inspection.__file__, content)
+    if result.returncode == inspection.SIGNED:
+        inner_files = [clean_line(inner)[:200] for inner in json.loads(result.stdout)]
         return CheckedFile(with_extension(name, ["asice", "sce", "adoc"]), SIGNED, ContentFile(content), inner_files)
-    if ended.returncode == inspection.OFFICE and takes_office and (extensions := json.loads(ended.stdout)):
-        kind = inspection.OFFICE_KINDS[extensions[0]]
-        return CheckedFile(with_extension(name, extensions), kind, ContentFile(content), [])
-    raise _refusal(name, ended.returncode, takes_office)
+    if result.returncode == inspection.OFFICE and takes_office:
+        extensions = json.loads(result.stdout)
+        if extensions:
+            content_type = inspection.OFFICE_KINDS[extensions[0]]
+            return CheckedFile(with_extension(name, extensions), content_type, ContentFile(content), inner_files=[])
+    raise _refusal(name, result.returncode, takes_office)
 
 
 def _refusal(name: str, status: int, takes_office: bool) -> ValidationError:
+    """Return the error that explains why a file with this inspection status is rejected."""
     if status in _REFUSALS:
         message = _REFUSALS[status]
     elif takes_office:
@@ -132,18 +138,21 @@ def _refusal(name: str, status: int, takes_office: bool) -> ValidationError:
 
 
 def checked_files(files: Mapping[str, Any]) -> dict[str, Any]:
-    """What `checked` makes of each file, or its refusal; called before anything is locked, for it takes time."""
-    found: dict[str, Any] = {}
+    """Validate each upload with `checked`, and return its CheckedFile or its ValidationError by field name.
+
+    This is slow, so call it before taking any lock.
+    """
+    results: dict[str, CheckedFile | ValidationError] = {}
     for name, upload in files.items():
         try:
-            found[name] = checked(upload)
-        except ValidationError as refusal:
-            found[name] = refusal
-    return found
+            results[name] = checked(upload)
+        except ValidationError as error:
+            results[name] = error
+    return results
 
 
 class CheckedFileField(forms.FileField):
-    """Cleans to what `checked` gives, or None."""
+    """A file field for a form that is bound to the result of `checked_files`. It cleans to a CheckedFile or None."""
 
     widget: forms.FileInput = KeepsFiles(attrs=ACCEPT)
 

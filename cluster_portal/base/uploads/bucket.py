@@ -1,4 +1,4 @@
-"""Uploads in an S3-compatible bucket (STORAGE_URL)."""
+"""Storage of uploads in an S3-compatible bucket (STORAGE_URL)."""
 
 from typing import Any
 
@@ -12,26 +12,26 @@ from cluster_portal.base.uploads.files import NoStorage
 
 
 class Bucket(S3Storage):
-    """One that is away holds up a request for seconds, not for the minutes that the client would try."""
+    """S3 storage with short timeouts, so that an unreachable bucket delays a request by seconds, not minutes."""
 
     config = Config(
         connect_timeout=2,
         read_timeout=10,
         retries={"total_max_attempts": 2},
-        # The checksums that Amazon's client sends and asks for otherwise are refused by other makers' servers
+        # Other vendors' servers reject the checksums that Amazon's client sends and requests by default.
         request_checksum_calculation="when_required",
         response_checksum_validation="when_required",
     )
 
     def url(self, name: str, *args: object, **kwargs: object) -> str:
-        """The portal's own URL, as for a file on disk.
+        """Return the portal's own URL for the file, as for a file on disk.
 
-        A signed URL of the bucket expires, and until then it opens the file to people who may not see it.
+        A signed URL of the bucket would expire, and until then it would give the file to people who may not see it.
         """
         return settings.MEDIA_URL + filepath_to_uri(name)
 
     def _open(self, name: str, mode: str = "rb") -> Any:
-        """With its content, which would be fetched, and could fail, only when it is read."""
+        """Open the file and download it at once, so that a failure raises NoStorage here and not on the first read."""
         file = None
         try:
             file = super()._open(name, mode)

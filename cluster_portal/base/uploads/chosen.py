@@ -1,8 +1,8 @@
-"""Chosen files survive a form that comes back with an error or a question.
+"""Preservation of uploads when their form is shown again with an error or a question.
 
-No page can fill in a file input. So the widget stores the files that its field has accepted, and the page carries a
-token for each. When the form is sent again, the middleware turns the tokens back into uploads, which are checked like
-any other. No URL serves a stored file, and `forget_expired` deletes it after a day.
+A page cannot prefill a file input. The widget therefore stores the files that its field has accepted, and the page
+carries a token for each. When the form is submitted again, the middleware turns the tokens back into uploads, which are
+validated like any other. No URL serves a stored file, and `forget_expired` deletes it after a day.
 """
 
 import re
@@ -25,7 +25,8 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.models import ChosenFile
 
 KEPT_FOR = timedelta(days=1)
-_STORED_MAX = 200  # Beyond this the oldest files go, so that refused forms cannot fill the database.
+# Beyond this number the oldest files are deleted, so that rejected forms cannot fill the database.
+_STORED_MAX = 200
 _TOKEN = re.compile(r"(?P<key>[0-9a-f]{64})/(?P<name>[^/]+)")
 
 
@@ -35,13 +36,13 @@ class _Accepted(NamedTuple):
 
 
 class KeepsFiles(forms.FileInput):
-    """A file input that lists the files that were chosen before, each with a tick box to leave it out."""
+    """A file input that lists the previously chosen files, each with a checkbox to leave it out."""
 
     template_name = "includes/file_input.html"
     _accepted: tuple[_Accepted, ...] = ()
 
     def keep(self, name: str, file: File) -> None:
-        """The field calls this for each file that it accepts. Nothing is stored unless the form is shown again."""
+        """Remember a file that the field has accepted. It is stored only if the form is rendered again."""
         file.seek(0)
         accepted = _Accepted(name, file.read())
         file.seek(0)
@@ -49,7 +50,7 @@ class KeepsFiles(forms.FileInput):
             self._accepted += (accepted,)
 
     def preview(self, content: bytes) -> str:
-        """The URL of a picture to show beside the file's name, if there is one."""
+        """Return the URL of a thumbnail to show beside the file's name, or "" if there is none."""
         return ""
 
     def get_context(self, name: str, value: object, attrs: dict[str, Any] | None) -> dict[str, Any]:
@@ -62,7 +63,7 @@ class KeepsFiles(forms.FileInput):
 
 
 def _store(content: bytes) -> str:
-    """Returns the key. Nobody can guess it, and a file that comes back many times is stored once."""
+    """Store a file's content and return its key. The key cannot be guessed, and equal content is stored once."""
     key = salted_hmac("chosen file", sha256(content).digest(), algorithm="sha256").hexdigest()
     ChosenFile.objects.update_or_create(key=key, defaults={"content": content, "kept_at": timezone.now()})
     oldest = ChosenFile.objects.order_by("-kept_at").values("pk")[_STORED_MAX:]
@@ -71,21 +72,24 @@ def _store(content: bytes) -> str:
 
 
 class ChosenFilesMiddleware(MiddlewareMixin):
-    """Puts the files that a form has kept into `request.FILES`, so that no view needs to know of them."""
+    """Add the stored files that a form refers to into `request.FILES`, so that views treat them as new uploads."""
 
     def process_request(self, request: HttpRequest) -> None:
         tokens = {name: values for name, values in request.POST.lists() if name.endswith("-kept")}
         if not tokens or not request.user.is_authenticated:
             return
+        # Each file would be loaded into memory.
         if sum(map(len, tokens.values())) > settings.DATA_UPLOAD_MAX_NUMBER_FILES:
-            raise TooManyFilesSent("Too many kept files.")  # Each one would be loaded into memory.
+            raise TooManyFilesSent("Too many kept files.")
         for name in tokens:
             _restore(request, name.removesuffix("-kept"))
 
 
 def _restore(request: HttpRequest, field: str) -> None:
-    """A new file replaces a kept one of the same name. New files come last, so a field for one file takes
-    the new one.
+    """Add the stored files of one form field to `request.FILES`, except those that the user left out.
+
+    A new upload replaces a stored file of the same name. New uploads come last, so a single-file field gets the new
+    one.
     """
     new = request.FILES.getlist(field)
     new_names = {upload.name for upload in new}
@@ -100,14 +104,16 @@ def _restore(request: HttpRequest, field: str) -> None:
 
 
 def _upload(key: str, name: str) -> UploadedFile:
+    """Return the stored file as an upload. If it has expired, reading the upload raises ValidationError."""
     stored = ChosenFile.objects.filter(key=key).first()
     if stored is None:
-        return UploadedFile(_ExpiredContent(), name, size=1)  # A size of 0 would be refused as an empty file.
+        # A size of 0 would be rejected as an empty file, with the wrong message.
+        return UploadedFile(_ExpiredContent(), name, size=1)
     return SimpleUploadedFile(name, bytes(stored.content))
 
 
 class _ExpiredContent(BytesIO):
-    """The field that reads it refuses the form, which would otherwise be saved without the file."""
+    """The content of an expired file. Reading it fails, so that the form is not saved without the file."""
 
     def read(self, size: int | None = -1, /) -> NoReturn:
         raise ValidationError(_("The file that you chose earlier is no longer kept. Choose it again."), "expired")

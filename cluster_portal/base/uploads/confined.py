@@ -1,5 +1,7 @@
-"""Reading uploaded files, and the texts of posts, in a process of its own, which can take neither the machine's memory
-and time nor the portal's secrets, whatever they do to their readers.
+"""A restricted subprocess for parsing uploads and the text of posts.
+
+Malicious input that attacks a parser can then neither exhaust the machine's memory and CPU nor read the secrets in the
+portal's environment.
 """
 
 import subprocess
@@ -10,19 +12,22 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.concurrency import Busy, ConcurrencyLimit
 
-# KB of memory (the largest picture that is taken needs two thirds of it), seconds of the processor, blocks of written
-# files.
+# The limits are memory in KB (the largest accepted picture needs two thirds of it), CPU seconds, and the size of
+# written files.
 LIMITS = 'ulimit -v 786432; ulimit -t 20; ulimit -f 0; exec nice "$0" "$@"'
-SECONDS = 60  # by the clock, on a busy machine
+# The wall-clock timeout, which allows for a busy machine.
+SECONDS = 60
 READERS = ConcurrencyLimit(at_once=1, waiting=1)
 
 
 def read_by(program: str, content: bytes, *arguments: int) -> subprocess.CompletedProcess[bytes]:
-    """How the Python file `program` ended, given `content` as its input, and what it said; it has no environment.
+    """Run the Python file `program` in a restricted subprocess with `content` as its input, and return the result.
 
-    Raises ValidationError where too many files are being read already, or this one takes too long.
+    The subprocess has no environment variables. Raises ValidationError if too many files are being parsed already, or
+    if this one takes too long.
     """
-    # Neither variables nor its folder tell Python what to load; packages may be a person's own (`pip install --user`).
+    # -E and -P stop Python from loading code through environment variables or from the script's directory. -I is not
+    # used, because packages may be installed with `pip install --user`.
     command = ["/bin/sh", "-c", LIMITS, sys.executable, "-EP", program, *map(str, arguments)]
     try:
         with READERS.slot():

@@ -1,4 +1,4 @@
-"""Uploads on this machine's disk."""
+"""Storage of uploads on the local disk."""
 
 import os
 import stat
@@ -8,23 +8,28 @@ from django.core.files.storage import FileSystemStorage
 
 
 class Disk(FileSystemStorage):
-    """Whoever has broken into the web server may have laid links and pipes among the files. Who backs them up or
-    restores them is another user: a link leads that one nowhere, and a pipe does not hold it up.
+    """File system storage that refuses symbolic links and named pipes.
+
+    An intruder on the web server could plant them among the uploads. Backups and restores run as another user, who must
+    not be led to other files by a link or blocked by a pipe.
     """
 
     def path(self, name: str) -> str:
-        """Raises OSError where a link is in the way."""
+        """Return the file's absolute path. Raises OSError if it leads through a symbolic link inside the storage."""
         path = super().path(name)
         if os.path.realpath(path) != os.path.realpath(self.location) + path.removeprefix(str(self.location)):
             raise OSError(f"{path} is a link, or in one, and no upload")
         return path
 
     def _open(self, name: str, mode: str = "rb") -> File:
-        return File(open(self.path(name), mode, opener=open_at_once))
+        return File(open(self.path(name), mode, opener=open_regular_file))
 
 
-def open_at_once(path: str, flags: int) -> int:
-    """Open a file, and nothing that only looks like one. Raises OSError."""
+def open_regular_file(path: str, flags: int) -> int:
+    """Open a file without following a link or blocking, and return its descriptor.
+
+    Raises OSError if it is not a regular file.
+    """
     opened = os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK)
     if stat.S_ISREG(os.fstat(opened).st_mode):
         return opened

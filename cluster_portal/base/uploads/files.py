@@ -1,7 +1,7 @@
-"""Files that change exactly when their rows do.
+"""File fields whose stored files follow the database transaction.
 
-A database undoes what a failed transaction has written; a folder or a bucket does not. So a file that was written for
-a row goes again when the row does not come to be, and a file that a row no longer names goes once that is committed.
+A rollback undoes changes in the database, but not on a disk or in a bucket. A new file is therefore deleted if its
+transaction is rolled back. A replaced file, or the file of a deleted row, is deleted only after the commit.
 """
 
 import logging
@@ -28,44 +28,48 @@ logger = logging.getLogger(__name__)
 
 
 class NoStorage(Exception):
-    """The disk is full or read-only, or the bucket is away; of a file that was to be written nothing is left."""
+    """The disk is full or read-only, or the bucket is unreachable. A failed write leaves no partial file."""
 
 
 class FollowsRow(PlainInMigrations):
-    """Beside Django's fields of files: see above. It holds for `save` and `delete`, those of cascades included; an
-    `update()` of the column moves no file.
+    """A file field mixin that deletes the stored file once its replacement, or the row's deletion, is committed.
+
+    This works for `save` and `delete`, including cascades. `QuerySet.update()` does not touch any file.
     """
 
     def contribute_to_class(self, cls: type[models.Model], name: str, *args: Any, **kwargs: Any) -> None:
         super().contribute_to_class(cls, name, *args, **kwargs)
         if not cls._meta.abstract:
-            signals.post_delete.connect(self.drop, sender=cls)
+            signals.post_delete.connect(self.delete_file_on_commit, sender=cls)
 
     def pre_save(self, model_instance: models.Model, add: bool) -> Any:
-        """A new file is written; the one that it replaces goes with the commit."""
-        of_pk = type(model_instance)._base_manager.filter(pk=model_instance.pk)
-        before = None if add else of_pk.values_list(self.attname, flat=True).first()
+        """Store a new file, and schedule the deletion of the file that it replaces for after the commit."""
+        old_name = None
+        if not add:
+            stored_row = type(model_instance)._base_manager.filter(pk=model_instance.pk)
+            old_name = stored_row.values_list(self.attname, flat=True).first()
         file = super().pre_save(model_instance, add)
-        if before and before != file.name:
-            transaction.on_commit(partial(drop_file, file.storage, before))
+        if old_name and old_name != file.name:
+            transaction.on_commit(partial(drop_file, file.storage, old_name))
         return file
 
-    def drop(self, instance: models.Model, **kwargs: Any) -> None:
-        """The row is deleted: the file goes once that is committed."""
+    def delete_file_on_commit(self, instance: models.Model, **kwargs: Any) -> None:
+        """Schedule the deletion of a deleted row's file for after the commit."""
         if file := getattr(instance, self.attname):
             transaction.on_commit(partial(drop_file, file.storage, file.name))
 
 
 class Written(FieldFile):
-    """A file that stays only if the row does that it is written for."""
+    """A FieldFile whose newly saved file is deleted again if the transaction is rolled back."""
 
     def save(self, name: str, content: File, save: bool = True) -> None:
-        """Raises NoStorage."""
+        """Store the file. Raises NoStorage if that fails."""
         try:
             super().save(name, content, save=False)
-        except Exception as error:  # each storage has failures of its own
+        except Exception as error:  # Each storage backend raises its own exceptions.
             logger.exception("the file %s could not be stored", name)
-            drop_file(self.storage, self.field.generate_filename(self.instance, name))  # no other file has this name
+            # This removes a partial file. No other file has this name.
+            drop_file(self.storage, self.field.generate_filename(self.instance, name))
             raise NoStorage from error
         drop_unless_committed(self.storage, required(self.name))
         if save:
@@ -73,26 +77,27 @@ class Written(FieldFile):
 
 
 class WrittenImage(Written, ImageFieldFile):
-    """The same for a picture."""
+    """The image variant of `Written`."""
 
 
 class RowFileField(FollowsRow, models.FileField):
-    """A file."""
+    """A FileField whose file is stored or deleted only if the row's transaction commits."""
 
     attr_class = Written
 
 
 class RowImageField(FollowsRow, models.ImageField):
-    """A picture."""
+    """An ImageField whose file is stored or deleted only if the row's transaction commits."""
 
     attr_class = WrittenImage
 
 
 def drop_unless_committed(storage: Storage, name: str) -> None:
-    """Delete the file should the transaction, or the savepoint in it, be rolled back.
+    """Delete the stored file if the current transaction or savepoint is rolled back.
 
-    Django calls nobody then: it only forgets what was to be done on commit. So the callback itself is watched:
-    forgotten without having been called, it takes the file along. Without a transaction it is called at once.
+    Django has no rollback hook. It only discards the `on_commit` callbacks. So a finalizer watches a callback, and
+    deletes the file if the callback is discarded without having been called. Outside a transaction the callback is
+    called at once.
     """
 
     def committed() -> None:
@@ -103,18 +108,18 @@ def drop_unless_committed(storage: Storage, name: str) -> None:
 
 
 def drop_file(storage: Storage, name: str) -> None:
-    """Delete a file that no row names. The change of the row stands already: a storage that is away is only logged."""
+    """Delete a file that no row refers to. A failure is only logged, because the row's change is already final."""
     try:
         storage.delete(name)
-    except Exception:  # each storage has failures of its own
+    except Exception:  # Each storage backend raises its own exceptions.
         logger.exception("the file %s is named by no row and could not be deleted", name)
 
 
 class NoStorageMiddleware(MiddlewareMixin):
-    """A form whose file could not be stored is shown again: it says so at the file, and keeps what was typed."""
+    """Show a form again, with the user's input and an error at the file field, if its upload could not be stored."""
 
     def process_exception(self, request: HttpRequest, exception: Exception) -> HttpResponseBase | None:
-        """The page's answer to the same form with files that are refused when they are read."""
+        """On NoStorage, call the view again with uploads that raise ValidationError when they are read."""
         match = request.resolver_match
         if not isinstance(exception, NoStorage) or not request.FILES or not match:
             return None
@@ -125,7 +130,7 @@ class NoStorageMiddleware(MiddlewareMixin):
 
 
 class UnstoredContent(BytesIO):
-    """The content of an upload that could not be stored: the form that reads it gets the reason."""
+    """The content of an upload that could not be stored. Reading it raises a ValidationError that says so."""
 
     def read(self, *size: Any) -> NoReturn:
         raise ValidationError(

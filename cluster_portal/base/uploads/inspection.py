@@ -1,10 +1,10 @@
-"""Finds out what an uploaded ZIP file, office document or PDF is. `confined.py` runs it as a program of its own.
+"""A script that identifies an uploaded ZIP file, office document or PDF. `confined.py` runs it in a subprocess.
 
-`inspection.py < upload` exits with one of the statuses below and prints a JSON list: the names of the documents in a
-container of signed ones (ASiC-E, ADOC), or the extension of an office document that can be taken.
+`inspection.py < upload` exits with one of the statuses below and prints a JSON list. The list has the names of the
+documents in a signed container (ASiC-E, ADOC), or the extension of an acceptable office document.
 
-Only the entries that say what a ZIP file is are unpacked. They may stand anywhere in it and be compressed, because
-programs that repack a document do not keep the order that the standards ask for.
+Only the entries that identify a ZIP file are unpacked. They may be compressed and at any position, because programs
+that repack a document do not keep the order that the standards require.
 """
 
 import html
@@ -20,7 +20,7 @@ ARCHIVE = 4
 TOO_MUCH = 5  # A container of signed documents unpacks to more than any real one.
 LOCKED = 6
 MACROS = 7
-MACRO_FORMAT = 8  # DOCM and its kin, even without a macro
+MACRO_FORMAT = 8  # The format is DOCM or a similar one, even if the file has no macro.
 OLD_FORMAT = 9
 HUGE = 10  # An office document unpacks to more than any real one.
 DAMAGED = 11
@@ -29,8 +29,11 @@ UNKNOWN = 12
 ZIP = (b"PK\x03\x04", b"PK\x05\x06")
 OLD_OFFICE = b"\xd0\xcf\x11\xe0"
 MIMETYPES = {"application/vnd.etsi.asic-e+zip", "application/vnd.lt.archyvai.adoc-2008"}
-UNPACKED_MAX, FILES_MAX, TIMES_MAX = 500 * 1024**2, 200, 100  # more than any signed document has
-OF_SIGNATURES = ("META-INF/", "metadata/")
+# These limits are higher than any real signed container needs.
+UNPACKED_MAX = 500 * 1024**2
+FILES_MAX = 200
+COMPRESSION_RATIO_MAX = 100
+SIGNATURE_FOLDERS = ("META-INF/", "metadata/")
 OFFICE_KINDS = {
     "docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
     "dotx": "application/vnd.openxmlformats-officedocument.wordprocessingml.template",
@@ -48,7 +51,8 @@ OFFICE_KINDS = {
     "odg": "application/vnd.oasis.opendocument.graphics",
     "otg": "application/vnd.oasis.opendocument.graphics-template",
 }
-# This is looked for in the names and types of a document's parts. Tick boxes and other ActiveX controls hold no code.
+# This is searched for in the names and types of a document's parts. ActiveX controls, such as checkboxes, contain no
+# code and are allowed.
 _OPEN_XML_MACRO = re.compile("vbaproject|macrosheet", re.IGNORECASE)
 # LibreOffice also writes the indexes script-lc.xml and script-lb.xml for libraries that have no macro in them.
 _OPEN_DOCUMENT_MACRO = re.compile(r"(^|/)(basic|scripts)/(?!(.*/)?script-l[bc]\.xml$).*[^/]$", re.IGNORECASE)
@@ -56,22 +60,23 @@ _DEFAULT_TYPE = re.compile(r"""<Default\b[^<>]*\bExtension=["']([^"'<>]*)["'][^<
 _ROOT_ENTRY = re.compile(r"""<[^<>]*full-path=["']/["'][^<>]*>""")
 _MEDIA_TYPE = re.compile(r"""media-type=["']([^"']*)""")
 
+# The exit status, and the list to print.
 Finding = tuple[int, list[str]]
 
 
-def documents(content: bytes) -> Finding:
-    """The status of a ZIP file or an old document, and what is printed."""
+def inspect_document(content: bytes) -> Finding:
+    """Identify a ZIP-based file or an old binary Office document, and return the exit status and the list to print."""
     if content.startswith(OLD_OFFICE):
         return _compound_file(content), []
     try:
         with ZipFile(io.BytesIO(content)) as file:
             return _zip_file(file, len(content))
-    except Exception:  # Each way of compressing has errors of its own.
+    except Exception:  # Each compression method raises its own exceptions.
         return DAMAGED, []
 
 
 def _compound_file(content: bytes) -> int:
-    """Old documents share this format with Outlook's emails and with new documents that have a password."""
+    """Return the status of an OLE compound file: an Outlook email, an encrypted new document or an old document."""
     if "__substg1.0_".encode("utf-16-le") in content:
         return UNKNOWN
     if "EncryptedPackage".encode("utf-16-le") in content:
@@ -80,7 +85,9 @@ def _compound_file(content: bytes) -> int:
 
 
 def _zip_file(file: ZipFile, size: int) -> Finding:
-    if any(entry.flag_bits & 1 for entry in file.infolist()):  # An archiver has encrypted it.
+    """Identify a ZIP file of `size` bytes as Open XML, OpenDocument, a signed container or a plain archive."""
+    # The lowest flag bit means that an archiver has encrypted the entry.
+    if any(entry.flag_bits & 1 for entry in file.infolist()):
         return ARCHIVE, []
     if "[Content_Types].xml" in file.namelist():
         return _open_xml(file)
@@ -94,7 +101,7 @@ def _zip_file(file: ZipFile, size: int) -> Finding:
 
 
 def _text(file: ZipFile, name: str) -> str:
-    """The text of an entry, or "" if there is none. Dropping the zero bytes makes UTF-16 readable too."""
+    """Return the text of a ZIP entry, or "" if it is missing. Zero bytes are dropped to make UTF-16 readable."""
     if name not in file.namelist():
         return ""
     with file.open(name) as entry:
@@ -102,19 +109,36 @@ def _text(file: ZipFile, name: str) -> str:
 
 
 def _kind_in(manifest: str) -> str:
-    """The media type that a manifest gives for the whole file."""
+    """Return the media type that an OpenDocument-style manifest declares for the whole file, or ""."""
     root = _ROOT_ENTRY.search(manifest)
-    kind = _MEDIA_TYPE.search(root[0]) if root else None
-    return kind[1] if kind else ""
+    if root is None:
+        return ""
+    media_type = _MEDIA_TYPE.search(root[0])
+    if media_type is None:
+        return ""
+    return media_type[1]
+
+
+def _content_types_in_use(file: ZipFile) -> str:
+    """Return the text of `[Content_Types].xml` without the declarations for extensions that no entry has.
+
+    Some programs declare a type for every extension that they know, including that of macros.
+    """
+    extensions = {name.rpartition(".")[2].lower() for name in file.namelist()}
+
+    def drop_if_unused(declaration: re.Match[str]) -> str:
+        """Return the matched declaration, or "" if no entry has its extension."""
+        if declaration[1].lower() in extensions:
+            return declaration[0]
+        return ""
+
+    return _DEFAULT_TYPE.sub(drop_if_unused, _text(file, "[Content_Types].xml"))
 
 
 def _open_xml(file: ZipFile) -> Finding:
+    """Identify an Office Open XML document (DOCX, XLSX, PPTX and related formats) and check it for macros."""
     names = file.namelist()
-    extensions = {name.rpartition(".")[2].lower() for name in names}
-    # Some programs declare a type for every extension that they know, that of macros included.
-    types = _DEFAULT_TYPE.sub(
-        lambda default: default[0] if default[1].lower() in extensions else "", _text(file, "[Content_Types].xml")
-    )
+    types = _content_types_in_use(file)
     if any(_OPEN_XML_MACRO.search(text) for text in [types, *names]):
         return MACROS, []
     for extension, kind in OFFICE_KINDS.items():
@@ -126,6 +150,7 @@ def _open_xml(file: ZipFile) -> Finding:
 
 
 def _open_document(file: ZipFile, kind: str, manifest: str) -> Finding:
+    """Identify an OpenDocument file of the media type `kind`, and check it for macros and encryption."""
     if any(_OPEN_DOCUMENT_MACRO.search(name) for name in file.namelist()):
         return MACROS, []
     if "encryption-data" in manifest:
@@ -137,16 +162,18 @@ def _open_document(file: ZipFile, kind: str, manifest: str) -> Finding:
 
 
 def _office_document(file: ZipFile, extension: str) -> Finding:
+    """Accept an office document with this extension, unless it unpacks to an excessive size."""
     if _unpacked_size(file) > UNPACKED_MAX:
         return HUGE, []
     return OFFICE, [extension]
 
 
 def _signed_container(file: ZipFile, size: int) -> Finding:
-    if len(file.infolist()) > FILES_MAX or _unpacked_size(file) > min(UNPACKED_MAX, TIMES_MAX * size):
+    """List the documents in a signed container of `size` bytes, unless it has too many or unpacks to too much."""
+    if len(file.infolist()) > FILES_MAX or _unpacked_size(file) > min(UNPACKED_MAX, COMPRESSION_RATIO_MAX * size):
         return TOO_MUCH, []
     names = [entry.filename for entry in file.infolist() if not entry.is_dir()]
-    return SIGNED, [name for name in names if name != "mimetype" and not name.startswith(OF_SIGNATURES)]
+    return SIGNED, [name for name in names if name != "mimetype" and not name.startswith(SIGNATURE_FOLDERS)]
 
 
 def _unpacked_size(file: ZipFile) -> int:
@@ -154,22 +181,24 @@ def _unpacked_size(file: ZipFile) -> int:
 
 
 def is_locked(content: bytes) -> bool:
-    """Whether it takes a password to read a PDF; many that only restrict printing are encrypted as well, and open
-    without one.
+    """Return whether a PDF needs a password to be opened.
+
+    Many PDFs that only restrict printing are encrypted too, but open without a password.
     """
-    from pypdf import PasswordType, PdfReader  # only here: the portal itself needs nothing but the statuses
+    # The portal imports this module only for the statuses, so it should not load pypdf.
+    from pypdf import PasswordType, PdfReader
 
     try:
         reader = PdfReader(io.BytesIO(content), strict=False)
         return reader.is_encrypted and reader.decrypt("") == PasswordType.NOT_DECRYPTED
-    except Exception:  # not a PDF as pypdf knows them; a viewer may be more patient
+    except Exception:  # A PDF viewer may accept a file that pypdf cannot parse.
         return False
 
 
 if __name__ == "__main__":
     upload = sys.stdin.buffer.read()
     if upload.startswith((*ZIP, OLD_OFFICE)):
-        status, names = documents(upload)
+        status, names = inspect_document(upload)
     else:
         status = LOCKED if is_locked(upload) else 0
         names = []

@@ -1,4 +1,4 @@
-"""Attached files, once they are checked: their rows, and how whoever may have one is given it."""
+"""The abstract model for validated attachments, and the response that serves one."""
 
 from collections.abc import Sequence
 from pathlib import PurePath
@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowFileField
 
-# A browser's own PDF reader is an object of the page, in an inline style.
+# The Content Security Policy for attachments. A browser's PDF viewer is an embedded object with inline styles.
 POLICY = {
     "default-src": [NONE],
     "object-src": [SELF],
@@ -28,18 +28,19 @@ POLICY = {
 
 
 def private_storage() -> Storage:
-    """Where they are kept: never under a public address."""
+    """Return the storage for attachments, which has no public URL."""
     return storages["private"]
 
 
 class KeptFile(models.Model):
-    """A file that was checked (`attachments.py`), in the private storage."""
+    """An attachment that `attachments.py` has validated, stored in the private storage."""
 
     file = RowFileField(_("file"), upload_to="attachments/%Y/%m/", storage=private_storage)
     name = LineField(_("file name"), max_length=200)
     content_type = models.CharField(_("kind"), max_length=40)
     size = models.PositiveIntegerField(_("size in bytes"))
-    inner_files = ArrayField(  # of a container of signed documents
+    # The names of the documents in a signed container.
+    inner_files = ArrayField(
         LineField(max_length=200), verbose_name=_("signed documents"), default=list, blank=True, db_default=[]
     )
     uploaded_at = models.DateTimeField(_("uploaded"), auto_now_add=True)
@@ -51,24 +52,27 @@ class KeptFile(models.Model):
         return self.name
 
     def keep(self, name: str, content_type: str, content: ContentFile, inner_files: Sequence[str] = ()) -> None:
-        """Save the row with what `attachments.checked` gives."""
-        self.name, self.content_type, self.size = name, content_type, content.size
+        """Store the file and save the row. The arguments are the fields of the result of `attachments.checked`."""
+        self.name = name
+        self.content_type = content_type
+        self.size = content.size
         self.inner_files = list(inner_files)
-        # Storages differ in the names that they can hold; the person's own name for it is in the row.
+        # Storages differ in the names that they allow, so the file gets a random one. The row has the original name.
         self.file.save(f"{uuid4().hex}{PurePath(name).suffix}", content, save=True)
 
 
 def attachment_response(request: HttpRequest, attachment: KeptFile) -> HttpResponseBase:
-    """The file inline, in a tab of its own where it may load and run nothing; browsers must not guess another kind. One
-    that is gone answers 404.
+    """Serve an attachment: PDFs and pictures inline, other files as downloads. Raises Http404 if the file is missing.
+
+    The response may not run scripts or load anything from other sites, and browsers must not guess its content type.
     """
     try:
         content = attachment.file.open()
     except FileNotFoundError:
         raise Http404 from None
-    only_to_keep = not attachment.content_type.startswith(("application/pdf", "image/"))  # browsers open no others
+    can_be_displayed = attachment.content_type.startswith(("application/pdf", "image/"))
     response = FileResponse(
-        content, as_attachment=only_to_keep, filename=attachment.name, content_type=attachment.content_type
+        content, as_attachment=not can_be_displayed, filename=attachment.name, content_type=attachment.content_type
     )
     response["Cache-Control"] = "private, no-store"
     response["X-Content-Type-Options"] = "nosniff"

@@ -1,6 +1,7 @@
-"""The names of uploaded files stay as people saved them.
+"""Preservation of the original names of uploaded files.
 
-They are only shown and offered for downloads, where the browser adapts them to its disk. Stored files get random names.
+A name is only displayed and suggested for downloads, where the browser adapts it to the file system. Stored files get
+random names.
 """
 
 import html
@@ -17,13 +18,14 @@ from django.utils.deprecation import MiddlewareMixin
 
 from cluster_portal.base.text.cleaning import clean_line
 
-_STEM_MAX = 190  # With its extension a name fits a column of 200 characters.
-# What follows the last dot of "Sutartis Nr. 5" or "Planas 2027.05" is no extension.
+# Together with its extension, a name must fit a column of 200 characters.
+_STEM_MAX = 190
+# The part after the last dot of "Sutartis Nr. 5" or "Planas 2027.05" is not an extension.
 _EXTENSION = re.compile(r"\.([a-z][a-z0-9]{0,4})$", re.IGNORECASE)
 
 
 def with_extension(name: str, extensions: Sequence[str]) -> str:
-    """The name with one of the extensions that fit its content: its own if that is among them, otherwise the first."""
+    """Return the cleaned file name with one of `extensions`: its current one if that is listed, otherwise the first."""
     extension = extensions[0]
     stem = clean_line(name)
     if typed := _EXTENSION.search(stem):
@@ -35,11 +37,13 @@ def with_extension(name: str, extensions: Sequence[str]) -> str:
 
 
 class _Parser(MultiPartParser):
-    def sanitize_file_name(self, file_name: str) -> str | None:
-        """Undo what happens to a name on its way.
+    """A multipart parser that preserves file names more faithfully than Django's."""
 
-        Browsers send quotation marks and line breaks percent-encoded. Django would read the "&para" of "ES&parama.pdf"
-        as an HTML entity, and drop no-break spaces.
+    def sanitize_file_name(self, file_name: str) -> str | None:
+        """Restore the characters of a file name that the browser has encoded or that Django would alter.
+
+        Browsers percent-encode quotation marks and line breaks. Django would read the "&para" of "ES&parama.pdf" as an
+        HTML entity, and drop no-break spaces.
         """
         decoded = file_name.replace("%22", '"').replace("%0D", " ").replace("%0A", " ")
         return super().sanitize_file_name(html.escape(clean_line(decoded)))
@@ -48,11 +52,15 @@ class _Parser(MultiPartParser):
 def _parse(
     request: HttpRequest, meta: dict[str, str], body: BytesIO | HttpRequest
 ) -> tuple[QueryDict, MultiValueDict[str, UploadedFile]]:
+    """Parse a multipart body with `_Parser`. This replaces `HttpRequest.parse_file_upload`."""
     return _Parser(meta, body, request.upload_handlers, request.encoding).parse()
 
 
 class FileNamesMiddleware(MiddlewareMixin):
-    """Has uploads parsed by the parser above, for which Django has no setting. It must run before the form is read."""
+    """Make the request parse uploads with `_Parser`, for which Django has no setting.
+
+    This middleware must run before anything reads `request.POST`.
+    """
 
     def process_request(self, request: HttpRequest) -> None:
         vars(request)["parse_file_upload"] = partial(_parse, request)

@@ -1,4 +1,4 @@
-"""Pictures that people upload: drawn again as the eye sees them, with nothing else of the file."""
+"""Validation of uploaded pictures. They are re-encoded, so that only their pixels are stored."""
 
 from base64 import b64encode
 from math import sqrt
@@ -28,12 +28,12 @@ REFUSALS = {
     ),
     "picture": gettext_lazy("The picture cannot be read. Save it again and try once more."),
 }
-# Where these begin, an iPhone has kept a photo.
+# The signatures of HEIC photos, as iPhones take them. They begin at the fifth byte.
 HEIC = (b"ftypheic", b"ftypheix", b"ftyphevc", b"ftypmif1", b"ftypmsf1")
 
 
 class KeepsPicture(KeepsFiles):
-    """Also shows the chosen picture, as small as its field has made it."""
+    """A `KeepsFiles` widget that also shows the chosen picture, at the size to which its field has reduced it."""
 
     def preview(self, content: bytes) -> str:
         kind = "webp"
@@ -45,10 +45,10 @@ class KeepsPicture(KeepsFiles):
 
 
 def is_picture(content: bytes) -> bool:
-    """Whether the content begins as a PNG (an animated one too), JPEG or WebP picture does."""
-    return content.startswith((b"\x89PNG\r\n\x1a\n", b"\xff\xd8\xff")) or (
-        content.startswith(b"RIFF") and content[8:12] == b"WEBP"
-    )
+    """Return whether the content begins with the signature of a PNG (also an animated one), JPEG or WebP picture."""
+    if content.startswith((b"\x89PNG\r\n\x1a\n", b"\xff\xd8\xff")):
+        return True
+    return content.startswith(b"RIFF") and content[8:12] == b"WEBP"
 
 
 def is_heic(content: bytes) -> bool:
@@ -56,28 +56,39 @@ def is_heic(content: bytes) -> bool:
 
 
 def redrawn(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> bytes:
-    """The picture encoded again in its own format, of at most `bytes_max`; with a `side` as a PNG that fits such a
-    square (SVG drawings too), or as a WebP of a `quality` from 1 to 100.
+    """Re-encode an uploaded picture in a restricted subprocess, and return the new file.
 
-    Raises ValidationError, in words for the person, for what is no picture, is damaged or too large.
+    The arguments choose the result:
+
+    - Without `side`, the picture keeps its format, and is scaled down if it would exceed `bytes_max`.
+    - With `side`, it becomes a PNG that fits a square of that many pixels. SVG drawings are accepted too.
+    - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square.
+
+    Raises ValidationError with a message for the user if the content is not a picture, is damaged or is too large.
     """
     if is_heic(content):
-        raise ValidationError(HEIC_PHOTO, "heic")
-    takes_drawings = side and not quality
-    if not (is_picture(content) or (takes_drawings and redrawing.is_drawing(content))):
-        refusal = _("This is not an SVG, PNG, JPEG or WebP picture.") if takes_drawings else NO_PICTURE
-        raise ValidationError(refusal, "kind")
-    ended = read_by(redrawing.__file__, content, side, bytes_max, quality)
-    if ended.returncode == redrawing.REFUSED:
-        why, *numbers = ended.stdout.decode().split()
-        raise too_large(*map(int, numbers)) if numbers else ValidationError(REFUSALS[why], why)
-    if ended.returncode:
-        raise ValidationError(REFUSALS["drawing" if redrawing.is_drawing(content) else "picture"], "broken")
-    return ended.stdout
+        raise ValidationError(HEIC_PHOTO, code="heic")
+    if not is_picture(content):
+        accepts_svg = side and not quality
+        if not accepts_svg:
+            raise ValidationError(NO_PICTURE, code="kind")
+        if not redrawing.is_drawing(content):
+            raise ValidationError(_("This is not an SVG, PNG, JPEG or WebP picture."), code="kind")
+    result = read_by(redrawing.__file__, content, side, bytes_max, quality)
+    if result.returncode == redrawing.REFUSED:
+        reason, *numbers = result.stdout.decode().split()
+        if numbers:
+            width, height, pixels_max = map(int, numbers)
+            raise too_large(width, height, pixels_max)
+        raise ValidationError(REFUSALS[reason], code=reason)
+    if result.returncode:
+        kind = "drawing" if redrawing.is_drawing(content) else "picture"
+        raise ValidationError(REFUSALS[kind], code="broken")
+    return result.stdout
 
 
 def too_large(width: int, height: int, pixels_max: int) -> ValidationError:
-    """The refusal of a picture of so many points; it names the largest size that has the same shape."""
+    """Return the error for a picture with too many pixels. It names the largest allowed size of the same shape."""
     shrink = sqrt(pixels_max / (width * height))
     return ValidationError(
         _(

@@ -1,9 +1,11 @@
-"""Draws an uploaded picture again as the eye sees it, with nothing else of the file.
+"""A script that re-encodes an uploaded picture, so that nothing but its pixels remains.
 
-Run by `confined.py` as a program of its own, which knows neither the portal nor its secrets: `redrawing.py SIDE
-BYTES_MAX QUALITY < upload > picture`. With a SIDE the picture is made to fit a square of it, as WebP where there is a
-QUALITY (1 to 100), else as PNG without empty margins, of an SVG drawing as well; with 0 it keeps its size and format.
-It ends with the status REFUSED where it says why (see `NotRedrawn`).
+`confined.py` runs it in a subprocess that imports nothing of the portal and has none of its secrets:
+
+    redrawing.py SIDE BYTES_MAX QUALITY < upload > picture
+
+`redrawn` explains the arguments. If the picture is rejected, the script prints the reason (see `NotRedrawn`) and exits
+with the status REFUSED.
 """
 
 import io
@@ -18,19 +20,25 @@ from PIL import Image, ImageChops, ImageCms, ImageMath, ImageOps
 
 SRGB = ImageCms.createProfile("sRGB")
 FORMATS = ("PNG", "JPEG", "WEBP")
-PIXELS_MAX = 4096 * 4096  # decoded; each copy of them takes 64 MB
-# The decoder of JPEG gives half or a quarter of the width and height at the same cost: phones have 200 megapixels. A
-# progressive one, which no camera writes, it unfolds as a whole.
-JPEG_PIXELS_MAX, PROGRESSIVE_PIXELS_MAX = 16 * PIXELS_MAX, 4 * PIXELS_MAX
+# The maximum number of decoded pixels. Each copy of such a picture takes 64 MB.
+PIXELS_MAX = 4096 * 4096
+# Phones take photos of 200 megapixels. The JPEG decoder can produce half or a quarter of the width and height directly,
+# so these fit into the same memory.
+JPEG_PIXELS_MAX = 16 * PIXELS_MAX
+# A progressive JPEG, which no camera writes, has to be unpacked as a whole.
+PROGRESSIVE_PIXELS_MAX = 4 * PIXELS_MAX
 REFUSED = 3
-PALE = 220  # of 255: what is as light as this hardly stands out from white
-TEXT = re.compile(r"\}(?:text|flowRoot|foreignObject)$")  # resvg leaves out the last two: Inkscape's, and HTML
-SVG_BEGINS = 20_000  # bytes: drawing programs write comments and entities first
-# Pillow brings a PNG's grey of 2 or 4 bits to 8, but not the value that is transparent: from one grey to the next.
-GREY_STEPS: dict[Any, int] = {"L;2": 85, "L;4": 17}
+# A grey of this brightness (out of 255) or more is hard to see on white.
+PALE = 220
+# The SVG elements that contain text. resvg omits flowRoot (Inkscape) and foreignObject (HTML).
+TEXT = re.compile(r"\}(?:text|flowRoot|foreignObject)$")
+# The <svg> tag must be within this many bytes. Drawing programs write comments and entities before it.
+SVG_BEGINS = 20_000
+# Pillow scales the 2-bit and 4-bit greys of a PNG to 8 bits, but not its transparent value. These are the factors.
+GREY_STEPS: dict[object, int] = {"L;2": 85, "L;4": 17}
 
-
-# typst draws SVG by resvg, which runs no scripts. It takes linked pictures from files below `root`: there are none.
+# Typst renders SVG with resvg, which runs no scripts. It loads linked pictures only from below `root`, where there are
+# no files.
 DRAWING = b"""
 #set page(width: auto, height: auto, margin: 0pt, fill: none)
 #let drawing = image(bytes(sys.inputs.drawing), format: "svg")
@@ -42,17 +50,21 @@ DRAWING = b"""
 
 
 class NotRedrawn(Exception):
-    """The picture is not drawn again:
+    """The picture is rejected. The message is one of these reasons:
 
-    - "pixels WIDTH HEIGHT PIXELS_MAX": it has more points than may be decoded;
-    - "unseen": the logo is white, as its ground on all pages is;
-    - "text": the drawing has text, whose typeface only its owner's computer has: here it would be set in another one,
-      or left out.
+    - "pixels WIDTH HEIGHT PIXELS_MAX": it has too many pixels to be decoded.
+    - "unseen": the logo is almost white, like its background on all pages.
+    - "text": the SVG contains text. Its font is not available here, so the text would be changed or omitted.
     """
 
 
 def redrawn(content: bytes, side: int, bytes_max: int, quality: int = 0) -> bytes:
-    """The picture encoded again, never larger than `bytes_max`: see above."""
+    """Re-encode a picture and return the new file. Raises NotRedrawn if it is rejected.
+
+    - If `side` is 0, it keeps its format, and is scaled down only if it would exceed `bytes_max`.
+    - With `side`, it becomes a PNG without empty margins that fits a square of that many pixels. It may be an SVG.
+    - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square.
+    """
     if is_drawing(content):
         content = drawn(content, 2 * side)
     picture, kind = read_picture(content, side)
@@ -65,96 +77,115 @@ def redrawn(content: bytes, side: int, bytes_max: int, quality: int = 0) -> byte
         if is_pale(picture):
             raise NotRedrawn("unseen")
         return encoded(picture, "PNG", optimize=True)
-    while len(result := encoded(picture, kind, quality=90)) > bytes_max:
+    while True:
+        result = encoded(picture, kind, quality=90)
+        if len(result) <= bytes_max:
+            return result
         shrink = 0.9 * sqrt(bytes_max / len(result))
         picture = picture.resize((max(1, int(picture.width * shrink)), max(1, int(picture.height * shrink))))
-    return result
 
 
 def is_drawing(content: bytes) -> bool:
-    """Whether the content is an SVG drawing, as far as its beginning tells."""
+    """Return whether the beginning of the content looks like an SVG file."""
     return content.lstrip(b"\xef\xbb\xbf \t\r\n").startswith(b"<") and b"<svg" in content[:SVG_BEGINS]
 
 
 def drawn(svg: bytes, side: int) -> bytes:
-    """The SVG drawing as a PNG whose longer side has so many points."""
-    import typst  # takes a while, and few files need it
+    """Render an SVG as a PNG whose longer side has `side` pixels. Raises NotRedrawn if it contains text."""
+    # This import is slow, and few uploads need it.
+    import typst
 
     drawing = svg.decode("utf-8-sig")
     if has_text(drawing):
         raise NotRedrawn("text")
     inputs = {"drawing": drawing, "side": str(side)}
-    # The stubs want bytes.
-    options: Any = {"root": "/dev/null", "ignore_system_fonts": True, "format": "png", "ppi": 72.0}
+    # Typst's stubs require `root` to have the same type as the source, although it is a path.
+    options: dict[str, Any] = {"root": "/dev/null", "ignore_system_fonts": True, "format": "png", "ppi": 72.0}
     return typst.compile(DRAWING, sys_inputs=inputs, **options)
 
 
 def has_text(drawing: str) -> bool:
-    """Whether the SVG drawing has letters that are not drawn as shapes."""
+    """Return whether the SVG contains text that has not been converted to outlines."""
     elements = ElementTree.fromstring(drawing).iter()
     return any(TEXT.search(one.tag) and "".join(one.itertext()).strip() for one in elements)
 
 
 def without_margins(picture: Image.Image) -> Image.Image:
-    """The picture without what is see-through or white all around."""
-    seen = picture.convert("RGBa") if picture.mode == "RGBA" else picture.convert("RGB")
-    corner = seen.getpixel((0, 0))
+    """Crop the transparent or white margins of the picture."""
+    # Premultiplied alpha makes all fully transparent pixels equal.
+    flat = picture.convert("RGBa" if picture.mode == "RGBA" else "RGB")
+    corner = flat.getpixel((0, 0))
     if corner not in ((0, 0, 0, 0), (255, 255, 255, 255), (255, 255, 255)):
         return picture
-    box = ImageChops.difference(seen, Image.new(seen.mode, seen.size, corner)).getbbox(alpha_only=False)
-    return picture.crop(box) if box else picture
+    box = ImageChops.difference(flat, Image.new(flat.mode, flat.size, corner)).getbbox(alpha_only=False)
+    if box is None:
+        return picture
+    return picture.crop(box)
 
 
 def is_pale(picture: Image.Image) -> bool:
-    """Whether hardly a point of the picture would be seen on white ground."""
-    ground = Image.new("RGBA", picture.size, "white")
-    points = Image.alpha_composite(ground, picture.convert("RGBA")).convert("L").histogram()
-    return sum(points[:PALE]) < 0.005 * sum(points)
+    """Return whether almost none of the picture's pixels would be visible on a white background."""
+    background = Image.new("RGBA", picture.size, "white")
+    histogram = Image.alpha_composite(background, picture.convert("RGBA")).convert("L").histogram()
+    return sum(histogram[:PALE]) < 0.005 * sum(histogram)
 
 
 def encoded(picture: Image.Image, kind: str, **options: Any) -> bytes:
+    """Return the picture as a file in the format `kind`. `options` are passed to Pillow's encoder."""
     output = io.BytesIO()
     picture.save(output, kind, **options)
     return output.getvalue()
 
 
 def read_picture(content: bytes, side: int = 0) -> tuple[Image.Image, str]:
-    """The picture, and which of FORMATS it is in.
+    """Decode a picture, and return it together with its format, which is one of FORMATS.
 
-    It is upright, in the colours of a screen, with eight bits a channel: L, RGB or RGBA. Of an animation it is the
-    first frame. A JPEG may come in half its size or less, where `side` needs no more or it has too many points.
+    The result is upright, in sRGB and has eight bits per channel (L, RGB or RGBA). Of an animation it is the first
+    frame. A JPEG may be decoded at half its size or less, if `side` needs no more or if it has too many pixels.
     """
-    with warnings.catch_warnings(action="ignore"):  # Pillow's, of odd pictures
+    # Pillow warns about unusual pictures.
+    with warnings.catch_warnings(action="ignore"):
         upright, kind = opened(content, side)
         return on_screen(upright), kind
 
 
 def opened(content: bytes, side: int) -> tuple[Image.Image, str]:
-    """The picture as it is in the file, upright: a phone keeps "turned" beside the picture."""
+    """Open a picture, rotate it as its EXIF data says, and return it with its format.
+
+    Raises NotRedrawn if it has too many pixels.
+    """
     picture = Image.open(io.BytesIO(content), formats=FORMATS)
     width, height = picture.size
-    kind = "JPEG" if picture.format == "MPO" else str(picture.format)
-    pixels_max = PIXELS_MAX
-    if kind == "JPEG":
-        pixels_max = PROGRESSIVE_PIXELS_MAX if "progressive" in picture.info else JPEG_PIXELS_MAX
+    kind = str(picture.format)
+    if kind == "MPO":
+        kind = "JPEG"
+    if kind != "JPEG":
+        pixels_max = PIXELS_MAX
+    elif "progressive" in picture.info:
+        pixels_max = PROGRESSIVE_PIXELS_MAX
+    else:
+        pixels_max = JPEG_PIXELS_MAX
     if width * height > pixels_max:
         raise NotRedrawn(f"pixels {width} {height} {pixels_max}")
     if kind == "JPEG" and side:
         picture.draft(None, (2 * side, 2 * side))
     elif width * height > PIXELS_MAX:
-        part = 2 if width * height <= 4 * PIXELS_MAX else 4
-        picture.draft(None, (width // part, height // part))
-    if "transparency" in picture.info and (step := GREY_STEPS.get(picture.tile[0].args)):
-        picture.info["transparency"] *= step
+        divisor = 2 if width * height <= 4 * PIXELS_MAX else 4
+        picture.draft(None, (width // divisor, height // divisor))
+    if "transparency" in picture.info:
+        factor = GREY_STEPS.get(picture.tile[0].args)
+        if factor:
+            picture.info["transparency"] *= factor
     ImageOps.exif_transpose(picture, in_place=True)
     return picture, kind
 
 
 def on_screen(picture: Image.Image) -> Image.Image:
-    """The picture as a screen shows it, without what else the file says (places, persons, thumbnails)."""
+    """Convert the picture to 8-bit sRGB or grey, and drop its metadata (locations, people, thumbnails)."""
     profile = picture.info.get("icc_profile")
     opacity = opacity_of(picture)
-    if picture.mode.startswith("I"):  # 16 bits a channel: Pillow would cut off all above the lowest 8
+    if picture.mode.startswith("I"):
+        # The channel has 16 bits. Pillow's own conversion would clip the values instead of scaling them.
         picture = picture.convert("I").point(lambda value: value * (1 / 257) + 0.5).convert("L")
     elif picture.mode in ("1", "LA", "La"):
         picture = picture.convert("L")
@@ -165,27 +196,31 @@ def on_screen(picture: Image.Image) -> Image.Image:
         picture = picture.convert("RGB")
     if opacity:
         picture.putalpha(opacity)
-    picture.info = {}  # what would be written into the new file
+    # Pillow would write this metadata into the new file.
+    picture.info = {}
     return picture
 
 
 def opacity_of(picture: Image.Image) -> Image.Image | None:
-    """How opaque each point is, where any is not."""
+    """Return the picture's alpha channel, or None if it has no transparency."""
     if picture.mode.startswith("I"):
-        see_through = picture.info.get("transparency")
-        if not isinstance(see_through, int):
+        transparent_value = picture.info.get("transparency")
+        if not isinstance(transparent_value, int):
             return None
         return ImageMath.lambda_eval(
-            lambda args: args["convert"]((args["values"] != see_through) * 255, "L"), values=picture.convert("I")
+            lambda args: args["convert"]((args["values"] != transparent_value) * 255, "L"), values=picture.convert("I")
         )
     if not picture.has_transparency_data:
         return None
-    return (picture if picture.mode in ("RGBA", "LA") else picture.convert("RGBA")).getchannel("A")
+    if picture.mode not in ("RGBA", "LA"):
+        picture = picture.convert("RGBA")
+    return picture.getchannel("A")
 
 
 def in_srgb(picture: Image.Image, profile: bytes | None) -> Image.Image:
-    """The picture with its colours worked out by the profile in its file. A profile that is of another kind than the
-    picture, or damaged, is passed over, as browsers do.
+    """Convert the picture's colours from its ICC profile to sRGB.
+
+    A profile that is damaged or does not match the picture's mode is ignored, as browsers do.
     """
     if not profile:
         return picture
@@ -199,9 +234,9 @@ def in_srgb(picture: Image.Image, profile: bytes | None) -> Image.Image:
 
 
 if __name__ == "__main__":
-    Image.MAX_IMAGE_PIXELS = None  # `opened` looks at the size
+    Image.MAX_IMAGE_PIXELS = None  # `opened` checks the size itself.
     try:
         sys.stdout.buffer.write(redrawn(sys.stdin.buffer.read(), *map(int, sys.argv[1:])))
-    except NotRedrawn as why:
-        print(why)
+    except NotRedrawn as reason:
+        print(reason)
         sys.exit(REFUSED)

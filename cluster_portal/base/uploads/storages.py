@@ -1,4 +1,4 @@
-"""Where uploaded files are kept: on this machine, or in an S3-compatible bucket."""
+"""The STORAGES settings for uploads, on the local disk or in an S3-compatible bucket."""
 
 from pathlib import Path
 from typing import Any
@@ -6,13 +6,14 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 
 
 def file_storage(url: str, folder: Path) -> dict[str, Any]:
-    """The entry in STORAGES of one folder: in the bucket that the URL names (`s3://KEY:SECRET@host/bucket`), without
-    one on disk.
+    """Return the STORAGES entry for one folder of uploads.
+
+    The folder is in the bucket that `url` names (`s3://KEY:SECRET@host/bucket`), or on disk if `url` is empty.
     """
     if not url:
         return {
             "BACKEND": "cluster_portal.base.uploads.disk.Disk",
-            # Whoever restores a backup or moves files is another user of the portal's group.
+            # Backups are restored, and files are moved, by another user in the portal's group.
             "OPTIONS": {
                 "location": folder,
                 "base_url": "/media/",
@@ -22,16 +23,19 @@ def file_storage(url: str, folder: Path) -> dict[str, Any]:
         }
     parts = urlsplit(url)
     query = dict(parse_qsl(parts.query))
+    scheme = "http" if query.get("tls") == "0" else "https"
+    host = parts.netloc.rpartition("@")[2]
     return {
         "BACKEND": "cluster_portal.base.uploads.bucket.Bucket",
         "OPTIONS": {
             "bucket_name": parts.path.strip("/"),
             "location": folder.name,
-            "endpoint_url": f"{'http' if query.get('tls') == '0' else 'https'}://{parts.netloc.rpartition('@')[2]}",
+            "endpoint_url": f"{scheme}://{host}",
             "region_name": query.get("region"),
             "access_key": unquote(parts.username or ""),
             "secret_key": unquote(parts.password or ""),
             "default_acl": None,
-            "file_overwrite": False,  # as on a disk: a second file of a name gets a name of its own
+            # As on disk, a second file with the same name is given a different one.
+            "file_overwrite": False,
         },
     }

@@ -1,6 +1,7 @@
-"""Codes of organisations: the Lithuanian company code, and the VAT code of any country of the EU."""
+"""Model fields and validation for Lithuanian company codes and EU VAT codes."""
 
 import re
+from collections.abc import Callable
 from typing import Any
 
 from django import forms
@@ -15,19 +16,22 @@ from cluster_portal.base.text.cleaning import CleanField, clean_line
 
 
 def clean_code(text: str) -> str:
-    """`text` as codes are kept: capitals without spaces, dots and dashes ("110 053-842" → "110053842")."""
+    """Normalise a code to upper case without spaces, dots and dashes: "110 053-842" becomes "110053842"."""
     return clean(clean_line(text), " .-").upper()
 
 
 def clean_vat_code(text: str) -> str:
-    """The same of a VAT code; digits alone get the country's letters ("100 001 919 017" → "LT100001919017")."""
+    """Normalise a VAT code like `clean_code`, and add the prefix "LT" if it consists of 9 or 12 digits."""
     code = clean_code(text)
-    return f"LT{code}" if re.fullmatch("[0-9]{9}|[0-9]{12}", code) else code
+    if re.fullmatch("[0-9]{9}|[0-9]{12}", code):
+        return f"LT{code}"
+    return code
 
 
 def company_code_is_valid(code: str) -> bool:
-    """Whether the check digit of `code` is right: it is that of a VAT code. Seven digits (before 2004) carry none and
-    hold.
+    """Return whether a company code has nine digits with a correct check digit, or seven digits.
+
+    The check digit is calculated as for a VAT code. The seven-digit codes from before 2004 have none.
     """
     if re.fullmatch(r"[0-9]{7}", code):
         return True
@@ -35,17 +39,15 @@ def company_code_is_valid(code: str) -> bool:
 
 
 def vat_code_is_valid(code: str) -> bool:
-    """Whether `code`, which begins with the letters of a country of the EU, is as long as there and has the right check
-    digits.
-    """
+    """Return whether the code is a valid EU VAT code: a country prefix, the right length and correct check digits."""
     return code.isalnum() and vat.is_valid(code)
 
 
 class CodeField(CleanField, models.CharField):
-    """A company code. A form takes it however it is typed; how long it is, the validators of its shape say.
+    """A model field for a company code. Spaces, dots and dashes are removed, and validators check the length.
 
-    A wrong check digit is refused, unless the record says that it was confirmed (`<field>_confirmed`) or another has
-    the code already.
+    A wrong check digit is rejected, unless the record's `<field>_confirmed` is true or a stored record already has the
+    code.
     """
 
     clean_value = staticmethod(clean_code)
@@ -61,28 +63,31 @@ class CodeField(CleanField, models.CharField):
 
     @property
     def validators(self) -> Any:
-        """A new list each time, so that CharField does not add its own of the length, which would say the
-        same again.
+        """Return a new list each time, which discards the length validator that CharField appends.
+
+        Its error would repeat that of the field's own validators.
         """
         return list(super().validators)
 
     def formfield(self, **kwargs: Any) -> Any:
-        code: Any = super().formfield(**{**kwargs, "form_class": TypedCode, "max_length": None})
-        code.clean_value = type(self).clean_value
-        return code
+        # The typed code may be longer than the column, because of the separators that cleaning removes.
+        overrides = {"form_class": TypedCode, "max_length": None, "clean_value": type(self).clean_value}
+        return super().formfield(**{**kwargs, **overrides})
 
 
 class VatCodeField(CodeField):
-    """A VAT code."""
+    """A model field for an EU VAT code, which is cleaned and checked like a company code."""
 
     clean_value = staticmethod(clean_vat_code)
     is_valid = staticmethod(vat_code_is_valid)
 
 
 class TypedCode(forms.CharField):
-    """A code in a form: cleaned before it is looked at."""
+    """A form field that normalises a code with `clean_value` before validating it."""
 
-    clean_value = staticmethod(clean_code)
+    def __init__(self, *, clean_value: Callable[[str], str] = clean_code, **kwargs: Any) -> None:
+        self.clean_value = clean_value
+        super().__init__(**kwargs)
 
     def to_python(self, value: Any) -> str:
         return self.clean_value(super().to_python(value) or "")

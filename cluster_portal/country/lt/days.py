@@ -1,4 +1,4 @@
-"""Days as people write them in tables."""
+"""Parsing of dates in the many forms that people write in spreadsheets."""
 
 import re
 from collections.abc import Iterable
@@ -6,7 +6,7 @@ from datetime import date, timedelta
 
 from cluster_portal.base.text.cleaning import bare
 
-# How the months begin, in Lithuanian and in English.
+# The beginnings of the month names in Lithuanian (without diacritics) and in English.
 MONTHS = (
     ("saus", "jan"),
     ("vas", "feb"),
@@ -21,55 +21,95 @@ MONTHS = (
     ("lapk", "nov"),
     ("gruo", "dec"),
 )
-# What people add: "nuo 2021-03-05", "2021-03-05 (protokolas Nr. 3)".
-BESIDE = re.compile(r"^(nuo|from|since) |\(.*\)$")
-HOUR = re.compile(r"[ t,]+[0-9]{1,2}:[0-9]{2}.*$")
-# Words and endings that say nothing: "2020 m. balandžio 27 d.", "April 27th".
-AROUND = re.compile(r"(?<![a-z])(m|metu|metai|men|d|diena|of|st|nd|rd|th)\b")
-WITHOUT_YEAR_FIRST = re.compile(r"([0-9]{1,2})[/-]([0-9]{1,2})[/-][0-9]{4}")
-# What spreadsheets have in a cell that is not shown as a day: the number of days since then.
-SERIAL, SERIAL_ZERO = re.compile("[1-9][0-9]{4}"), date(1899, 12, 30)
+# Remarks that people add to a date: "nuo 2021-03-05", "2021-03-05 (protokolas Nr. 3)".
+REMARKS = re.compile(r"^(nuo|from|since) |\(.*\)$")
+TIME_OF_DAY = re.compile(r"[ t,]+[0-9]{1,2}:[0-9]{2}.*$")
+# Filler words and ordinal endings, as in "2020 m. balandžio 27 d." and "April 27th".
+FILLERS = re.compile(r"(?<![a-z])(m|metu|metai|men|d|diena|of|st|nd|rd|th)\b")
+YEAR_LAST = re.compile(r"([0-9]{1,2})[/-]([0-9]{1,2})[/-][0-9]{4}")
+# A spreadsheet cell that is not formatted as a date contains the number of days since SERIAL_ZERO.
+SERIAL = re.compile("[1-9][0-9]{4}")
+SERIAL_ZERO = date(1899, 12, 30)
 
 
 def months_come_first(texts: Iterable[str]) -> bool | None:
-    """Whether the days of a column are written like 04/27/2020, and not like 27/04/2020; None where no text shows it,
-    or both do.
+    """Return True if a column's dates are written like 04/27/2020, and False if they are written like 27/04/2020.
+
+    Return None if no date shows the order, or if both orders occur.
     """
-    pairs = [(int(found[1]), int(found[2])) for text in texts if (found := WITHOUT_YEAR_FIRST.match(text))]
-    shown = {second > 12 for first, second in pairs if (first > 12) != (second > 12)}
-    return shown.pop() if len(shown) == 1 else None
+    evidence = set()
+    for text in texts:
+        match = YEAR_LAST.match(text)
+        if match is None:
+            continue
+        first_is_day = int(match[1]) > 12
+        second_is_day = int(match[2]) > 12
+        if first_is_day != second_is_day:
+            evidence.add(second_is_day)
+    if len(evidence) != 1:
+        return None
+    return evidence.pop()
 
 
 def possible_days(text: str) -> list[date]:
-    """The days that `text` may mean, none where it names no whole day. For 03/04/2020 there are two: 3 April, then 4
-    March.
+    """Return the dates that the text can mean, or an empty list if it is not a complete date.
+
+    An ambiguous text gives the day-first reading first: 03/04/2020 gives 3 April, then 4 March.
     """
     if len(text) > 100:
         return []
     if SERIAL.fullmatch(text):
-        return [SERIAL_ZERO + timedelta(int(text))]
+        return [SERIAL_ZERO + timedelta(days=int(text))]
     if len(text) == 8 and text.isdecimal():
         text = f"{text[:4]}-{text[4:6]}-{text[6:]}"
-    parts = re.findall(r"[0-9]+|[a-z]+", AROUND.sub(" ", HOUR.sub("", BESIDE.sub("", bare(text)))))
+    parts = _date_parts(text)
     if len(parts) != 3:
         return []
-    month = next((place for place, part in enumerate(parts) if part.isalpha()), None)
-    if month is not None:
-        number = next((number for number, names in enumerate(MONTHS, 1) if parts[month].startswith(names)), 0)
-        one, other = parts[:month] + parts[month + 1 :]
-        orders = [(one, number, other), (other, number, one)]
-    elif len(parts[0]) == 4:
-        orders = [(parts[0], parts[1], parts[2])]
-    elif "." in text:  # who writes dots writes the day first
-        orders = [(parts[2], parts[1], parts[0])]
-    else:
-        orders = [(parts[2], parts[1], parts[0]), (parts[2], parts[0], parts[1])]
-    days = [day for year, month, number in orders if len(year) == 4 and (day := existing(year, month, number))]
-    return list(dict.fromkeys(days))
+    dates = []
+    for year, month, day in _readings(parts, has_dots="." in text):
+        candidate = _date_or_none(year, month, day)
+        if candidate and candidate not in dates:
+            dates.append(candidate)
+    return dates
 
 
-def existing(year: str, month: str | int, number: str) -> date | None:
+def _date_parts(text: str) -> list[str]:
+    """Split a written date into its numbers and words, without remarks, filler words and the time of day."""
+    text = REMARKS.sub("", bare(text))
+    text = TIME_OF_DAY.sub("", text)
+    text = FILLERS.sub(" ", text)
+    return re.findall(r"[0-9]+|[a-z]+", text)
+
+
+def _readings(parts: list[str], has_dots: bool) -> list[tuple[str, str | int, str]]:
+    """Return the ways to read the three parts of a date as (year, month, day), the likeliest first."""
+    for index, part in enumerate(parts):
+        if part.isalpha():
+            month = _month_number(part)
+            one, other = parts[:index] + parts[index + 1 :]
+            return [(one, month, other), (other, month, one)]
+    first, second, third = parts
+    if len(first) == 4:
+        return [(first, second, third)]
+    # People who separate the parts with dots write the day first.
+    if has_dots:
+        return [(third, second, first)]
+    return [(third, second, first), (third, first, second)]
+
+
+def _month_number(name: str) -> int:
+    """Return the number of the month with this Lithuanian or English name, or 0 if there is none."""
+    for number, beginnings in enumerate(MONTHS, start=1):
+        if name.startswith(beginnings):
+            return number
+    return 0
+
+
+def _date_or_none(year: str, month: str | int, day: str) -> date | None:
+    """Return the date, or None if it does not exist or its year does not have four digits."""
+    if len(year) != 4:
+        return None
     try:
-        return date(int(year), int(month), int(number))
+        return date(int(year), int(month), int(day))
     except ValueError:
         return None

@@ -1,15 +1,18 @@
-"""Names of organisations in Lithuanian sentences: their gender, and their quotation marks."""
+"""The grammatical gender and the quotation marks of organisations' names in Lithuanian sentences."""
 
 import re
 
-FEMININE, MASCULINE = "nare", "nariu"
+# The feminine and masculine forms of "member" in the phrase "became a member".
+FEMININE = "nare"
+MASCULINE = "nariu"
 
-# Legal forms that make any name a company's (bendrovė, įmonė, bendrija: feminine).
+# The legal forms of companies. Their nouns (bendrovė, įmonė, bendrija) are feminine.
 COMPANY_FORMS = {"uab", "ab", "mb", "iį", "vį", "sį", "tūb", "kūb", "žūb", "oü", "sia", "gmbh", "ltd"}
-# Legal forms of other bodies (įstaiga: feminine); a describing noun beside them decides first.
+# The legal forms of other bodies. Their noun (įstaiga) is feminine, but a descriptive noun in the name takes priority.
 OTHER_FORMS = {"všį", "bį"}
 LEGAL_FORMS = COMPANY_FORMS | OTHER_FORMS
-# Nouns that say what an organisation is. Nominatives only: "universiteto" belongs to another's name.
+# Descriptive nouns that say what kind of organisation it is. Only nominatives are listed, because a genitive such as
+# "universiteto" refers to another organisation.
 HEAD_NOUNS = frozenset(
     (
         "bendrovė",
@@ -61,7 +64,7 @@ HEAD_NOUNS = frozenset(
         "rūmai",
     )
 )
-# By its ending a Lithuanian noun is feminine or masculine; an English one is read by the noun that it stands for.
+# The ending of a Lithuanian noun shows its gender. An English noun gets the gender of its Lithuanian translation.
 GENDERS = {noun: FEMININE if noun.endswith(("a", "ė", "lez")) else MASCULINE for noun in HEAD_NOUNS} | {
     "company": FEMININE,
     "zone": FEMININE,
@@ -90,20 +93,22 @@ WORD = re.compile(r"[^\W\d_]+")
 
 
 def membership_noun(name: str, legal_name: str, is_company: bool) -> str:
-    """What an organisation became, „nare“ or „nariu“, in the gender of the noun that names it.
+    """Return the Lithuanian word for "member" in the gender of the organisation's name: „nare“ or „nariu“.
 
-    The rule, from the glossary (a company or zone „tapo nare“, a university, institute, park or fund
-    „tapo nariu“); the first match decides:
-    1. a company's legal form in either name: bendrovė, įmonė, bendrija → nare (UAB „Saulės parkas“ too);
-    2. the last describing noun outside quotation marks in the name, then VšĮ or BĮ (įstaiga → nare)
-       outside them, then a noun inside them; the same for the full legal name;
-    3. a company → nare; any other body → nariu, the unmarked form.
+    According to the glossary, a company or zone „tapo nare“, whereas a university, institute, park or fund „tapo
+    nariu“. The first rule that applies decides:
+
+    1. A company's legal form in either name gives „nare“, even in UAB „Saulės parkas“.
+    2. The last descriptive noun outside quotation marks in `name` gives its gender. Failing that, VšĮ or BĮ gives
+       „nare“. Failing that, a descriptive noun inside quotation marks gives its gender.
+    3. The same is tried with `legal_name`.
+    4. A company gets „nare“, and any other body the unmarked form „nariu“.
     """
     names = [name, legal_name]
-    if any(COMPANY_FORMS & set(words(QUOTED.sub(" ", each))) for each in names):
+    if any(has_company_form(each) for each in names):
         return FEMININE
     for each in names:
-        outside = words(QUOTED.sub(" ", each))
+        outside = words_outside_quotes(each)
         if gender := head_gender(outside):
             return gender
         if OTHER_FORMS & set(outside):
@@ -114,57 +119,83 @@ def membership_noun(name: str, legal_name: str, is_company: bool) -> str:
 
 
 def quoted_name(name: str, legal_name: str, is_company: bool) -> str:
-    """An organisation's name as a Lithuanian sentence writes it: „Alfa“, UAB „Alfa“, Kauno universitetas.
+    """Return an organisation's name as a Lithuanian sentence writes it: „Alfa“, UAB „Alfa“, Kauno universitetas.
 
-    Lithuanian quotes symbolic names, not those that describe (they end in a noun such as universitetas);
-    a company's name is always taken for a symbolic one. Marks already there stay.
+    Lithuanian puts symbolic names in quotation marks, but not descriptive ones, which end in a noun such as
+    "universitetas". A company's name is always treated as symbolic. A name that already has quotation marks keeps them.
     """
     name = one_line(name)
     if IN_QUOTES.search(name):
         return name
     first, _, rest = name.partition(" ")
     if rest and first.lower() in LEGAL_FORMS:
-        is_description = first.lower() in OTHER_FORMS and describes(rest)
-        return name if is_description else f"{first} „{rest}“"
+        if first.lower() in OTHER_FORMS and is_descriptive(rest):
+            return name
+        return f"{first} „{rest}“"
     before, comma, last = name.rpartition(", ")
     if comma and last.lower() in LEGAL_FORMS:
         return f"{last} „{before}“"
-    legal_form = COMPANY_FORMS & set(words(QUOTED.sub(" ", legal_name)))
-    if not is_company and not legal_form and describes(name):
+    if not is_company and not has_company_form(legal_name) and is_descriptive(name):
         return name
     return f"„{name}“"
 
 
 def short_and_legal(name: str) -> tuple[str, str]:
-    """The name as the directory shows it, without legal form and quotation marks, and the whole one; where nothing is
-    left out, that is empty: UAB "Alfa" → Alfa, UAB „Alfa“.
+    """Split an organisation's name into its short name and its legal name: UAB "Alfa" gives Alfa and UAB „Alfa“.
+
+    The short name has no legal form or quotation marks. If there is nothing to remove, the legal name is "".
     """
     legal = re.sub(r'"(.*?)"', r"„\1“", name)
-    quoted = QUOTED.search(legal)
-    first, _, rest = legal.partition(" ")
-    before, comma, last = legal.rpartition(", ")
-    if quoted:
-        short = quoted[1] if {*words(QUOTED.sub(" ", legal))} <= LEGAL_FORMS else ""
-    elif comma and last.lower() in LEGAL_FORMS:
-        short = before
-    else:
-        short = rest if first.lower() in LEGAL_FORMS and not describes(rest) else ""
-    return (short, legal) if short else (legal, "")
+    short = without_legal_form(legal)
+    if not short:
+        return legal, ""
+    return short, legal
 
 
-def describes(name: str) -> bool:
-    """Whether the name ends in a Lithuanian noun that says what the organisation is."""
-    return any(word in HEAD_NOUNS for word in words(name)[-1:])
+def without_legal_form(name: str) -> str:
+    """Return the name without its legal form and quotation marks, or "" if it cannot be shortened."""
+    if quoted := QUOTED.search(name):
+        if LEGAL_FORMS.issuperset(words_outside_quotes(name)):
+            return quoted[1]
+        return ""
+    before, comma, last = name.rpartition(", ")
+    if comma and last.lower() in LEGAL_FORMS:
+        return before
+    first, _, rest = name.partition(" ")
+    if first.lower() in LEGAL_FORMS and not is_descriptive(rest):
+        return rest
+    return ""
 
 
-def head_gender(names_words: list[str]) -> str | None:
-    """The gender of the last known noun among the words, or None."""
-    return next((GENDERS[word] for word in reversed(names_words) if word in GENDERS), None)
+def has_company_form(name: str) -> bool:
+    """Return whether the name has a company's legal form, such as UAB, outside quotation marks."""
+    return not COMPANY_FORMS.isdisjoint(words_outside_quotes(name))
+
+
+def is_descriptive(name: str) -> bool:
+    """Return whether the name ends in a Lithuanian noun that says what kind of organisation it is."""
+    name_words = words(name)
+    return bool(name_words) and name_words[-1] in HEAD_NOUNS
+
+
+def head_gender(name_words: list[str]) -> str | None:
+    """Return FEMININE or MASCULINE for the last descriptive noun among the words, or None if there is none."""
+    for word in reversed(name_words):
+        if word in GENDERS:
+            return GENDERS[word]
+    return None
+
+
+def words_outside_quotes(name: str) -> list[str]:
+    """Return the lower-case words of the name that are not in quotation marks."""
+    return words(QUOTED.sub(" ", name))
 
 
 def words(text: str) -> list[str]:
+    """Split the text into lower-case words that consist only of letters."""
     return WORD.findall(text.lower())
 
 
 def one_line(text: str) -> str:
+    """Strip the text and replace each run of white space, including line breaks, with one space."""
     return " ".join(text.split())

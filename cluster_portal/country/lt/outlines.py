@@ -1,36 +1,44 @@
-"""The map of Lithuania: the municipalities' outlines, drawn by us in `outlines.json`.
+"""The map of Lithuania's municipalities, whose outlines are in `outlines.json`.
 
-It is schematic. The country's and the counties' borders are Natural Earth's (public domain), simplified; within them
-each municipality takes what is nearest to its middle, and the towns that a district surrounds are hexagons on it.
+The map is schematic. The borders of the country and the counties are simplified from Natural Earth (public domain).
+Within a county, each municipality covers the area that is nearest to its centre. A town that is surrounded by a
+district is drawn as a hexagon on top of it.
 """
 
 import json
 from collections.abc import Callable
+from math import ceil
 from pathlib import Path
 from typing import Any
 
 from django.utils.translation import ngettext
 
 DRAWING = json.loads(Path(__file__).with_name("outlines.json").read_text())
-SPIT = "LT-28"  # the Curonian Spit is too narrow for a figure, which stands beside it
+# The Curonian Spit is too narrow for its member count, which is drawn beside it.
+SPIT = "LT-28"
+# The shade of the municipality with the most members. One without members has the shade 0.
+DARKEST_LEVEL = 4
 
 
 def country(names: dict[str, str], counts: dict[str, int], url: Callable[[str], str]) -> dict[str, Any]:
-    """What `members/map_view.html` draws, by municipality code: `places` in the order of drawing, `peopled` from the
-    most members down. `url` gives the address of the list of a place's members.
+    """Return the context with which `members/map_view.html` draws the map of members.
+
+    `names` and `counts` are keyed by municipality code, and `url` returns the URL of the member list for a code. In the
+    result, `places` has all municipalities in drawing order. `peopled` has those with members, the largest count first.
     """
     most = max(counts.values(), default=0)
     places: list[dict[str, Any]] = []
-    for code, drawn in DRAWING["places"].items():  # its `path`, and `x` and `y` of its figure
+    # Each outline has an SVG `path`, and the position (`x`, `y`) of its member count.
+    for code, outline in DRAWING["places"].items():
         count = counts.get(code, 0)
         place = {
             "name": names.get(code, ""),
             "count": count,
             "members": ngettext("%(n)s member", "%(n)s members", count) % {"n": count},
             "url": url(code),
-            "level": -(-4 * count // most) if count else 0,  # how dark: from 0 (no member) to 4 (as many as anywhere)
+            "level": ceil(DARKEST_LEVEL * count / most) if count else 0,
             "is_outside": code == SPIT,
         }
-        places.append(drawn | place)
+        places.append(outline | place)
     peopled = sorted((place for place in places if place["count"]), key=lambda place: -place["count"])
     return {"places": places, "peopled": peopled, "width": DRAWING["width"], "height": DRAWING["height"]}

@@ -1,4 +1,4 @@
-"""Municipalities as people write them."""
+"""Recognition of Lithuanian municipalities from the various ways in which people write them."""
 
 import re
 from collections.abc import Iterable
@@ -8,7 +8,7 @@ from cluster_portal.base.text.cleaning import bare_words
 
 
 class Named(Protocol):
-    """A municipality's ISO code and its names."""
+    """A municipality with its ISO code and its names."""
 
     code: str
     name_lt: str
@@ -18,9 +18,11 @@ class Named(Protocol):
 Place = TypeVar("Place", bound=Named)
 GENITIVES = (("iai", "iu"), ("ai", "u"), ("as", "o"), ("a", "os"), ("e", "es"))
 MUNICIPALITY = frozenset(("savivaldybe", "savivaldybes", "sav", "municipality"))
-CITY, DISTRICT = "city", "district"
-POSTCODE, PARTS = re.compile(r"\b(LT-?)?[0-9]{5}\b", re.IGNORECASE), re.compile("[,;()]")
-# Towns that are not called as their municipality is.
+CITY = "city"
+DISTRICT = "district"
+POSTCODE = re.compile(r"\b(LT-?)?[0-9]{5}\b", re.IGNORECASE)
+SEPARATORS = re.compile("[,;()]")
+# Towns whose municipality has a different name, each with that name and the municipality's kind.
 SEATS = {
     "gargzdai": ("klaipeda", DISTRICT),
     "kursenai": ("siauliai", DISTRICT),
@@ -34,7 +36,7 @@ KINDS |= dict.fromkeys(("rajonas", "rajono", "raj", "r", DISTRICT), DISTRICT)
 
 
 def genitive(name: str) -> str:
-    """The genitive of a town's name without diacritics: "marijampole" → "marijampoles"."""
+    """Return the genitive of a town's name that has no diacritics: "marijampole" gives "marijampoles"."""
     for ending, replacement in GENITIVES:
         if name.endswith(ending):
             return name.removesuffix(ending) + replacement
@@ -42,38 +44,63 @@ def genitive(name: str) -> str:
 
 
 def town_and_kind(text: str) -> tuple[str, str]:
-    """The town that a municipality is named after, and whether the text calls it a city or a district, or neither."""
-    first, *others = [word for word in bare_words(text) if word not in MUNICIPALITY] or [""]
+    """Split a municipality's name into its town and its kind, which is CITY, DISTRICT or "" if it names neither.
+
+    The town is returned in lower case and without diacritics.
+    """
+    words = [word for word in bare_words(text) if word not in MUNICIPALITY]
+    if not words:
+        return "", ""
+    first, *others = words
     kind = next((KINDS[word] for word in others if word in KINDS), "")
-    return " ".join([first, *(word for word in others if word not in KINDS)]), kind
+    town_words = [word for word in others if word not in KINDS]
+    return " ".join([first, *town_words]), kind
 
 
 class Places(Generic[Place]):
-    """Finds a municipality by its ISO code or any of its usual names, with or without diacritics.
+    """An index that finds a municipality by its ISO code or any of its usual names, with or without diacritics.
 
-    "LT-15", "Kauno miestas", "Kauno miesto savivaldybė", "Kauno m. sav.", "Kaunas m." and "Kaunas City" are one place.
-    A bare name means the town where a district has the same name; where there is one municipality alone, it may be
-    called either.
+    "LT-15", "Kauno miestas", "Kauno miesto savivaldybė", "Kauno m. sav.", "Kaunas m." and "Kaunas City" all give the
+    same municipality. If a city and a district share a name, the name alone means the city. If only one municipality
+    has the name, it is found whether it is called a city or a district.
     """
 
     def __init__(self, municipalities: Iterable[Place]) -> None:
         self.codes: dict[str, Place] = {}
-        self.named: dict[str, dict[str, Place]] = {}  # by town, then by kind
+        # The municipalities by town, then by kind.
+        self.named: dict[str, dict[str, Place]] = {}
         for place in municipalities:
             self.codes[" ".join(bare_words(place.code))] = place
             lithuanian, kind = town_and_kind(place.name_lt)
-            for town in (lithuanian, town_and_kind(place.name_en)[0], *([] if kind else [genitive(lithuanian)])):
+            english, _kind = town_and_kind(place.name_en)
+            towns = [lithuanian, english]
+            # A name that includes its kind, such as "Kauno miestas", is already in the genitive.
+            if not kind:
+                towns.append(genitive(lithuanian))
+            for town in towns:
                 self.named.setdefault(town, {})[kind] = place
 
     def find(self, text: str) -> Place | None:
-        """The municipality that `text` names, or None; also of "Garliava, Kauno r." and "LT-44249 Kaunas"."""
-        text = POSTCODE.sub("", text)
-        places = {place.code: place for part in [text, *PARTS.split(text)] if (place := self.named_so(part))}
-        return next(iter(places.values())) if len(places) == 1 else None
+        """Return the municipality that the text names, or None if it names none or several.
 
-    def named_so(self, text: str) -> Place | None:
+        The text may be part of a postal address, such as "Garliava, Kauno r." or "LT-44249 Kaunas".
+        """
+        text = POSTCODE.sub("", text)
+        matches = {}
+        for part in [text, *SEPARATORS.split(text)]:
+            if place := self._look_up(part):
+                matches[place.code] = place
+        if len(matches) != 1:
+            return None
+        return next(iter(matches.values()))
+
+    def _look_up(self, text: str) -> Place | None:
+        """Return the municipality whose name or ISO code is the whole text, or None."""
         town, kind = town_and_kind(text)
-        town, kind = SEATS.get(town, (town, kind))
-        kinds = self.named.get(town, {})
-        found = (kinds[kind] for kind in (kind, "", CITY, DISTRICT) if kind in kinds)
-        return next(found, self.codes.get(" ".join(bare_words(text))))
+        if town in SEATS:
+            town, kind = SEATS[town]
+        by_kind = self.named.get(town, {})
+        for candidate in (kind, "", CITY, DISTRICT):
+            if candidate in by_kind:
+                return by_kind[candidate]
+        return self.codes.get(" ".join(bare_words(text)))

@@ -1,28 +1,30 @@
-"""Search that understands Lithuanian, in PostgreSQL itself.
+"""Full-text search for Lithuanian in PostgreSQL.
 
-The functions behind the expressions (`f_unaccent`, `member_query`, the configuration `lt_unaccent`) are made by
-`sql/words.sql` here and `members/sql/search.sql`.
+The SQL functions that it uses (`f_unaccent`, `member_query`) and the configuration `lt_unaccent` are created by
+`sql/words.sql` in this package and by `members/sql/search.sql`.
 """
 
 import re
 from collections.abc import Collection
-from typing import Any, Self
+from typing import Self
 
 import snowballstemmer
 from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.search import SearchQueryField
 from django.db import connection, connections, models
 from django.db.models import Expression, F, FloatField, Func, IntegerField, TextField, Value
+from django.db.models.expressions import CombinedExpression
 from django.db.models.functions import Cast, Lower
 from django.utils.translation import ngettext
 
 from cluster_portal.base.text import cleaning as texts
 from cluster_portal.base.text.cleaning import clean_line
 
-# Of a longer query this much is looked for, and the page says so: the cost of a search stays bounded.
+# Longer queries are truncated, which limits the cost of a search.
 QUERY_LENGTH = 100
 QUERY_WORDS = 8
-# Legal forms and small words stand in some names and not in others; they decide nothing unless they are all there is.
+# Stop words and legal forms, which some names include and others omit. They are ignored unless the query has no other
+# words.
 SMALL_WORDS = frozenset(
     (
         "uab",
@@ -62,51 +64,62 @@ SMALL_WORDS = frozenset(
         "com",
     )
 )
-# A whole company code (nine digits, once seven) or VAT code.
+# A complete company code (nine digits, or seven in old ones) or Lithuanian VAT code.
 CODE = re.compile(r"[0-9]{7}|[0-9]{9}|lt[0-9]{9}|lt[0-9]{12}")
-# How the stems of nouns and adjectives end that are made from verbs and nouns: "suvirinimas", "frezavimas", "dažymas",
-# "plieninis".
+# The stem endings of nouns and adjectives that are derived from verbs and nouns, as in "suvirinimas", "frezavimas",
+# "dažymas" and "plieninis".
 SUFFIXES = ("inim", "avim", "im", "ym", "in")
 SUFFIX = re.compile(f"(?<=.{{3}})({'|'.join(SUFFIXES)})$")
 
 
 def searched(text: str) -> tuple[str, str]:
-    """What is searched for of a text as typed, on one line; and in words by how much it is too long, or nothing."""
+    """Clean and truncate a search query. Return it with a warning for the user if it was too long, or else with ""."""
     text = clean_line(text)
     excess = len(text) - QUERY_LENGTH
     if excess <= 0:
         return text, ""
-    refusal = ngettext(
+    warning = ngettext(
         "The search is %(excess)d character too long: only the first %(limit)d are looked for.",
         "The search is %(excess)d characters too long: only the first %(limit)d are looked for.",
         excess,
     )
-    return text[:QUERY_LENGTH], refusal % {"excess": excess, "limit": QUERY_LENGTH}
+    return text[:QUERY_LENGTH], warning % {"excess": excess, "limit": QUERY_LENGTH}
 
 
 def query_words(query: str) -> list[str]:
-    """The words of what a visitor typed: at most QUERY_WORDS, in lower case, without small words; codes alone."""
+    """Split a query into at most QUERY_WORDS lower-case words, without stop words.
+
+    If the query contains company or VAT codes, only those are returned.
+    """
     words = re.findall(r"[^\W_]+", query[:QUERY_LENGTH].lower())
-    # A code is an organisation's identity: the words beside it ("įmonės kodas", "PVM") decide nothing.
+    # A code identifies an organisation, so the words around it ("įmonės kodas", "PVM") do not matter.
     if codes := [word for word in words if CODE.fullmatch(word)]:
         return codes[:QUERY_WORDS]
-    return ([word for word in words if word not in SMALL_WORDS] or words)[:QUERY_WORDS]
+    significant_words = [word for word in words if word not in SMALL_WORDS]
+    return (significant_words or words)[:QUERY_WORDS]
 
 
 def root(word: str) -> str:
-    """What a verb and its noun share, bare: "suvir" of "suvirinti" and of "suvirinimas"."""
-    return SUFFIX.sub("", texts.bare(snowballstemmer.stemmer("lithuanian").stemWord(word))) or texts.bare(word)
+    """Return the root that a Lithuanian verb shares with its derived noun, without diacritics.
+
+    Both "suvirinti" and "suvirinimas" give "suvir".
+    """
+    stem = texts.bare(snowballstemmer.stemmer("lithuanian").stemWord(word))
+    return SUFFIX.sub("", stem) or texts.bare(word)
 
 
 def root_query(root: str) -> str:
-    """The words with that root, for PostgreSQL: a short root matches only its known forms, since too many words begin
-    with it.
+    """Return the text of a PostgreSQL tsquery that matches the words with this root.
+
+    A short root matches only its known forms, because too many unrelated words begin with it.
     """
-    return f"'{root}':*" if len(root) > 3 else " | ".join(f"'{root}{suffix}'" for suffix in ("", *SUFFIXES))
+    if len(root) > 3:
+        return f"'{root}':*"
+    return " | ".join(f"'{root}{suffix}'" for suffix in ("", *SUFFIXES))
 
 
 def search_name_field() -> models.GeneratedField:
-    """A generated column: the names in the shape in which words are compared, for the order of what is found."""
+    """Return a generated column with the name and legal name normalised by `bare`, for ranking search results."""
     return models.GeneratedField(
         expression=bare(F("name"), Value(" "), F("legal_name")),
         output_field=models.TextField(),
@@ -114,8 +127,8 @@ def search_name_field() -> models.GeneratedField:
     )
 
 
-# Legal forms in the shape in which words are compared; one organisation is registered with the long one and called by
-# the short.
+# Legal forms, as `bare` normalises them. An organisation may be registered with the long form and known by the short
+# one.
 LEGAL_FORMS = (
     r"\m(uzdaroji akcine bendrove|akcine bendrove|mazoji bendrija|viesoji istaiga|individuali imone|valstybes imone|"
     r"biudzetine istaiga|zemes ukio bendrove|kooperatine bendrove|tikroji ukine bendrija|komanditine ukine bendrija|"
@@ -124,7 +137,7 @@ LEGAL_FORMS = (
 
 
 def key_name_field() -> models.GeneratedField:
-    """A generated column: the names without legal forms, by which organisations that may be one are found."""
+    """Return a generated column with the normalised names without legal forms, for finding duplicate organisations."""
     return models.GeneratedField(
         expression=Func(
             bare("name", "legal_name"),
@@ -140,7 +153,10 @@ def key_name_field() -> models.GeneratedField:
 
 
 def key_words(names: Collection[str]) -> dict[str, frozenset[str]]:
-    """The words of each name as `key_name_field` has them, also of organisations that are not stored; one statement."""
+    """Return the set of words of each name, normalised as in `key_name_field`, using one query.
+
+    The names do not have to be stored in a table.
+    """
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT name, regexp_replace(bare(name), %s, '', 'g') FROM unnest(%s::text[]) AS name",
@@ -149,23 +165,23 @@ def key_words(names: Collection[str]) -> dict[str, frozenset[str]]:
         return {name: frozenset(key.split()) for name, key in cursor.fetchall()}
 
 
-# The domain in the address of a website or an email, for Python and PostgreSQL
+# This pattern captures the domain of a URL or an email address. It works in both Python and PostgreSQL.
 DOMAIN = r"^(?:[a-z]+://)?(?:[^/@]*@)?(?:www\.)?([^/:?#]+)"
 
 
 def domain(address: str) -> str:
-    """The domain of a website or an email address, without “www”; empty where there is none."""
-    found = re.match(DOMAIN, address.lower())
-    return found[1] if found else ""
+    """Return the lower-case domain of a URL or an email address without "www.", or "" if there is none."""
+    match = re.match(DOMAIN, address.lower())
+    return match[1] if match else ""
 
 
 def domain_of(field: str) -> Func:
-    """The same in the database."""
+    """Return an SQL expression for the domain of the URL or email address in `field`, like `domain`."""
     return Func(Lower(field), Value(DOMAIN), function="substring", output_field=TextField())
 
 
 class Found(Func):
-    """`search_vector @@ query`: whether a row has all the words."""
+    """The SQL condition `search_vector @@ query`, which is true if a row matches the query."""
 
     template = "(%(expressions)s)"
     arg_joiner = " @@ "
@@ -173,31 +189,40 @@ class Found(Func):
 
 
 def array(words: list[str]) -> Cast:
+    """Return the words as an SQL expression of the type text[]."""
     return Cast(Value(words), ArrayField(TextField()))
 
 
 def bare(*texts: str | F | Expression) -> Func:
-    """Fields or expressions, one after the other, in the shape in which words are compared."""
+    """Return an SQL expression that joins the texts and normalises them for comparison.
+
+    The result is in lower case and has no diacritics or punctuation.
+    """
     return Func(Func(*texts, function="f_join", output_field=TextField()), function="bare", output_field=TextField())
 
 
 class SearchQuerySet(models.QuerySet):
-    """Rows with a `search_vector`; `corrections` names the SQL function that corrects a query's words."""
+    """A queryset with full-text search, for a model that has a `search_vector` column."""
 
+    # The name of the SQL function that corrects typos in the words of a query.
     corrections: str
+    # The field that is compared with the query to rank the results.
     title_field: str
 
     def search(self, query: str) -> Self:
-        """Those that `query` finds, with its typos corrected; an empty one finds everyone."""
-        words = query_words(query)
+        """Return the rows that match the query after its typos are corrected. An empty query matches all rows."""
         if not clean_line(query):
             return self
-        return self.search_words(self.corrected(words) if words else [])
+        words = query_words(query)
+        if words:
+            words = self.corrected(words)
+        return self.search_words(words)
 
     def search_words(self, words: list[str]) -> Self:
-        """Those that have all the `words`, the best first, names before descriptions; no word finds no one.
+        """Return the rows that contain all the words, best match first. An empty list matches no rows.
 
-        Words are found in any case, ending and with or without diacritics, while they are typed.
+        Matches in names rank above those in descriptions. Case, word endings and diacritics are ignored, and the
+        beginning of a word matches too.
         """
         if not words:
             return self.none()
@@ -211,29 +236,40 @@ class SearchQuerySet(models.QuerySet):
     def _ranked(self, words: Expression, phrase: Expression) -> Self:
         """Return the rows that have all the words. The phrase is compared with their titles to rank them."""
         query = Func(words, function="member_query", output_field=SearchQueryField())
-        places = F("search_vector"), F(self.title_field), bare(phrase), query
-        rank = Func(*places, function="search_rank", output_field=FloatField())
+        rank = Func(
+            F("search_vector"),
+            F(self.title_field),
+            bare(phrase),
+            query,
+            function="search_rank",
+            output_field=FloatField(),
+        )
         ordering = self.model._meta.ordering or ()
         return self.filter(Found(F("search_vector"), query)).order_by(rank.desc(), *ordering)
 
     def nearest(self, roots: list[str]) -> Self:
-        """Those that have a word with any of the `roots`: the most of them first, then the last, which names the thing
-        ("metalo dažymas").
+        """Return the rows that contain a word with any of the roots, those with the most roots first.
+
+        Among rows with equally many, later roots count more, because the last word of a Lithuanian phrase names the
+        thing ("metalo dažymas").
         """
         if not roots:
             return self.none()
         queries = [root_query(root) for root in roots]
         any_of_them = Cast(Value(" | ".join(queries)), SearchQueryField())
-        score: Any = Value(0)
-        for place, query in enumerate(queries):
-            found = Found(F("search_vector"), Cast(Value(query), SearchQueryField()))
-            score += Cast(found, IntegerField()) * (100 + place)
+        score: Value | CombinedExpression = Value(0)
+        for position, query in enumerate(queries):
+            has_root = Found(F("search_vector"), Cast(Value(query), SearchQueryField()))
+            score += Cast(has_root, IntegerField()) * (100 + position)
         rank = Func(F("search_vector"), any_of_them, function="ts_rank", output_field=FloatField())
         ordering = self.model._meta.ordering or ()
         return self.filter(Found(F("search_vector"), any_of_them)).order_by(score.desc(), rank.desc(), *ordering)
 
     def corrected(self, words: list[str]) -> list[str]:
-        """`words` where some public row has them all, else with the nearest known words in place of unknown ones."""
+        """Return the words with each unknown one replaced by the most similar known word.
+
+        They are returned unchanged if some public row contains them all.
+        """
         with connections[self.db].cursor() as cursor:
             cursor.execute(f"SELECT {self.corrections}(%s::text[])", [words])
             return cursor.fetchone()[0]

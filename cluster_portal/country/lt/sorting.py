@@ -1,4 +1,4 @@
-"""The order of the Lithuanian alphabet, in PostgreSQL and in Python."""
+"""Sorting by the Lithuanian alphabet, in PostgreSQL and in Python."""
 
 from collections.abc import Collection
 
@@ -8,20 +8,23 @@ from django.db.models.functions import Lower, Replace
 
 from cluster_portal.base.text.cleaning import bare
 
-# Quotation marks and legal forms are not part of a name when names are compared or sorted.
+# Quotation marks are ignored when names are sorted.
 QUOTATION_MARKS = "„“”\"'‘’«»"
-# ą, ę, ė, į, y, ų, ū sort with a, e, e, i, i, u, u; č, š, ž are letters of their own after c, s, z (glossary).
+# According to the glossary, ą, ę, ė, į, y, ų and ū sort like a, e, e, i, i, u and u. The letters č, š and ž are
+# separate, and follow c, s and z.
 SAME_LETTER = ("ąęėįyųū", "aeeiiuu")
 OWN_LETTER = {"č": "c~", "š": "s~", "ž": "z~"}
 
 
 class TranslatedLetters(Func):
+    """PostgreSQL's `translate(text, from, to)`, which replaces single characters."""
+
     function = "translate"
     output_field = TextField()
 
 
 class Joined(Func):
-    """`a || b || c`: null where one of them is null."""
+    """The SQL concatenation `a || b || c`, which is NULL if any part is NULL."""
 
     template = "(%(expressions)s)"
     arg_joiner = " || "
@@ -29,23 +32,24 @@ class Joined(Func):
 
 
 def sort_key(text: str) -> str:
-    """What sorts `text` in that order where no column does."""
+    """Return a key for sorting text in Python by the Lithuanian alphabet, with č, š and ž after c, s and z."""
     return bare("".join(OWN_LETTER.get(letter, letter) for letter in text.lower()))
 
 
 def sort_key_field(source: str, passed_over: Collection[str] = ()) -> models.GeneratedField:
-    """A generated column that sorts `source` in the Lithuanian alphabet under the "C" collation.
+    """Return a generated column that sorts the field `source` by the Lithuanian alphabet under the "C" collation.
 
-    It equals ICU's lt-x-icu order, which the embedded server lacks: letters first; diacritics only break ties (the
-    lower-cased name follows after a separator that sorts before every letter). Letters of other alphabets
-    sort as their plain ones. A word that is `passed_over` counts only for ties where it begins the text.
+    It reproduces ICU's lt-x-icu order, which the embedded PostgreSQL server lacks. Base letters are compared first, and
+    letters of other alphabets sort like their unaccented forms. Diacritics only break ties: the key ends with the
+    lower-case text, after a separator that sorts before every letter. A leading word that is in `passed_over`, such as
+    a legal form, also only breaks ties.
     """
     text: Func = Lower(F(source))
     if passed_over:
         first = Value(rf"^({'|'.join(sorted(passed_over))})[\s{QUOTATION_MARKS}]+")
         text = Func(text, first, Value(""), function="regexp_replace", output_field=TextField())
     marked, plain_letters = SAME_LETTER
-    # translate() drops the characters that have no counterpart: the quotation marks
+    # translate() drops the characters that have no counterpart, which here are the quotation marks.
     plain: Func = TranslatedLetters(text, Value(marked + QUOTATION_MARKS), Value(plain_letters))
     for letter, key in OWN_LETTER.items():
         plain = Replace(plain, Value(letter), Value(key), output_field=TextField())
