@@ -8,7 +8,7 @@ from django.db import connection
 from django.db.models import F
 
 from cluster_portal.base.models import Limit
-from cluster_portal.base.requests.rate_limits import client, count_and_allow
+from cluster_portal.base.requests.rate_limits import client, count_and_allow, may_write_to
 from cluster_portal.base.tasks import forget_expired
 
 
@@ -43,3 +43,30 @@ def test_those_who_come_at_once_are_all_counted():
 )
 def test_a_client_is_an_address_or_a_network(rf, address, counted_as):
     assert client(rf.get("/", REMOTE_ADDR=address)) == counted_as
+
+
+@pytest.mark.django_db
+def test_one_client_may_have_ten_emails_a_day_sent_to_a_mailbox(rf):
+    request = rf.post("/", REMOTE_ADDR="192.0.2.7")
+
+    def ask_five_times() -> list[bool]:
+        return [may_write_to("ona@example.org", request) for _ in range(5)]
+
+    def let_hours_pass(hours: int) -> None:
+        Limit.objects.update(ends=F("ends") - timedelta(hours=hours))
+
+    assert ask_five_times() == [True] * 5
+    let_hours_pass(1)
+    assert ask_five_times() == [True] * 5
+
+    # The hourly limit has started again, so only the daily one can refuse.
+    let_hours_pass(1)
+    assert not may_write_to("ona@example.org", request)
+    assert not may_write_to("O.na+tag@example.org", request)
+    assert may_write_to("jonas@example.org", request)
+    assert may_write_to("ona@example.org", rf.post("/", REMOTE_ADDR="192.0.2.8"))
+
+    let_hours_pass(21)
+    assert not may_write_to("ona@example.org", request)
+    let_hours_pass(1)
+    assert may_write_to("ona@example.org", request)
