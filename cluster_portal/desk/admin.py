@@ -1,4 +1,4 @@
-"""The base of the desk's pages in all apps."""
+"""The base classes for the model admins of the desk, which all apps use."""
 
 from collections.abc import Callable, Iterable, Sequence
 from operator import attrgetter
@@ -14,6 +14,7 @@ from django.contrib.admin.widgets import AutocompleteSelect, RelatedFieldWidgetW
 from django.contrib.contenttypes.models import ContentType
 from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import models
+from django.db.models.fields.related import RelatedField
 from django.http import Http404, HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
@@ -39,7 +40,7 @@ if TYPE_CHECKING:
 
 
 def parse_pk(model: type[models.Model], text: str) -> Any:
-    """The text as a key of a record; None for what is none."""
+    """Convert text to a primary key of the model, or return None if it is not a valid one. No row is looked up."""
     try:
         return required(model._meta.pk).clean(text, None)
     except ValidationError:
@@ -60,34 +61,47 @@ def submitted_data(request: HttpRequest) -> QueryDict | None:
 
 
 class RecordSelect(AutocompleteSelect):
-    """Django's search-as-you-type box, which would ask the database in each row, and fails over a key that is none."""
+    """An autocomplete widget that ignores invalid primary keys and can render its selected record without a query."""
 
-    chosen: models.Model | None = None  # the record of the row, where that has it at hand
+    # A formset can set this to the row's related record, which it has already loaded.
+    chosen: models.Model | None = None
 
     def optgroups(self, name: str, value: Sequence[str], attr: Any = None) -> list[Any]:
+        """Return the selected option, built from `chosen` if that is the selected record."""
         if self.chosen and list(value) == [str(self.chosen.pk)]:
-            page = desk_admin_for(type(self.chosen))
-            return [(None, [self.create_option(name, value[0], page.label(self.chosen), True, 0)], 0)]
+            label = desk_admin_for(type(self.chosen)).label(self.chosen)
+            option = self.create_option(name, value[0], label, selected=True, index=0)
+            return [(None, [option], 0)]
         model = self.field.remote_field.model
-        return super().optgroups(name, [key for key in value if parse_pk(model, key) is not None], attr)
+        valid_pks = [pk for pk in value if parse_pk(model, pk) is not None]
+        return super().optgroups(name, valid_pks, attr)
+
+
+class RecordChoiceField(forms.ModelChoiceField):
+    """A choice field that labels each record with `DeskAdmin.label`."""
+
+    def label_from_instance(self, obj: models.Model) -> str:
+        return desk_admin_for(type(obj)).label(obj)
 
 
 class StaffOnly(BaseModelAdmin):
-    """Those of the coordinator's staff who work on its area may see and change; nothing is deleted, for everything here
-    is kept as record.
+    """A mixin for admins and inlines that lets the staff who work on `area` view, add and change records.
+
+    Nobody may delete them, because they are the cluster's permanent record.
     """
 
-    area: str = ""  # `DeskArea`; nobody but administrators comes to what has none
+    # A `DeskArea`. If it is empty, only superusers have access.
+    area: str = ""
     admin_site: admin.AdminSite
 
-    def formfield_for_foreignkey(self, db_field: Any, request: HttpRequest, **kwargs: Any) -> Any:
+    def formfield_for_foreignkey(
+        self, db_field: models.ForeignKey, request: HttpRequest, **kwargs: Any
+    ) -> forms.ModelChoiceField | None:
+        """Use the desk's own widget and labels for autocomplete fields."""
         if db_field.name in self.autocomplete_fields:
             kwargs["widget"] = RecordSelect(db_field, self.admin_site)
-        field = super().formfield_for_foreignkey(db_field, request, **kwargs)
-        if field and db_field.name in self.autocomplete_fields:
-            related_admin = desk_admin_for(db_field.remote_field.model)
-            field.label_from_instance = related_admin.label  # type: ignore[method-assign, assignment]
-        return field
+            kwargs["form_class"] = RecordChoiceField
+        return super().formfield_for_foreignkey(db_field, request, **kwargs)
 
     def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
         return works_on(request.user, self.area)
@@ -99,20 +113,27 @@ class StaffOnly(BaseModelAdmin):
 
 
 class DeskAdmin(StaffOnly, admin.ModelAdmin):
-    """Titles are given whole: Django would put the models' names into sentences in the wrong case."""
+    """The base of the desk's model admins. It adds locking, history, saved filters, previews and steps."""
 
     admin_site: "CoordinatorSite"
     form: type[EditForm] = EditForm
-    section = ""  # of the desk's navigation, with its purpose there (`navigation.Page`)
+    # The section of the desk's navigation that the admin belongs to.
+    section = ""
+    # A short description for the list of settings (see `navigation.Page`).
     purpose: "StrOrPromise" = ""
-    takes_notes = False  # whether staff keep notes and tasks about its records
+    # Whether staff can add notes and tasks to the records.
+    takes_notes = False
+    # Titles are written out in full. Django would insert the model's name in the wrong Lithuanian case.
     list_title: "StrOrPromise" = ""
     add_title: "StrOrPromise" = ""
     change_title: "StrOrPromise" = ""
     list_per_page = 50
-    show_facets = admin.ShowFacets.NEVER  # to count the choices of every filter asks the database thirty times
+    # Counting the choices of every filter would take about thirty queries.
+    show_facets = admin.ShowFacets.NEVER
+    # The site omits Django's "view on site" redirect, which can look up rows of any table. A subclass may define this
+    # as a method that returns the URL.
     view_on_site: bool | Callable[..., str | None] = False
-    # The browser's own fields, in the person's language; Django's calendar has no Lithuanian.
+    # The browser's date inputs use the user's language. Django's calendar widget has no Lithuanian.
     formfield_overrides = {
         models.DateField: {"widget": forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"})},
         models.DateTimeField: {
@@ -122,113 +143,145 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     }
 
     def __init__(self, model: type[models.Model], admin_site: admin.AdminSite) -> None:
-        """A page is for those who work on its section, unless it says otherwise."""
+        """Default `area` to the admin's section. The section "mail" belongs to the area of settings."""
         super().__init__(model, admin_site)
-        self.area = self.area or (DeskArea.SETTINGS if self.section == "mail" else self.section)
+        if not self.area:
+            self.area = DeskArea.SETTINGS if self.section == "mail" else self.section
 
     def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        """Without `seen`, which the template puts at the head of the form."""
+        """Leave out the hidden field `seen`, which the template renders at the top of the form."""
         return [name for name in super().get_fields(request, obj) if name != "seen"]
 
-    def formfield_for_dbfield(self, db_field: Any, request: HttpRequest, **kwargs: Any) -> Any:
-        """Without the signs that Django puts beside a choice, but for the plus where people are searched for: some are
-        new.
-        """
+    def formfield_for_dbfield(self, db_field: models.Field, request: HttpRequest, **kwargs: Any) -> forms.Field | None:
+        """Hide the related-object icons, except "add" on autocomplete fields, where the record may not exist yet."""
         field = super().formfield_for_dbfield(db_field, request, **kwargs)
-        if field and isinstance(signs := field.widget, RelatedFieldWidgetWrapper):
-            signs.can_add_related = signs.can_add_related and db_field.name in self.autocomplete_fields
-            signs.can_change_related = signs.can_view_related = False
+        if field and isinstance(field.widget, RelatedFieldWidgetWrapper):
+            field.widget.can_change_related = False
+            field.widget.can_view_related = False
+            if db_field.name not in self.autocomplete_fields:
+                field.widget.can_add_related = False
         return field
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Django's, which fails when it looks for a record by a key that cannot be one."""
-        if any(parse_pk(self.model, key) is None for key in request.POST.getlist(ACTION_CHECKBOX_NAME)):
-            nothing = _("Items must be selected in order to perform actions on them. No items have been changed.")
-            self.message_user(request, nothing, messages.WARNING)
+        """Show the list with its saved filters, take the lock before saving edited rows, and handle malformed input."""
+        # Django would crash on a selected value that is not a valid primary key.
+        if any(parse_pk(self.model, pk) is None for pk in request.POST.getlist(ACTION_CHECKBOX_NAME)):
+            message = _("Items must be selected in order to perform actions on them. No items have been changed.")
+            self.message_user(request, message, messages.WARNING)
             return redirect(request.get_full_path())
         if "_save" in request.POST:
             self.lock(None)
-        present = filter_of(request.GET)
-        saved = list(SavedFilter.objects.filter(page=self.opts.label_lower))
+        current_filter = filter_of(request.GET)
+        saved_filters = list(SavedFilter.objects.filter(page=self.opts.label_lower))
         context = {
             "title": self.list_title,
-            "saved_filters": saved,
-            "saved_as": next((one for one in saved if one.query == present), None),
-            "present_filter": present,
+            "saved_filters": saved_filters,
+            "saved_as": next((saved for saved in saved_filters if saved.query == current_filter), None),
+            "present_filter": current_filter,
         }
         response = super().changelist_view(request, {**context, **(extra_context or {})})
+        # Django reports a malformed query string as a broken database. The unfiltered list is more helpful.
         if getattr(response, "template_name", "") == "admin/invalid_setup.html":
-            return redirect(request.path)  # an address with nonsense in it, which Django takes for a broken database
+            return redirect(request.path)
         return response
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
-        """Django's, which would look for a field without a name where the address has an empty `_to_field`."""
+        """Treat an empty `_to_field` parameter as absent. Django would look for a field with an empty name."""
         return super().get_object(request, object_id, from_field or None)
 
     def lookup_allowed(self, lookup: str, value: str, request: HttpRequest) -> bool:
-        """Only what the list's own filters ask for. Django takes any field of the record and of what it refers to: a
-        password's hash, a log-in code in an email could be guessed letter by letter.
+        """Allow only the query parameters of the list's own filters.
+
+        Django allows lookups on any field of the record. A password hash, or a log-in code in an email, could then be
+        guessed letter by letter.
         """
         return lookup in self.lookups(request)
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """The parameters of the list's filters."""
-        parts = ("year", "month", "day", "gte", "lt")  # the last two are in Django's link that clears the other filters
-        found = {f"{self.date_hierarchy}__{part}" for part in parts if self.date_hierarchy}
-        filters: Sequence[Any] = self.get_list_filter(request)
-        for item in filters:
-            if not isinstance(item, str | tuple):
-                found.add(item.parameter_name)
-                continue
-            path = item if isinstance(item, str) else item[0]
-            field: Any = get_fields_from_path(self.model, path)[-1]
-            value = f"{path}__{field.target_field.name}" if field.is_relation else path
-            found |= {f"{value}__exact", f"{path}__isnull", f"{path}__isempty"}
-        return found
+        """Return the names of the query parameters that the list's filters and date hierarchy use."""
+        names: set[str] = set()
+        if self.date_hierarchy:
+            # Django puts "gte" and "lt" into the link that clears the other filters.
+            names.update(f"{self.date_hierarchy}__{part}" for part in ("year", "month", "day", "gte", "lt"))
+        for list_filter in self.get_list_filter(request):
+            if isinstance(list_filter, str):
+                names |= self._field_filter_parameters(list_filter)
+            elif isinstance(list_filter, tuple):
+                names |= self._field_filter_parameters(str(list_filter[0]))
+            elif isinstance(list_filter, type) and issubclass(list_filter, admin.SimpleListFilter):
+                names.add(required(list_filter.parameter_name))
+        return names
+
+    def _field_filter_parameters(self, path: str) -> set[str]:
+        """Return the query parameters that Django's list filter uses for the field at this lookup path."""
+        field = get_fields_from_path(self.model, path)[-1]
+        exact_path = path
+        if isinstance(field, RelatedField | models.ForeignObjectRel):
+            exact_path = f"{path}__{field.target_field.name}"
+        return {f"{exact_path}__exact", f"{path}__isnull", f"{path}__isempty"}
 
     def label(self, record: Any) -> str:
-        """What a box to choose a record from calls it."""
+        """Return the text that identifies the record in autocomplete fields and in the log."""
         return str(record)
 
     def get_action_choices(self, request: HttpRequest, default_choices: Any = None) -> list[tuple[str, str]]:
         return super().get_action_choices(request, [("", gettext("Choose an action"))])
 
     def history_of(self, record: Any) -> list[HistoryEntry]:
-        """What its page tells of its changes."""
-        return revisions(record) if hasattr(record, "events") else []
+        """Return the history entries for the record's page, or an empty list if the model has no history."""
+        if not hasattr(record, "events"):
+            return []
+        return revisions(record)
 
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        record = self.get_object(request, unquote(object_id)) if request.method == "GET" else None
-        context: dict[str, Any] = {}
-        if record:
-            lines: list[Any] = self.history_of(record)
-            if self.takes_notes:
-                lines += Note.objects.about(record).select_related("author")
-                context["notes_about"] = record
-            context["editions"] = sorted(lines, key=attrgetter("at"), reverse=True)
-            context["log_address"] = Subject(self.model, record.pk).log
-            context["history_address"] = "#history" if lines else context["log_address"]
+        """Show the record's page together with its history and notes."""
+        context = {}
+        if request.method == "GET":
+            record = self.get_object(request, unquote(object_id))
+            if record:
+                context = self._history_context(record)
         return super().change_view(request, object_id, form_url, {**context, **(extra_context or {})})
 
+    def _history_context(self, record: models.Model) -> dict[str, Any]:
+        """Return the template context for the record's history entries and notes, newest first."""
+        context: dict[str, Any] = {}
+        entries: list[HistoryEntry | Note] = [*self.history_of(record)]
+        if self.takes_notes:
+            entries += Note.objects.about(record).select_related("author")
+            context["notes_about"] = record
+        log_url = Subject(self.model, record.pk).log
+        context["editions"] = sorted(entries, key=attrgetter("at"), reverse=True)
+        context["log_address"] = log_url
+        context["history_address"] = "#history" if entries else log_url
+        return context
+
     def construct_change_message(self, request: HttpRequest, form: Any, formsets: Any, add: bool = False) -> list[Any]:
-        """For Django's log, by the names that the catalogue has; not what the database's history of the
-        records tells.
+        """Build the admin log's message, leaving out what the model's history table already records.
+
+        Field names are stored untranslated, so that the log can show them in each reader's language.
         """
-        fields, has_history = model_fields(form.instance), hasattr(self.model, "events")
+        has_history = hasattr(self.model, "events")
         if add:
-            return [] if has_history else [{"added": {}}]
+            if has_history:
+                return []
+            return [{"added": {}}]
         if has_history:
             in_history = kept_fields(self.model)
             fields = [field for field in self.opts.concrete_fields if field.name not in in_history]
+        else:
+            fields = model_fields(form.instance)
         with translation.override(None):
             changed = [str(field.verbose_name) for field in fields if field.name in form.changed_data]
-        return [{"changed": {"fields": changed}}] if changed else []
+        if not changed:
+            return []
+        return [{"changed": {"fields": changed}}]
 
     def log_done(self, request: HttpRequest, record: models.Model, what: str) -> None:
-        """Tell the log what was done with the record, by a message of the catalogue; how it is called is kept with the
-        record alone.
+        """Add an entry about the record to the admin log. `what` is an untranslated message (use `gettext_noop`).
+
+        Unlike `log_change`, this does not copy the record's name into the log.
         """
         LogEntry.objects.create(
             user_id=required(request.user.pk),
@@ -239,7 +292,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         )
 
     def get_changelist_form(self, request: HttpRequest, **kwargs: Any) -> type[forms.ModelForm]:
-        """The rows of a list are checked as their records' own pages are; no label stands beside their fields."""
+        """Validate editable list rows with the admin's own form, and give their unlabelled inputs an `aria-label`."""
 
         class RowForm(self.form):  # type: ignore[name-defined]
             def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -255,44 +308,50 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def changeform_view(
         self, request: HttpRequest, object_id: str | None = None, form_url: str = "", extra_context: Any = None
     ) -> HttpResponse:
+        """Show the add or change page. On POST, lock the record first, and handle a deleted record or a preview."""
         title = self.change_title if object_id else self.add_title
         context = {"title": title, "show_save_and_add_another": False, **(extra_context or {})}
         if request.method == "POST":
             self.lock(object_id)
-            is_gone = object_id and self.get_object(request, unquote(object_id)) is None
-            if is_gone and (instead := self.removed_meanwhile(request)):
-                return instead
+            is_deleted = object_id and self.get_object(request, unquote(object_id)) is None
+            if is_deleted:
+                response = self.removed_meanwhile(request)
+                if response:
+                    return response
             if "_preview" in request.POST:
-                return self.preview_typed(request, object_id)
+                return self.preview_submitted(request, object_id)
         return super().changeform_view(request, object_id, form_url, context)
 
     def removed_meanwhile(self, request: HttpRequest) -> HttpResponse | None:
-        """In the place of a record that somebody has removed while its page was open: the texts that were sent, to
-        copy.
-        """
-        typed = [
-            (capfirst(field.verbose_name), text)
-            for field in self.opts.concrete_fields
-            if isinstance(field, models.CharField | models.TextField)
-            and (text := request.POST.get(field.name, "").strip())
-        ]
-        title = gettext("Nothing was saved")
-        return self.show(request, "admin/removed.html", title, status=410, typed=typed) if typed else None
+        """Return a 410 page with the texts that were submitted for a deleted record, so that the user can copy them.
 
-    def preview_typed(self, request: HttpRequest, object_id: str | None) -> HttpResponse:
-        """Where the button `_preview` was pressed: what the form says is shown and not saved, or why it cannot be."""
-        record = self.get_editable_or_404(request, unquote(object_id)) if object_id else None
+        Return None if no text was submitted.
+        """
+        typed = []
+        for field in self.opts.concrete_fields:
+            text = request.POST.get(field.name, "").strip()
+            if text and isinstance(field, models.CharField | models.TextField):
+                typed.append((capfirst(field.verbose_name), text))
+        if not typed:
+            return None
+        return self.show(request, "admin/removed.html", gettext("Nothing was saved"), status=410, typed=typed)
+
+    def preview_submitted(self, request: HttpRequest, object_id: str | None) -> HttpResponse:
+        """Handle the `_preview` button: show the submitted record without saving it, or show the form's errors."""
+        record = None
+        if object_id:
+            record = self.get_editable_or_404(request, unquote(object_id))
         fields = flatten_fieldsets(self.get_fieldsets(request, record))
-        form = self.get_form(request, record, change=bool(record), fields=fields)(
-            request.POST, request.FILES, instance=record
-        )
+        form_class = self.get_form(request, record, change=bool(record), fields=fields)
+        form = form_class(request.POST, request.FILES, instance=record)
         if form.is_valid():
             return self.preview(request, form.instance)
         title = self.change_title if record else self.add_title
-        return self.show(request, "admin/no_preview.html", title, status=422, adminform=AdminForm(form, [], {}))
+        admin_form = AdminForm(form, fieldsets=[], prepopulated_fields={})
+        return self.show(request, "admin/no_preview.html", title, status=422, adminform=admin_form)
 
     def preview(self, request: HttpRequest, record: Any) -> HttpResponse:
-        """The page that the record would make; for pages that have such a button."""
+        """Render the public page of the unsaved record. An admin with a preview button overrides this."""
         raise Http404
 
     def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
@@ -301,14 +360,17 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return super().delete_view(request, object_id, extra_context)
 
     def lock(self, object_id: str | None) -> None:
-        """Two who save the same page at once come one after the other (see `EditForm`); None: a new record, or a list
-        that is edited.
+        """Lock the record's row, so that concurrent saves run one after the other (see `EditForm`).
 
-        Within the transaction of the request (see `CoordinatorSite.admin_view`).
+        `object_id` is None for a new record or an edited list. Nothing is locked then, unless a subclass locks whole
+        tables. The lock lasts for the request's transaction, which `CoordinatorSite.admin_view` opens.
         """
-        key = parse_pk(self.model, unquote(object_id)) if object_id else None
-        if key is not None:  # Django answers for what is no key
-            list(self.model._default_manager.select_for_update().filter(pk=key).values_list("pk"))
+        if not object_id:
+            return
+        pk = parse_pk(self.model, unquote(object_id))
+        # An invalid primary key is left for the view to report.
+        if pk is not None:
+            list(self.model._default_manager.select_for_update().filter(pk=pk).values_list("pk"))
 
     def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
         """Display a step for the record with this primary key on GET. On POST, lock the record and take the step.
@@ -384,11 +446,14 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return self.show(request, template, title, **{**usual, **context})
 
     def show(self, request: HttpRequest, template: str, title: str | Promise, **context: Any) -> TemplateResponse:
-        """A page of the desk beside Django's own."""
+        """Render a custom page of this admin in the desk's layout. The keyword `status` sets the HTTP status."""
         return self.admin_site.show(request, template, title, **{"opts": self.opts, **context})
 
     def get_editable_or_404(self, request: HttpRequest, pk: int | str) -> Any:
-        """The record that a step is about. Raises Http404, and PermissionDenied for who may not change it."""
+        """Return the record with this primary key, or raise Http404.
+
+        Raises PermissionDenied if the user may not change it.
+        """
         record = self.get_object(request, str(pk))
         if record is None:
             raise Http404
@@ -397,11 +462,12 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return record
 
     def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
+        """Redirect to the desk's log, filtered to this record."""
         return redirect(Subject(self.model, object_id).log)
 
 
 class StaffReads(DeskAdmin):
-    """Staff see all of the records; none is added, edited or deleted by form."""
+    """A read-only admin. Staff see all records, but cannot add, edit or delete them through a form."""
 
     def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
         return False

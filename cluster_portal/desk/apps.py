@@ -7,25 +7,31 @@ from django.utils.translation import gettext as _
 
 
 class DeskConfig(AppConfig):
-    """What the desk itself keeps: its tables."""
+    """The app for the desk's own models: notes, tasks, snoozes and saved filters."""
 
     name = "cluster_portal.desk"
 
 
 def yes_or_no(value: bool) -> SafeString:
-    """A tick or a stroke, read aloud as a word of the person's language ("no" is no fault here, so no red cross)."""
-    name, word = ("yes", _("yes")) if value else ("no", _("no"))
-    return format_html('<img class="yes-or-no" src="{}" alt="{}">', static(f"img/{name}.svg"), word)
+    """Render a boolean as a tick or a dash with translated alt text. There is no red cross, as "no" is not an error."""
+    if value:
+        icon = "img/yes.svg"
+        alt_text = _("yes")
+    else:
+        icon = "img/no.svg"
+        alt_text = _("no")
+    return format_html('<img class="yes-or-no" src="{}" alt="{}">', static(icon), alt_text)
 
 
 class DeskSiteConfig(SimpleAdminConfig):
-    """Django's admin with the coordinator's desk as its first page; `contents.py` lists its pages."""
+    """Django's admin app, with `CoordinatorSite` as its site and without autodiscovery (see `contents.py`)."""
 
     default_site = "cluster_portal.desk.site.CoordinatorSite"
 
     def ready(self) -> None:
-        from django.contrib.admin.templatetags import admin_list  # not before the models are there
+        # This module cannot be imported before the models are loaded.
+        from django.contrib.admin.templatetags import admin_list
 
         super().ready()
-        # Django's own icons are called “True” and “False” in every language, and it has no setting for them.
+        # Django's own icons have the alt text "True" or "False" in every language, and no setting changes that.
         vars(admin_list)["_boolean_icon"] = yes_or_no

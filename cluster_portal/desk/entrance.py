@@ -1,6 +1,4 @@
-"""What stands before the desk's pages: checks (see `contents.py`), each of which answers in their place until it is
-met.
-"""
+"""Checks that run before every page of the desk. A check that fails returns a response in place of the page."""
 
 from collections.abc import Callable
 from functools import wraps
@@ -12,20 +10,30 @@ from django.http.response import HttpResponseBase
 from cluster_portal.desk.permissions import is_coordinator
 
 Check = Callable[[HttpRequest], HttpResponseBase | None]
-CHECKS: list[Check] = []  # asked before each page of the desk, for who may see it; None lets the person in
+# `contents.py` fills this list. The checks run only for staff, and a check returns None to let the user in.
+CHECKS: list[Check] = []
 
 
 def answer_before(request: HttpRequest) -> HttpResponseBase | None:
-    """What is answered in place of the desk's page, or None."""
-    return next((answer for check in CHECKS if (answer := check(request))), None)
+    """Run the desk's entrance checks and return the response of the first one that fails, or None if all pass."""
+    for check in CHECKS:
+        if response := check(request):
+            return response
+    return None
 
 
 def asks_staff(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
-    """For a page elsewhere that shows the coordinator's staff what they see by that right: they are asked the same."""
+    """Decorate a view outside the desk, so that staff must pass the desk's entrance checks first.
+
+    Use it where staff see something because they are staff. Other users are not checked.
+    """
 
     @wraps(view)
-    def checked(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        instead = answer_before(request) if is_coordinator(request.user) else None
-        return instead or view(request, *args, **kwargs)
+    def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        if is_coordinator(request.user):
+            response = answer_before(request)
+            if response:
+                return response
+        return view(request, *args, **kwargs)
 
-    return checked
+    return wrapper

@@ -1,10 +1,11 @@
-"""Filters of the desk's lists: what an address asks for, and the kind that several apps use."""
+"""Saved filters and a free-text filter for the desk's lists."""
 
 from collections.abc import Iterator
 from typing import Any
 
 from django import forms
 from django.contrib import admin
+from django.contrib.admin.views.main import ChangeList
 from django.db.models import QuerySet
 from django.http import HttpRequest, QueryDict
 from django.utils.translation import gettext_lazy as _
@@ -12,21 +13,23 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_line
 
-LENGTH = 100
+TEXT_LENGTH_MAX = 100
 
 
 def filter_of(parameters: QueryDict) -> str:
-    """What an address asks of a list, in one order of its parameters; without the page, which is no part of
-    a filter.
+    """Return a list's filter as a canonical query string, with its parameters sorted.
+
+    The page number, Django's error flag and parameters that begin with "_" are left out.
     """
-    kept = parameters.copy()
-    for name in [name for name in kept if name in ("p", "e") or name.startswith("_")]:
-        del kept[name]
-    return "&".join(sorted(kept.urlencode().split("&")))
+    filters = parameters.copy()
+    for name in parameters:
+        if name in ("p", "e") or name.startswith("_"):
+            del filters[name]
+    return "&".join(sorted(filters.urlencode().split("&")))
 
 
 class SavedFilterForm(Prompts, forms.Form):
-    """The name under which a list is found again as it is now; a name that is there already gets the new filter."""
+    """The form that saves a list's current filter under a name. An existing filter of that name is replaced."""
 
     prompts = {"name": _("Give the filter a name.")}
 
@@ -39,9 +42,7 @@ class SavedFilterForm(Prompts, forms.Form):
 
 
 class TextFilter(admin.SimpleListFilter):
-    """A filter that is typed, for what has too many values to choose from; `matching` says which records the text
-    means.
-    """
+    """A list filter with a text input, for fields with too many values to list. Subclasses implement `matching`."""
 
     template = "admin/text_filter.html"
     input_type = "search"
@@ -49,13 +50,17 @@ class TextFilter(admin.SimpleListFilter):
 
     @property
     def typed(self) -> str:
-        return clean_line(self.value() or "")[:LENGTH]
+        """Return the cleaned and truncated text that the user entered."""
+        return clean_line(self.value() or "")[:TEXT_LENGTH_MAX]
 
-    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        return [("", "")]  # Django shows no filter without a choice
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, str]]:
+        """Return a dummy choice, because Django hides a filter that has none."""
+        return [("", "")]
 
-    def choices(self, changelist: Any) -> Iterator[Any]:
-        """What else the address holds, which the form of the filter sends along; see the template."""
+    def choices(self, changelist: ChangeList) -> Iterator[Any]:
+        """Yield the other query parameters for the template to submit along, and the query string that
+        clears this one.
+        """
         left_out = (self.parameter_name, "p")
         yield {
             "others": [(name, value) for name, value in self.request.GET.items() if name not in left_out],
@@ -63,7 +68,10 @@ class TextFilter(admin.SimpleListFilter):
         }
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        return self.matching(queryset, self.typed) if self.typed else queryset
+        if not self.typed:
+            return queryset
+        return self.matching(queryset, self.typed)
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
+        """Return the records that match the entered text."""
         raise NotImplementedError

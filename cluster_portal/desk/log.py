@@ -1,21 +1,21 @@
-"""One log of all that was done: who, when, with which record, before and after, in words.
+"""The desk's audit log: who changed which record and when, with the old and new values.
 
-`contents.py` lists the tables that tell of it. One statement finds the newest rows of all; then each table is read
-once.
+`contents.py` lists the tables that feed it. One UNION query finds the newest rows across all of them. The rows are then
+loaded in bulk, table by table.
 """
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
-from typing import Any
+from typing import TYPE_CHECKING, Any, cast
 
 from django import forms
 from django.contrib.admin.models import DELETION, LogEntry
 from django.contrib.auth import get_user_model
 from django.contrib.contenttypes.models import ContentType
 from django.core.paginator import Page, Paginator
-from django.db.models import BigIntegerField, F, Model, OuterRef, Q, QuerySet, Value
+from django.db.models import BigIntegerField, F, Model, OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.functions import Cast
 from django.http import HttpRequest
 from django.utils.functional import Promise
@@ -25,249 +25,364 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.forms.changes import Change, changes, values
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.history import kept_fields, user_key
+from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.navigation import Subject
 
+if TYPE_CHECKING:
+    from members.models import User
+
+# The number of rows on one page of the log.
 SHOWN = 50
-TOGETHER = timedelta(seconds=2)  # what one press did to a record has moments this close to one another
+# One user's changes to one record within this time count as one action.
+SAME_ACTION_WITHIN = timedelta(seconds=2)
 REMOVED = gettext_lazy("(since removed)")
-Words = tuple[str | Promise, list[Change]]  # a sentence, and what was before and after
+# The description of a row: a sentence, and the changes to fields.
+Words = tuple[str | Promise, list[Change]]
+# The admins of the models that the user may see.
+Admins = dict[type[Model], DeskAdmin]
+# Loaded records, by model and then by primary key.
+Records = dict[type[Model], dict[Any, Any]]
 
 
 def edited(row: Any, before: Any) -> Words:
-    """What a row of a record's history says against the one before it."""
+    """Describe a history row by comparing it with `before`, the previous row of the same record or None."""
     if row.pgh_label == "delete":
         return _("Removed"), []
     if before is None:
-        return _("Created") if row.pgh_label == "insert" else _("Changed"), []
+        if row.pgh_label == "insert":
+            return _("Created"), []
+        return _("Changed"), []
     names = kept_fields(row.pgh_tracked_model)
-    return "", [
-        Change(one.field, getattr(before, one.field.name), getattr(row, one.field.name))
-        if one.field.is_relation
-        else one
-        for one in changes(row.pgh_tracked_model, values(before, names), values(row, names))
-    ]
+    field_changes = []
+    for change in changes(row.pgh_tracked_model, values(before, names), values(row, names)):
+        if change.field.is_relation:
+            # The related objects are already loaded. Primary keys would cost a query each.
+            name = change.field.name
+            change = replace(change, before=getattr(before, name), after=getattr(row, name))
+        field_changes.append(change)
+    return "", field_changes
 
 
 @dataclass(frozen=True)
 class Trail:
-    """A table whose rows tell what was done.
-
-    `about` has the models of which a row tells something, each with the path to the record's key; a line of the log
-    names the first, and leads to it if it `has_page`. `words` is given a row and the one before it in the record's
-    history (None for the first, and of tables that are none), and says what was done; None where another row tells it.
-    `at` and `by` are the paths to when and who.
-    """
+    """A table whose rows appear in the audit log, and how to read them."""
 
     table: type[Model]
+    # The models that a row concerns, each with the lookup path to the record's primary key. A log line names the first.
     about: dict[type[Model], str]
+    # A function that describes a row. It also gets the record's previous history row, which is None for the first row
+    # and for tables that are not histories. It returns None if another row already reports the action.
     words: Callable[[Any, Any], Words | None] = edited
+    # The lookup paths to the time and to the user.
     at: str = "pgh_created_at"
     by: str = "pgh_context__metadata__user"
+    # Only the rows that match this condition are shown.
     only: Q = field(default_factory=Q)
+    # Whether a log line links to the record's page.
     has_page: bool = True
-    of_versions: bool = False  # each record takes the place of the one before it
+    # True if each record supersedes the previous one, so that a row is compared with the previous row of any record.
+    of_versions: bool = False
 
     @property
     def record(self) -> type[Model]:
-        """The kind of record that a line names."""
+        """Return the model of the record that a log line names."""
         return next(iter(self.about))
 
     @property
     def is_history(self) -> bool:
+        """Return whether the table is a django-pghistory event table."""
         return hasattr(self.table, "pgh_tracked_model")
 
     def read(self, keys: Iterable[int]) -> dict[int, Any]:
-        """The rows with these keys; as `log_before` each has the one before it in the history of the same record, or
-        None.
+        """Load the rows with these primary keys, and set each one's `log_before` to its previous history row or None.
+
+        Each row also gets `log_record`, the primary key of the record that it concerns.
         """
         rows = self.table._base_manager.annotate(log_record=Cast(self.about[self.record], BigIntegerField()))
         if self.is_history:
             rows = rows.select_related("pgh_context")
-        earlier: Any = Value(None, BigIntegerField())
-        if hasattr(self.table, "pgh_obj"):
-            same = {} if self.of_versions else {"pgh_obj": OuterRef("pgh_obj")}
-            earlier = self.table._base_manager.filter(pk__lt=OuterRef("pk"), **same).order_by("-pk").values("pk")[:1]
-        found = rows.annotate(log_before=earlier).in_bulk(keys)
-        before = rows.in_bulk({row.log_before for row in found.values()} - {None})
-        for row in found.values():
-            row.log_before = before.get(row.log_before)
-        return found
+        rows_by_pk = rows.annotate(log_before=self._previous_row_pk()).in_bulk(keys)
+        previous_rows = rows.in_bulk({row.log_before for row in rows_by_pk.values()} - {None})
+        for row in rows_by_pk.values():
+            row.log_before = previous_rows.get(row.log_before)
+        return rows_by_pk
+
+    def _previous_row_pk(self) -> Value | Subquery:
+        """Return an SQL expression for the primary key of a row's predecessor, which is NULL outside histories."""
+        if not hasattr(self.table, "pgh_obj"):
+            return Value(None, BigIntegerField())
+        earlier = self.table._base_manager.filter(pk__lt=OuterRef("pk"))
+        if not self.of_versions:
+            earlier = earlier.filter(pgh_obj=OuterRef("pgh_obj"))
+        return Subquery(earlier.order_by("-pk").values("pk")[:1])
 
 
 def history_of(model: Any, **more: Any) -> Trail:
-    """The trail of a model whose records have a history (`events`)."""
+    """Return the `Trail` for a model's django-pghistory table (`events`). `more` sets other fields of the trail."""
     return Trail(model.events.rel.related_model, {model: "pgh_obj"}, **more)
 
 
 def entry_words(entry: LogEntry, before: None) -> Words:
-    """What the admin's own log says; what was written there by the portal is a message of the catalogue."""
+    """Describe an entry of Django's admin log in the current language."""
     if entry.action_flag == DELETION:
         return _("Removed"), []
     text = entry.get_change_message()
-    return (text if entry.change_message.startswith("[") or not text else _(text)), []
+    # Django translates its own JSON messages. The portal's messages are stored as untranslated text.
+    if text and not entry.change_message.startswith("["):
+        text = _(text)
+    return text, []
 
 
-def entries_about(model: type[Model]) -> Trail:
-    """The admin's own log: of what the database keeps no history, and what no change of a record shows."""
-    elsewhere = Q(change_message="[]") | (Q(action_flag=DELETION) if hasattr(model, "events") else Q())
-    only = Q(content_type=ContentType.objects.get_for_model(model)) & ~elsewhere
-    return Trail(LogEntry, {model: "object_id"}, entry_words, "action_time", "user", only)
+def admin_log_trail(model: type[Model]) -> Trail:
+    """Return the `Trail` for the model's entries in Django's admin log, except those that its history also reports."""
+    redundant = Q(change_message="[]")
+    if hasattr(model, "events"):
+        redundant |= Q(action_flag=DELETION)
+    return Trail(
+        LogEntry,
+        about={model: "object_id"},
+        words=entry_words,
+        at="action_time",
+        by="user",
+        only=Q(content_type=ContentType.objects.get_for_model(model)) & ~redundant,
+    )
 
 
+# `contents.py` fills this list.
 TRAILS: list[Trail] = []
 
 
 class LogForm(Prompts, forms.Form):
-    """What the log is asked for: by whom, with which records (all of a kind, or one), from which day to which."""
+    """The log's filters: the user, a model or a single record, and a range of dates."""
 
-    by: Any = forms.ModelChoiceField(
-        None, label=gettext_lazy("Who"), required=False, empty_label=gettext_lazy("anybody")
+    by: forms.ModelChoiceField = forms.ModelChoiceField(
+        queryset=None, label=gettext_lazy("Who"), required=False, empty_label=gettext_lazy("anybody")
     )
     of = forms.ChoiceField(label=gettext_lazy("Record"), required=False)
     since = forms.DateField(label=gettext_lazy("Since"), required=False, widget=forms.DateInput(attrs={"type": "date"}))
     until = forms.DateField(label=gettext_lazy("Until"), required=False, widget=forms.DateInput(attrs={"type": "date"}))
 
-    def __init__(self, request: HttpRequest, pages: dict[type[Model], Any]) -> None:
-        """`pages`: the desk's pages of the kinds of records that the person may see; no other record is named."""
+    def __init__(self, request: HttpRequest, admins: Admins) -> None:
+        """Bind the form to the query string. It offers only the models in `admins`, which the user may see."""
         super().__init__(request.GET)
-        fields: Any = self.fields
-        people = get_user_model()
-        ever = Q(desk_areas__len__gt=0)  # people who have left keep their areas
-        by = request.GET.get("by", "")
-        asked = Q(pk=by) if people in pages and by.isdecimal() else Q()
-        fields["by"].queryset = people._base_manager.filter(ever | asked).order_by("first_name", "email")
-        self.subjects = {str(Subject(model)): Subject(model) for model in pages}
-        kinds = sorted((str(page.list_title), str(Subject(model))) for model, page in pages.items() if page.section)
-        choices = [("", _("everything")), *((value, title) for title, value in kinds)]
-        kind, _colon, key = request.GET.get("of", "").partition(":")
-        if key.isdecimal() and kind in self.subjects:
-            subject = Subject(self.subjects[kind].model, int(key))
-            page = pages[subject.model]
-            record = page.get_object(request, key)
+        self.subjects = {str(Subject(model)): Subject(model) for model in admins}
+        cast(forms.ModelChoiceField, self.fields["by"]).queryset = self._user_choices(request, admins)
+        cast(forms.ChoiceField, self.fields["of"]).choices = self._subject_choices(request, admins)
+
+    def _user_choices(self, request: HttpRequest, admins: Admins) -> QuerySet:
+        """Return all present and former staff, and also the user in the query string if users may be seen."""
+        user_model = get_user_model()
+        # People who have left the desk keep their areas.
+        condition = Q(desk_areas__len__gt=0)
+        requested_pk = request.GET.get("by", "")
+        if user_model in admins and requested_pk.isdecimal():
+            condition |= Q(pk=requested_pk)
+        return user_model._base_manager.filter(condition).order_by("first_name", "email")
+
+    def _subject_choices(self, request: HttpRequest, admins: Admins) -> list[tuple[str, str]]:
+        """Return the choices for `of`: everything, the record in the query string if there is one, and each model.
+
+        That record is also added to `self.subjects`.
+        """
+        choices = [("", _("everything"))]
+        model_label, _colon, pk = request.GET.get("of", "").partition(":")
+        if pk.isdecimal() and model_label in self.subjects:
+            subject = Subject(self.subjects[model_label].model, int(pk))
             self.subjects[str(subject)] = subject
-            choices.insert(1, (str(subject), page.label(record) if record else f"{page.change_title} {key}"))
-        fields["of"].choices = choices
+            model_admin = admins[subject.model]
+            if record := model_admin.get_object(request, pk):
+                label = model_admin.label(record)
+            else:
+                label = f"{model_admin.change_title} {pk}"
+            choices.append((str(subject), label))
+        titled_models = [
+            (str(model_admin.list_title), str(Subject(model)))
+            for model, model_admin in admins.items()
+            if model_admin.section
+        ]
+        choices += [(value, title) for title, value in sorted(titled_models)]
+        return choices
 
     def clean_of(self) -> Subject | None:
         return self.subjects.get(self.cleaned_data["of"])
 
     def clean(self) -> None:
-        since, until = self.cleaned_data.get("since"), self.cleaned_data.get("until")
+        since = self.cleaned_data.get("since")
+        until = self.cleaned_data.get("until")
         if since and until and since > until:
             self.add_error("until", _("The last day cannot be before the first."))
 
 
 @dataclass
 class LogLine:
-    """What somebody did with a record at one moment."""
+    """One action of one user on one record, as the log displays it."""
 
     at: datetime
-    by: Any  # a user; None where nobody was logged in
-    manner: str  # how it was done where `by` is None
+    # This is None if nobody was logged in. The log then shows `manner` instead.
+    by: "User | None"
+    manner: str
     record: Subject
-    kind: str | Promise
+    # The verbose name of the record's model.
+    kind: str
     name: str
-    address: str  # empty for what is no longer there
+    # The URL of the record's page. It is empty if the record has been deleted or has no page.
+    address: str
     sentences: list[str] = field(default_factory=list)
     changes: list[Change] = field(default_factory=list)
 
 
 def log(
-    pages: dict[type[Model], Any],
+    admins: Admins,
     number: str | None = None,
-    by: Any = None,
+    by: "User | None" = None,
     of: Subject | None = None,
     since: date | None = None,
     until: date | None = None,
 ) -> tuple[Page, list[LogLine]]:
-    """A page of what was done with the records of these kinds, the newest first; `pages` are the desk's for them."""
-    trails = [*map(entries_about, pages), *(trail for trail in TRAILS if trail.record in pages)]
-    found = []
-    for place, trail in enumerate(trails):
+    """Return page `number` of the audit log for the models in `admins`, and its lines, newest first.
+
+    The optional filters are the user (`by`), a model or a record (`of`) and a range of dates.
+    """
+    trails = [admin_log_trail(model) for model in admins]
+    trails += [trail for trail in TRAILS if trail.record in admins]
+    queries = []
+    for index, trail in enumerate(trails):
         if of and of.model not in trail.about:
             continue
-        asked = {trail.by: by and by.pk, f"{trail.at}__date__gte": since, f"{trail.at}__date__lte": until}
-        if of:
-            asked[trail.about[of.model]] = of.key
-        rows = trail.table._base_manager.filter(trail.only, **{path: value for path, value in asked.items() if value})
-        rows = rows.order_by().annotate(log_at=F(trail.at), log_trail=Value(place), log_key=F("pk"))
-        found.append(rows.values_list("log_at", "log_trail", "log_key"))
-    every: QuerySet = LogEntry.objects.none().union(*found, all=True)
-    page = Paginator(every.order_by("-log_at", "-log_trail", "-log_key"), SHOWN).get_page(number)
-    keys: dict[int, list[int]] = defaultdict(list)
-    for _at, place, key in page:
-        keys[place].append(key)
-    read = {place: trails[place].read(of_trail) for place, of_trail in keys.items()}
-    return page, tell([(trails[place], read[place][key]) for _at, place, key in page], pages)
+        rows = filtered_rows(trail, by=by, of=of, since=since, until=until)
+        rows = rows.order_by().annotate(log_at=F(trail.at), log_trail=Value(index), log_key=F("pk"))
+        queries.append(rows.values_list("log_at", "log_trail", "log_key"))
+    all_rows: QuerySet = LogEntry.objects.none().union(*queries, all=True)
+    page = Paginator(all_rows.order_by("-log_at", "-log_trail", "-log_key"), SHOWN).get_page(number)
+
+    pks_by_trail: dict[int, list[int]] = defaultdict(list)
+    for _at, index, pk in page:
+        pks_by_trail[index].append(pk)
+    loaded = {index: trails[index].read(pks) for index, pks in pks_by_trail.items()}
+    page_rows = [(trails[index], loaded[index][pk]) for _at, index, pk in page]
+    return page, build_lines(page_rows, admins)
 
 
-def tell(rows: list[tuple[Trail, Any]], pages: dict[type[Model], Any]) -> list[LogLine]:
-    """The rows in words; what was done at once with one record by one person is a line."""
-    objects = name_all(rows)
+def filtered_rows(
+    trail: Trail, by: "User | None", of: Subject | None, since: date | None, until: date | None
+) -> QuerySet:
+    """Return the trail's rows that match the log's filters: the user, the record and the range of dates."""
+    lookups: dict[str, object] = {}
+    if by:
+        lookups[trail.by] = by.pk
+    if since:
+        lookups[f"{trail.at}__date__gte"] = since
+    if until:
+        lookups[f"{trail.at}__date__lte"] = until
+    if of and of.key:
+        lookups[trail.about[of.model]] = of.key
+    return trail.table._base_manager.filter(trail.only, **lookups)
+
+
+def build_lines(rows: list[tuple[Trail, Any]], admins: Admins) -> list[LogLine]:
+    """Turn rows, newest first, into log lines. The rows that belong to one action are merged into one line."""
+    records = load_related_records(rows)
     lines: list[LogLine] = []
     for trail, row in rows:
         words = trail.words(row, row.log_before)
         if words is None or not any(words):
             continue
-        page, record = pages[trail.record], objects[trail.record].get(row.log_record)
-        subject = Subject(trail.record, row.log_record)
-        line = LogLine(
-            at=getattr(row, trail.at),
-            by=objects[get_user_model()].get(user_key(row)) if trail.is_history else getattr(row, trail.by),
-            manner=manner_of(row),
-            record=subject,
-            kind=page.opts.verbose_name,
-            name=name_then(row, page) or (page.label(record) if record else str(REMOVED)),
-            address=subject.address if trail.has_page and record else "",
-        )
-        same = [one for one in lines if (one.by, one.record) == (line.by, line.record) and one.at - line.at < TOGETHER]
-        if not same:
+        new_line = empty_line(trail, row, admins[trail.record], records)
+        line = next((existing for existing in lines if is_same_action(existing, new_line)), None)
+        if line is None:
+            line = new_line
             lines.append(line)
-        into = same[0] if same else line
-        sentence, changed = str(words[0]).removesuffix("."), words[1]
-        if sentence and sentence not in into.sentences:
-            into.sentences.insert(0, sentence)
-        into.changes[:0] = changed
+        # This row is older than those already in the line, so its description goes first.
+        sentence, field_changes = words
+        sentence = str(sentence).removesuffix(".")
+        if sentence and sentence not in line.sentences:
+            line.sentences.insert(0, sentence)
+        line.changes = field_changes + line.changes
     return lines
 
 
-def name_all(rows: Iterable[tuple[Trail, Any]]) -> dict[type[Model], dict[Any, Any]]:
-    """The records that the rows are about, and all to which they refer, put into the rows; one statement for each
-    model.
+def is_same_action(newer: LogLine, older: LogLine) -> bool:
+    """Return whether two log lines have the same user and record, and almost the same time."""
+    return newer.by == older.by and newer.record == older.record and newer.at - older.at < SAME_ACTION_WITHIN
+
+
+def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records) -> LogLine:
+    """Return a log line with the row's time, user and record, but without sentences and changes yet."""
+    subject = Subject(trail.record, row.log_record)
+    record = records[trail.record].get(row.log_record)
+    if trail.is_history:
+        user_pk = user_key(row)
+        user = records[get_user_model()].get(user_pk)
+    else:
+        user = getattr(row, trail.by)
+    name = historical_name(row, model_admin)
+    if not name:
+        name = model_admin.label(record) if record else str(REMOVED)
+    url = ""
+    if record and trail.has_page:
+        url = subject.address
+    return LogLine(
+        at=getattr(row, trail.at),
+        by=user,
+        manner=anonymous_origin(row),
+        record=subject,
+        kind=str(model_admin.opts.verbose_name),
+        name=name,
+        address=url,
+    )
+
+
+def load_related_records(rows: Iterable[tuple[Trail, Any]]) -> Records:
+    """Load the records and users that the rows refer to, with one query for each model, and return them.
+
+    The targets of foreign keys are also cached on the rows. A deleted target is cached as the text REMOVED.
     """
-    wanted: dict[type[Model], set[Any]] = defaultdict(set)
+    wanted_pks: dict[type[Model], set[Any]] = defaultdict(set)
     references = []
     for trail, row in rows:
-        wanted[trail.record].add(row.log_record)
-        wanted[get_user_model()].add(user_key(row) if trail.is_history else None)
-        for one in row._meta.concrete_fields:
-            if one.is_relation and not one.name.startswith("pgh_"):
-                references += [
-                    (version, one, getattr(version, one.attname)) for version in (row, row.log_before) if version
-                ]
-    for _row, one, key in references:
-        wanted[one.related_model].add(key)
-    objects = {model: model._base_manager.in_bulk(keys - {None}) for model, keys in wanted.items()}
-    for row, one, key in references:
-        one.set_cached_value(row, objects[one.related_model].get(key, REMOVED) if key else None)
-    return objects
+        wanted_pks[trail.record].add(row.log_record)
+        user_pks = wanted_pks[get_user_model()]
+        if trail.is_history:
+            user_pks.add(user_key(row))
+        versions = [version for version in (row, row.log_before) if version]
+        for row_field in row._meta.concrete_fields:
+            if not row_field.is_relation or row_field.name.startswith("pgh_"):
+                continue
+            for version in versions:
+                pk = getattr(version, row_field.attname)
+                wanted_pks[row_field.related_model].add(pk)
+                references.append((version, row_field, pk))
+    records = {model: model._base_manager.in_bulk(pks - {None}) for model, pks in wanted_pks.items()}
+    for version, foreign_key, pk in references:
+        target = None
+        if pk:
+            target = records[foreign_key.related_model].get(pk, REMOVED)
+        foreign_key.set_cached_value(version, target)
+    return records
 
 
-def name_then(row: Any, page: Any) -> str:
-    """How the row itself calls its record; empty where it does not: the names of people and applications are in no
-    history.
+def historical_name(row: Any, model_admin: DeskAdmin) -> str:
+    """Return the name that the record had when the row was written, or "" if the row does not store it.
+
+    The names of people and applications are not stored in any history table.
     """
     if isinstance(row, LogEntry):
         return row.object_repr
-    model: Any = getattr(row, "pgh_tracked_model", None)
-    if model is not page.model or (hasattr(model, "name") and not hasattr(row, "name")):
+    model = model_admin.model
+    if getattr(row, "pgh_tracked_model", None) is not model:
         return ""
-    names = [one.attname for one in page.opts.concrete_fields if not one.generated and hasattr(row, one.attname)]
-    return page.label(model(**{name: getattr(row, name) for name in names}))
+    if hasattr(model, "name") and not hasattr(row, "name"):
+        return ""
+    old_values = {
+        model_field.attname: getattr(row, model_field.attname)
+        for model_field in model_admin.opts.concrete_fields
+        if not model_field.generated and hasattr(row, model_field.attname)
+    }
+    return model_admin.label(model(**old_values))
 
 
-def manner_of(row: Any) -> str:
-    """How something was done by nobody who was logged in."""
+def anonymous_origin(row: Model) -> str:
+    """Return the text that replaces the user's name if nobody was logged in: a visitor, or no web request at all."""
     context = getattr(row, "pgh_context", None)
     if context and context.metadata.get("url"):
         return _("a visitor who was not logged in")

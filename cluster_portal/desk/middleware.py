@@ -1,4 +1,4 @@
-"""The language of the desk."""
+"""Middleware that selects the language of the desk."""
 
 from django.http import HttpRequest
 from django.utils import translation
@@ -6,7 +6,7 @@ from django.utils.deprecation import MiddlewareMixin
 
 
 class AdminLanguageMiddleware(MiddlewareMixin):
-    """The admin has no language in its address: it speaks the language of the person who works in it."""
+    """Activate the logged-in user's language on the desk, whose URLs have no language prefix."""
 
     def process_request(self, request: HttpRequest) -> None:
         if request.path_info.startswith("/admin/") and request.user.is_authenticated:

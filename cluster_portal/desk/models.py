@@ -1,7 +1,7 @@
-"""What the desk itself keeps: notes and tasks of the coordinator's staff, and what they have snoozed."""
+"""The desk's own models: the staff's notes and tasks, snoozed items and saved list filters."""
 
 from datetime import datetime
-from typing import Any, Self
+from typing import Self
 
 from django.conf import settings
 from django.contrib.contenttypes.fields import GenericForeignKey
@@ -15,13 +15,15 @@ from cluster_portal.base.text.cleaning import LineField, LongTextField
 
 
 class AboutQuerySet(models.QuerySet):
+    """A queryset for a model that refers to any record through a generic foreign key."""
+
     def about(self, record: models.Model) -> Self:
-        """Those about this record."""
+        """Return the notes or tasks that are attached to the record."""
         return self.filter(content_type=ContentType.objects.get_for_model(record), object_id=record.pk)
 
 
 class Note(models.Model):
-    """What somebody of the staff wants remembered of a member, a person or an application; nobody else sees it."""
+    """An internal note about a member, a person or an application. Only the coordinator's staff see it."""
 
     class Kind(models.TextChoices):
         CALL = "call", _("call")
@@ -52,17 +54,18 @@ class Note(models.Model):
 
     @property
     def at(self) -> datetime:
-        """When it stands in a record's history, among the changes."""
+        """Return the time by which the note is sorted among the entries of a record's history."""
         return self.created_at
 
 
 class TaskQuerySet(AboutQuerySet):
     def open(self) -> Self:
+        """Return the tasks that are not done yet."""
         return self.filter(done_at=None)
 
 
 class Task(models.Model):
-    """Something that somebody of the staff has to do by a day; about a record, or about none."""
+    """A to-do item with a due date for one of the staff. It may be attached to a record."""
 
     text = LineField(_("what is to be done"), max_length=300)
     due_on = models.DateField(_("by when"))
@@ -105,11 +108,12 @@ class Task(models.Model):
 
 
 class Snooze(models.Model):
-    """That somebody does not want to see something that waits (`start_page.py`): until a day, or until it changes
-    again.
+    """An item that one user has hidden from the desk's start page (see `start_page.py`).
+
+    It stays hidden until the date `until` or, if that is NULL, until its record changes again.
     """
 
-    person: Any = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, related_name="+")
+    person = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, related_name="+")
     source = models.CharField(max_length=40)
     record = models.CharField(max_length=40)
     until = models.DateField(null=True)
@@ -123,11 +127,10 @@ class Snooze(models.Model):
 
 
 class SavedFilter(models.Model):
-    """A list of the desk as somebody has filtered, searched and sorted it, under a name; all who work at the desk see
-    it.
-    """
+    """A named combination of filters, search and ordering for one of the desk's lists. All staff share it."""
 
-    page = models.CharField(max_length=80)  # the label of the records: "members.member"
+    # The label of the list's model, such as "members.member".
+    page = models.CharField(max_length=80)
     name = LineField(_("name"), max_length=60)
     query = models.CharField(max_length=2000)
     saved_by = models.ForeignKey(settings.AUTH_USER_MODEL, models.SET_NULL, null=True, related_name="+")

@@ -1,17 +1,20 @@
-"""The desk's navigation: sections in the coordinator's words, each with its pages; `contents.py` lists them.
+"""The desk's menu: its sections and their pages, which `contents.py` lists.
 
-Settings are met seldom, so they are a page that lists them.
+Settings are rarely needed, so their section leads to a page that lists them.
 """
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from django.db.models import Model
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
+
+if TYPE_CHECKING:
+    from cluster_portal.desk.admin import DeskAdmin
 
 SECTIONS: dict[str, str | Promise] = {
     "applications": _("Applications"),
@@ -24,29 +27,34 @@ SECTIONS: dict[str, str | Promise] = {
 
 
 class Subject(NamedTuple):
-    """Records of a model, or the one with this key, as the desk's addresses name them."""
+    """A reference to a model or, with the primary key `key`, to one record. It builds their URLs at the desk."""
 
     model: type[Model]
-    key: Any = None
+    key: int | str | None = None
 
     def __str__(self) -> str:
-        return f"{self.model._meta.label_lower}:{self.key}" if self.key else self.model._meta.label_lower
+        """Return the form that the log's `of` parameter uses: "members.member" or "members.member:12"."""
+        label = self.model._meta.label_lower
+        if not self.key:
+            return label
+        return f"{label}:{self.key}"
 
     @property
     def address(self) -> str:
-        """The address of the record's page at the desk."""
+        """Return the URL of the record's page at the desk."""
         return reverse(f"admin:{self.model._meta.app_label}_{self.model._meta.model_name}_change", args=[self.key])
 
     @property
     def log(self) -> str:
-        """The address of what the log has of it."""
+        """Return the URL of the audit log, filtered to this model or record."""
         return f"{reverse('admin:log')}?of={self}"
 
 
 @dataclass(frozen=True)
 class Page:
-    """A page that the navigation leads to. `name` is that of its address, and `purpose` half a line for the list of
-    settings.
+    """An entry in the desk's menu.
+
+    `name` is its URL name. `purpose` is a short description for the list of settings.
     """
 
     title: str | Promise
@@ -56,13 +64,15 @@ class Page:
 
     @property
     def address(self) -> str:
+        """Return the URL of the page."""
         return reverse(self.name)
 
 
 @dataclass(frozen=True)
 class MenuSection:
-    """A section with the pages that the person may see; `current` is the address of the page that they are on, or
-    belong to.
+    """A section of the menu, with the pages that the user may see.
+
+    `current` is the URL of the menu entry that the requested page belongs to.
     """
 
     name: str
@@ -76,38 +86,57 @@ class MenuSection:
 
     @property
     def address(self) -> str:
-        return reverse("admin:settings") if self.name == "settings" else self.pages[0].address
+        """Return the URL that the section's link leads to: the list of settings, or else its first page."""
+        if self.name == "settings":
+            return reverse("admin:settings")
+        return self.pages[0].address
 
 
-# The pages of each section; a model stands for the list of its records.
+# The pages of each section. A model stands for its admin's list page.
 MENU: dict[str, list[Page | type[Model]]] = {}
-# The section of other pages, by the name of their address; a page for records says it by `DeskAdmin.section`.
+# The sections of other pages, by URL name. A model admin declares its own in `DeskAdmin.section`.
 SECTION_OF_PAGE = {"admin:settings": "settings"}
-# What the help page says about each section: a template
+# The template of each section's part of the help page.
 HELP: dict[str, str] = {}
 
 
-def navigation(request: HttpRequest, lists: Mapping[type[Model], Any]) -> list[MenuSection]:
-    """The sections that the person may see, with their pages; `lists` are the site's pages for records."""
-    of_records = {
-        model: Page(
-            one.list_title,
-            f"admin:{model._meta.label_lower.replace('.', '_')}_changelist",
-            one.has_view_permission,
-            one.purpose,
-        )
-        for model, one in lists.items()
-    }
-    menu = {
-        section: [
-            page
-            for page in (one if isinstance(one, Page) else of_records[one] for one in MENU[section])
-            if page.may_see(request)
-        ]
-        for section in SECTIONS
-    }
-    sections = {reverse(name): section for name, section in SECTION_OF_PAGE.items()}
-    sections |= {reverse(page.name): lists[model].section for model, page in of_records.items()}
-    sections |= {reverse(page.name): section for section, pages in menu.items() for page in pages}
-    current = max((place for place in sections if request.path.startswith(place)), key=len, default="")
-    return [MenuSection(name, pages, sections.get(current) == name, current) for name, pages in menu.items() if pages]
+def navigation(request: HttpRequest, admins: "Mapping[type[Model], DeskAdmin]") -> list[MenuSection]:
+    """Return the menu's sections with the pages that the user may see. Sections without such pages are left out."""
+    list_pages = {model: _list_page(model_admin) for model, model_admin in admins.items()}
+    menu = {section: _visible_pages(request, section, list_pages) for section in SECTIONS}
+
+    section_by_url = {reverse(name): section for name, section in SECTION_OF_PAGE.items()}
+    for model, page in list_pages.items():
+        section_by_url[page.address] = admins[model].section
+    for section, pages in menu.items():
+        for page in pages:
+            section_by_url[page.address] = section
+
+    # The requested page belongs to the entry whose URL is the longest prefix of its path.
+    current_url = max((url for url in section_by_url if request.path.startswith(url)), key=len, default="")
+    current_section = section_by_url.get(current_url)
+    return [
+        MenuSection(name=section, pages=pages, is_current=section == current_section, current=current_url)
+        for section, pages in menu.items()
+        if pages
+    ]
+
+
+def _list_page(model_admin: "DeskAdmin") -> Page:
+    """Return the menu entry for the admin's list of records."""
+    return Page(
+        title=model_admin.list_title,
+        name=f"admin:{model_admin.opts.app_label}_{model_admin.opts.model_name}_changelist",
+        may_see=model_admin.has_view_permission,
+        purpose=model_admin.purpose,
+    )
+
+
+def _visible_pages(request: HttpRequest, section: str, list_pages: Mapping[type[Model], Page]) -> list[Page]:
+    """Return the entries of one menu section that the user may see, using `list_pages` for those given as models."""
+    pages = []
+    for entry in MENU[section]:
+        page = entry if isinstance(entry, Page) else list_pages[entry]
+        if page.may_see(request):
+            pages.append(page)
+    return pages

@@ -1,9 +1,10 @@
-"""Notes and tasks at the desk: about a member, a person or an application, on its page; tasks on the start page as
-well.
+"""The admins for the staff's notes and tasks.
+
+Both appear on the page of the member, person or application that they concern. Tasks also appear on the start page.
 """
 
 from datetime import timedelta
-from typing import Any, ClassVar
+from typing import Any, ClassVar, cast
 
 from django import forms
 from django.contrib import admin, messages
@@ -21,50 +22,56 @@ from django.views.decorators.http import require_POST
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.required import required
-from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.navigation import Subject
-from cluster_portal.desk.permissions import is_coordinator, staff, works_on
+from cluster_portal.desk.permissions import Account, is_coordinator, staff, works_on
 from cluster_portal.desk.rows import Source
 
 
 def page_of(record: models.Model | None) -> str:
-    """The address of a record's page at the desk; the start page for none."""
-    return Subject(type(record), record.pk).address if record else reverse("admin:index")
+    """Return the URL of the record's page at the desk, or of the start page if `record` is None."""
+    if record is None:
+        return reverse("admin:index")
+    return Subject(type(record), record.pk).address
 
 
-def kinds_for(person: Any) -> list[ContentType]:
-    """The kinds of records about which there are notes and tasks, of those that the person works on."""
-    pages: Any = admin.site._registry.items()
-    models = [model for model, page in pages if getattr(page, "takes_notes", False) and works_on(person, page.area)]
-    return list(ContentType.objects.get_for_models(*models).values())
+def content_types_for(person: Account) -> list[ContentType]:
+    """Return the content types of the models that take notes and tasks and that the person works on."""
+    accessible_models = [
+        model
+        for model, model_admin in admin.site._registry.items()
+        if isinstance(model_admin, DeskAdmin) and model_admin.takes_notes and works_on(person, model_admin.area)
+    ]
+    return list(ContentType.objects.get_for_models(*accessible_models).values())
 
 
-def of_kinds(person: Any) -> models.Q:
-    """Notes and tasks about what the person works on, or about nothing."""
-    return models.Q(content_type=None) | models.Q(content_type__in=kinds_for(person))
+def visible_to(person: Account) -> models.Q:
+    """Return a filter for the notes and tasks that concern no record, or a record that the person works on."""
+    return models.Q(content_type=None) | models.Q(content_type__in=content_types_for(person))
 
 
 class AboutForm(EditForm):
-    """The form of a note or a task; `about` says of which record, as "content type-key"; of the `kinds` that its writer
-    works on.
-    """
+    """The base form for a note or a task. Its hidden field `about` names the record as "<content type ID>-<pk>"."""
 
-    kinds: ClassVar[list[ContentType]] = []
+    # The content types that the user may attach it to. The admin sets this for each request.
+    content_types: ClassVar[list[ContentType]] = []
 
     about = forms.CharField(required=False, initial="", widget=forms.HiddenInput)
     must_be_about = False
 
     def clean_about(self) -> str:
+        """Attach a new note or task to the named record, which must exist and be of an allowed type."""
         about: str = self.cleaned_data["about"]
         if self.instance.pk or (not about and not self.must_be_about):
             return about
-        name, _dash, key = about.partition("-")
-        kind = next((kind for kind in self.kinds if str(kind.pk) == name), None)
-        model: Any = kind.model_class() if kind and key.isdecimal() else None
-        if model is None or not model._base_manager.filter(pk=key).exists():
+        content_type_id, _dash, pk = about.partition("-")
+        allowed = {str(content_type.pk): content_type for content_type in self.content_types}
+        content_type = allowed.get(content_type_id)
+        if content_type is None or not pk.isdecimal() or not content_type.get_all_objects_for_this_type(pk=pk).exists():
             raise ValidationError(_("The related record has been removed."))
-        self.instance.content_type, self.instance.object_id = kind, int(key)
+        self.instance.content_type = content_type
+        self.instance.object_id = int(pk)
         return about
 
 
@@ -89,33 +96,44 @@ class TaskForm(AboutForm):
         fields = ("text", "due_on", "assignee")
 
     def clean(self) -> dict[str, Any]:
-        """Who does it may open what it is about."""
+        """Check that the assignee has access to the record that the task concerns."""
         cleaned = super().clean()
-        assignee, kind = cleaned.get("assignee"), self.instance.content_type
-        if assignee and kind and kind not in kinds_for(assignee):
+        assignee = cleaned.get("assignee")
+        content_type = self.instance.content_type
+        if assignee and content_type and content_type not in content_types_for(assignee):
             self.add_error("assignee", _("This person does not work on such records: choose somebody else."))
         return cleaned
 
 
 class AboutAdmin(DeskAdmin):
-    """What is about a record: added from its page, and leading back there."""
+    """The base admin for notes and tasks. They are added from a record's page, and saving returns there."""
 
-    section = ""  # reached from the start page and from records
-    added: str  # what the log says
+    # These pages are not in the menu. They are reached from the start page and from records.
+    section = ""
+    # The untranslated messages for the log.
+    added: str
     changed: str
     removed: str
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
-        """Those about records that the person may see; what is about none is everybody's."""
-        return super().get_queryset(request).filter(of_kinds(request.user))
+        """Return the notes or tasks that concern no record, or a record that the user may see."""
+        return super().get_queryset(request).filter(visible_to(request.user))
 
-    def get_form(self, request: HttpRequest, obj: Any = None, change: bool = False, **kwargs: Any) -> Any:
-        form: Any = super().get_form(request, obj, change, **kwargs)
-        form.kinds = kinds_for(request.user)
-        return form
+    def get_form(
+        self, request: HttpRequest, obj: Any = None, change: bool = False, **kwargs: Any
+    ) -> type[forms.ModelForm]:
+        """Limit the form to the content types that the user works on."""
+        # Django builds a new subclass on each call, so the attribute is not shared between requests.
+        form_class = cast(type[AboutForm], super().get_form(request, obj, change, **kwargs))
+        form_class.content_types = content_types_for(request.user)
+        return form_class
 
-    def render_change_form(self, request: HttpRequest, context: Any, *args: Any, **kwargs: Any) -> Any:
-        context["record_page"] = context["original"] and page_of(context["original"].record)
+    def render_change_form(
+        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
+    ) -> HttpResponse:
+        """Add the URL of the related record's page to the context."""
+        original = context["original"]
+        context["record_page"] = page_of(original.record) if original else None
         return super().render_change_form(request, context, *args, **kwargs)
 
     def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
@@ -123,14 +141,18 @@ class AboutAdmin(DeskAdmin):
 
     has_module_permission = has_add_permission = has_change_permission = has_delete_permission = has_view_permission
 
-    def log_addition(self, request: HttpRequest, obj: Any, message: Any) -> Any:
-        """The log of what it is about tells that there was one, not what it says."""
-        return self.log_done(request, obj.record or obj, self.added)
+    def log_addition(self, request: HttpRequest, obj: Note | Task, message: Any) -> Any:
+        """Log on the related record that a note or task was added, without its text."""
+        self.log_done(request, obj.record or obj, self.added)
 
-    def log_change(self, request: HttpRequest, obj: Any, message: Any) -> Any:
-        return self.log_done(request, obj.record or obj, message if isinstance(message, str) else self.changed)
+    def log_change(self, request: HttpRequest, obj: Note | Task, message: Any) -> Any:
+        """Log the change on the related record. Django's list of changed fields is replaced by a fixed message."""
+        if not isinstance(message, str):
+            message = self.changed
+        self.log_done(request, obj.record or obj, message)
 
     def log_deletions(self, request: HttpRequest, queryset: Any) -> Any:
+        """Log each deletion on the related record."""
         for obj in queryset:
             self.log_done(request, obj.record or obj, self.removed)
 
@@ -148,8 +170,11 @@ class AboutAdmin(DeskAdmin):
 @admin.register(Note)
 class NoteAdmin(AboutAdmin):
     form = NoteForm
-    list_title, add_title, change_title = _("Notes"), _("New note"), _("Note")
-    added, changed = gettext_noop("A note was written."), gettext_noop("A note was changed.")
+    list_title = _("Notes")
+    add_title = _("New note")
+    change_title = _("Note")
+    added = gettext_noop("A note was written.")
+    changed = gettext_noop("A note was changed.")
     removed = gettext_noop("A note was removed.")
     list_display = ["__str__", "text", "author"]
     list_select_related = ["author"]
@@ -161,16 +186,18 @@ class NoteAdmin(AboutAdmin):
 
 
 class DoneFilter(admin.SimpleListFilter):
-    """Open tasks, unless those that are done are asked for."""
+    """A list filter that shows open tasks by default, and completed ones on request."""
 
-    title, parameter_name = _("status"), "done"
+    title = _("status")
+    parameter_name = "done"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
         return [("yes", pgettext_lazy("tasks", "done"))]
 
     def choices(self, changelist: Any) -> Any:
-        every, *others = super().choices(changelist)
-        return [{**every, "display": _("open")}, *others]
+        """Label the default choice "open" instead of "All"."""
+        default, *others = super().choices(changelist)
+        return [{**default, "display": _("open")}, *others]
 
     def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
         return queryset.filter(done_at__isnull=self.value() != "yes")
@@ -179,8 +206,11 @@ class DoneFilter(admin.SimpleListFilter):
 @admin.register(Task)
 class TaskAdmin(AboutAdmin):
     form = TaskForm
-    list_title, add_title, change_title = _("Tasks"), _("New task"), _("Task")
-    added, changed = gettext_noop("A task was set."), gettext_noop("A task was changed.")
+    list_title = _("Tasks")
+    add_title = _("New task")
+    change_title = _("Task")
+    added = gettext_noop("A task was set.")
+    changed = gettext_noop("A task was changed.")
     removed = gettext_noop("A task was removed.")
     list_display = ["text", "due_on", "assignee", "record_link"]
     list_filter = [DoneFilter]
@@ -193,6 +223,7 @@ class TaskAdmin(AboutAdmin):
 
     @admin.display(description=_("about"))
     def record_link(self, task: Task) -> str:
+        """Return the name of the record that the task concerns, or a dash."""
         return str(task.record or "–")
 
     def get_changeform_initial_data(self, request: HttpRequest) -> dict[str, Any]:
@@ -202,11 +233,12 @@ class TaskAdmin(AboutAdmin):
             "due_on": timezone.localdate() + timedelta(days=7),
         }
 
-    def formfield_for_foreignkey(self, db_field: Any, request: HttpRequest, **kwargs: Any) -> Any:
-        """Of the staff, who alone see tasks."""
-        return super().formfield_for_foreignkey(
-            db_field, request, **{"queryset": staff().order_by("first_name", "email"), **kwargs}
-        )
+    def formfield_for_foreignkey(
+        self, db_field: models.ForeignKey, request: HttpRequest, **kwargs: Any
+    ) -> forms.ModelChoiceField | None:
+        """Offer only staff as assignees, because nobody else sees tasks."""
+        kwargs.setdefault("queryset", staff().order_by("first_name", "email"))
+        return super().formfield_for_foreignkey(db_field, request, **kwargs)
 
     def get_urls(self) -> list[URLPattern]:
         done = path("<int:pk>/done/", self.admin_site.admin_view(self.done_view), name="desk_task_done")
@@ -214,49 +246,51 @@ class TaskAdmin(AboutAdmin):
 
     @method_decorator(require_POST)
     def done_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Mark the task as done; of two who do it the second is told of the first."""
+        """Mark the task as done. If it is done already, tell the user who did it."""
         self.lock(str(pk))
         task = self.get_editable_or_404(request, pk)
         if task.done_at:
             messages.warning(request, gettext("The task was done already, by %(person)s.") % {"person": task.done_by})
         else:
-            task.done_at, task.done_by_id = timezone.now(), required(request.user.pk)
+            task.done_at = timezone.now()
+            task.done_by_id = required(request.user.pk)
             task.save(update_fields=["done_at", "done_by"])
             self.log_change(request, task, gettext_noop("A task was done."))
             messages.success(request, gettext("Done: %(task)s") % {"task": task})
         return redirect(page_of(task.record))
 
 
-def tasks_of(person: Any) -> models.QuerySet:
-    """What the person still has to do; not about records on which they no longer work."""
-    return Task.objects.open().filter(of_kinds(person), assignee=person.pk)
+def tasks_of(person: Account) -> models.QuerySet:
+    """Return the person's open tasks, except those about records that they no longer work on."""
+    return Task.objects.open().filter(visible_to(person), assignee=person.pk)
 
 
-def left_behind(person: Any) -> models.QuerySet:
-    """Open tasks about what the person works on whose assignee has left the desk, or no longer works on that."""
-    able = models.Q(content_type=None, assignee__in=staff().order_by().values("pk"))
-    for kind in kinds_for(person):
-        page: Any = admin.site.get_model_admin(required(kind.model_class()))
-        able |= models.Q(content_type=kind, assignee__in=staff(page.area).order_by().values("pk"))
-    return Task.objects.open().filter(of_kinds(person)).exclude(able)
+def orphaned_tasks(person: Account) -> models.QuerySet:
+    """Return the open tasks that the person may see and whose assignee has lost access to the desk or the record."""
+    assignee_has_access = models.Q(content_type=None, assignee__in=staff().order_by().values("pk"))
+    for content_type in content_types_for(person):
+        area = desk_admin_for(required(content_type.model_class())).area
+        assignee_has_access |= models.Q(content_type=content_type, assignee__in=staff(area).order_by().values("pk"))
+    return Task.objects.open().filter(visible_to(person)).exclude(assignee_has_access)
 
 
-PAGE = "admin:desk_task_change"
+TASK_PAGE = "admin:desk_task_change"
+# The start page lists tasks that are due or orphaned as to-do items, and later tasks as upcoming dates.
 WAITING = [
     Source(
-        "tasks",
-        _("Tasks"),
-        lambda person: tasks_of(person).filter(due_on__lte=timezone.localdate()),
-        PAGE,
+        name="tasks",
+        title=_("Tasks"),
+        records=lambda person: tasks_of(person).filter(due_on__lte=timezone.localdate()),
+        page=TASK_PAGE,
         label="text",
         moment="due_on",
         whole_list="admin:desk_task_changelist",
     ),
     Source(
-        "tasks-left-behind",
-        _("Unassigned tasks"),
-        left_behind,
-        PAGE,
+        name="tasks-left-behind",
+        title=_("Unassigned tasks"),
+        records=orphaned_tasks,
+        page=TASK_PAGE,
         label="text",
         moment="due_on",
         hint=_("The person assigned no longer works on this: choose someone else"),
@@ -265,10 +299,10 @@ WAITING = [
 ]
 DATES = [
     Source(
-        "tasks",
-        _("Task"),
-        lambda person: tasks_of(person).filter(due_on__gt=timezone.localdate()),
-        PAGE,
+        name="tasks",
+        title=_("Task"),
+        records=lambda person: tasks_of(person).filter(due_on__gt=timezone.localdate()),
+        page=TASK_PAGE,
         label="text",
         moment="due_on",
     )

@@ -1,4 +1,4 @@
-"""Who works at the desk, and on what."""
+"""Permission checks for the desk: who is staff, and which areas they work on."""
 
 from typing import Any, Protocol
 
@@ -11,7 +11,7 @@ from cluster_portal.base.database import lock_for_share
 
 
 class DeskArea(models.TextChoices):
-    """What the coordinator's staff share among them: a person works on some of it, the lead coordinator on all."""
+    """The areas of work at the desk. Each of the staff has some of them, and a lead coordinator has all."""
 
     APPLICATIONS = "applications", _("Applications")
     MEMBERS = "members", _("Members")
@@ -20,7 +20,7 @@ class DeskArea(models.TextChoices):
 
 
 class Account(Protocol):
-    """What the desk needs to know of a person, logged in or not."""
+    """The attributes that the permission checks need. Both users and AnonymousUser have them."""
 
     @property
     def pk(self) -> Any: ...
@@ -36,41 +36,44 @@ class Account(Protocol):
 
 
 def is_coordinator(user: Account) -> bool:
-    """The coordinator's staff: they come to the desk, and see there what they work on; a colleague until
-    the last day.
-    """
+    """Return whether the user is active staff of the coordinator whose last day (`desk_until`) has not passed."""
     last_day = getattr(user, "desk_until", None)
     return user.is_active and user.is_staff and (last_day is None or localdate() <= last_day)
 
 
 def works_on(user: Account, *areas: str) -> bool:
-    """Whether the person is of the coordinator's staff and has the right to all these areas; administrators have it to
-    every one.
-    """
-    return is_coordinator(user) and (user.is_superuser or set(areas) <= set(getattr(user, "desk_areas", ())))
+    """Return whether the user is staff with access to all of these areas. Superusers have access to every area."""
+    if not is_coordinator(user):
+        return False
+    return user.is_superuser or set(areas) <= set(getattr(user, "desk_areas", ()))
 
 
 def is_lead(user: Account) -> bool:
-    """The lead coordinators work on everything, for good: they say who else works at the desk, on what and
-    until when.
+    """Return whether the user is a lead coordinator: one who works on all areas and has no end date.
+
+    Lead coordinators decide who else works at the desk, on which areas and until when.
     """
     return works_on(user, *DeskArea.values) and getattr(user, "desk_until", None) is None
 
 
 def staff(*areas: str) -> models.QuerySet:
-    """Who works on these areas; without any, all who work at the desk."""
-    still = models.Q(desk_until=None) | models.Q(desk_until__gte=localdate())
-    people = get_user_model()._base_manager.filter(still, is_active=True, is_staff=True)
+    """Return the current staff who work on all of these areas, or all current staff if no area is given."""
+    not_expired = models.Q(desk_until=None) | models.Q(desk_until__gte=localdate())
+    people = get_user_model()._base_manager.filter(not_expired, is_active=True, is_staff=True)
     return people.filter(models.Q(is_superuser=True) | models.Q(desk_areas__contains=list(areas))).order_by("email")
 
 
 def keeps_rights(user: Account) -> bool:
-    """Whether the person's account still is what it was when the request began; if so, it stays that until the
-    transaction ends. Asked last, after everything that the transaction may have waited for: see "Who may see what" in
-    `docs/architecture.md`.
+    """Return whether the user still has the rights loaded at the start of the request, and lock their row if so.
+
+    The lock preserves those rights until the transaction ends. Call this last, after everything that the transaction
+    may have waited for. See "Who may see what" in `docs/architecture.md`.
     """
-    rights: dict[str, Any] = {name: True for name in ("is_staff", "is_superuser") if getattr(user, name)}
+    rights: dict[str, object] = {}
+    if user.is_superuser:
+        rights["is_superuser"] = True
     if user.is_staff:
+        rights["is_staff"] = True
         rights["desk_until"] = getattr(user, "desk_until", None)
     areas = list(getattr(user, "desk_areas", ()))
     return lock_for_share(

@@ -1,4 +1,4 @@
-"""Records of several tables in one list: what waits, what ends when, what the desk's search finds."""
+"""Uniform lists of records from several tables, for the desk's to-do items, upcoming dates and search results."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
@@ -18,41 +18,46 @@ from django.utils.translation import ngettext
 
 @dataclass(frozen=True)
 class Source:
-    """Records of one table, and how a row shows one of them.
-
-    `records` is given the person at the desk, or in a search the words typed. `label` and `moment` are fields or
-    expressions of the record; `page` is the name of the address that takes its key. `whole_list` is the name of a
-    list's address, with the parameters of its filter, for those that are not shown, or for the `step` that is taken
-    there with all at once. `area` is whose work it is, where the page is none of the desk's own.
-    """
+    """A set of records for the desk's start page or search, and how to display each of them as a row."""
 
     name: str
     title: str | Promise
+    # A function that returns the records. It gets the current user or, in a search, the query.
     records: Callable[[Any], QuerySet]
+    # The URL name of a record's page, which takes its primary key.
     page: str
+    # The fields or expressions for a row's text and its time.
     label: str | Combinable = "name"
     moment: str | Combinable = "created_at"
     hint: str | Promise = ""
+    # The URL name of a list of all these records, optionally followed by "?" and a filter. The link appears if some
+    # records are not shown, or if `step` is set.
     whole_list: str = ""
+    # The label of an action that can be taken on all the records at once in that list.
     step: str | Promise = ""
+    # The `DeskArea` that grants access. It is needed only if `page` does not belong to a model admin.
     area: str = ""
 
 
 @dataclass(frozen=True)
 class Row:
+    """One record of a `Source`, as a list displays it."""
+
     source: Source
-    key: Any
+    key: int | str
     label: str
     moment: datetime
-    total: int  # how many rows its source has, shown or not
+    # The number of records in the source, including those that are not shown.
+    total: int
 
     @property
     def address(self) -> str:
+        """Return the URL of the record's page."""
         return reverse(self.source.page, args=[self.key])
 
     @cached_property
     def age(self) -> str:
-        """For how many days it has been there, in words."""
+        """Return the time since the row's `moment` as translated text, such as "today" or "3 days"."""
         days = (timezone.localdate() - timezone.localtime(self.moment).date()).days
         if days <= 0:
             return _("today")
@@ -61,47 +66,59 @@ class Row:
 
 @dataclass(frozen=True)
 class Group:
-    """The first rows of a source that has any."""
+    """The displayed rows of one source. There is at least one."""
 
     source: Source
     rows: list[Row]
 
     @property
     def total(self) -> int:
+        """Return the number of records in the source, including those that are not shown."""
         return self.rows[0].total
 
     @property
     def whole_list(self) -> str:
-        """The address of the list with all of them; empty where no list has them, or all are shown and nothing is done
-        there.
+        """Return the URL of the source's full list, or "" if it has none or there is no reason to go there.
+
+        The reasons are that some records are not shown, or that the list offers an action on all of them.
         """
-        name, _mark, parameters = self.source.whole_list.partition("?")
-        return f"{reverse(name)}?{parameters}" if name and (self.source.step or self.total > len(self.rows)) else ""
+        url_name, _mark, query = self.source.whole_list.partition("?")
+        is_needed = self.source.step or self.total > len(self.rows)
+        if not url_name or not is_needed:
+            return ""
+        return f"{reverse(url_name)}?{query}"
 
 
 def rows_of(source: Source, records: QuerySet, most: int, newest_first: bool = False) -> list[Row]:
-    """The first `most` of these records; each row knows how many there are."""
-    found = records.order_by().annotate(
+    """Return at most `most` of the records as rows, oldest first by default. Each row has the total count."""
+    annotated = records.order_by().annotate(
         row_label=Cast(source.label, TextField()),
         row_moment=Cast(source.moment, DateTimeField()),
         row_total=Window(Count("*")),
     )
-    ordered = found.order_by("-row_moment" if newest_first else "row_moment", "pk")
-    return [Row(source, *row) for row in ordered.values_list("pk", "row_label", "row_moment", "row_total")[:most]]
+    ordered = annotated.order_by("-row_moment" if newest_first else "row_moment", "pk")
+    return [
+        Row(source=source, key=pk, label=label, moment=moment, total=total)
+        for pk, label, moment, total in ordered.values_list("pk", "row_label", "row_moment", "row_total")[:most]
+    ]
 
 
 def groups(sources: Iterable[Source], found: Iterable[list[Row]]) -> list[Group]:
-    """The rows of each source that has any."""
+    """Pair each source with its list of rows in `found`, leaving out the sources that have no rows."""
     return [Group(source, rows) for source, rows in zip(sources, found, strict=True) if rows]
 
 
-FOUND_SHOWN = 10
-SEARCHED: list[Source] = []  # `records` of each gets the words as typed; `contents.py` lists them
+SEARCH_RESULTS_SHOWN = 10
+# The sources of the desk's search. `contents.py` fills this list.
+SEARCHED: list[Source] = []
 
 
 def search(words: str, sources: list[Source]) -> list[Group]:
-    """What of these sources has the words, the newest first. Nothing where they have neither a letter nor a digit."""
-    if not any(map(str.isalnum, words)):
+    """Search the sources for the query `words`, and return the newest matches grouped by source.
+
+    A query without any letter or digit finds nothing.
+    """
+    if not any(character.isalnum() for character in words):
         return []
-    found = [rows_of(source, source.records(words), FOUND_SHOWN, newest_first=True) for source in sources]
+    found = [rows_of(source, source.records(words), SEARCH_RESULTS_SHOWN, newest_first=True) for source in sources]
     return groups(sources, found)

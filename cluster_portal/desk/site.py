@@ -1,9 +1,9 @@
-"""The coordinator's desk: Django's admin, with what waits for the coordinator on its first page."""
+"""The admin site for the coordinator's desk: its start page, search, log, help and access checks."""
 
 from collections.abc import Callable, Iterable
 from datetime import timedelta
 from functools import update_wrapper
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from django.contrib import admin, messages
 from django.contrib.admin.views.autocomplete import AutocompleteJsonView
@@ -11,13 +11,15 @@ from django.contrib.auth.decorators import login_not_required
 from django.contrib.auth.views import redirect_to_login
 from django.core.exceptions import PermissionDenied
 from django.db import transaction
+from django.db.models import Model
 from django.forms import Form
 from django.http import Http404, HttpRequest, HttpResponse, QueryDict
 from django.http.response import HttpResponseBase
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
-from django.urls import URLPattern, path, re_path, reverse
+from django.urls import URLPattern, URLResolver, path, re_path, reverse
 from django.utils.decorators import method_decorator
+from django.utils.functional import Promise
 from django.utils.timezone import localdate, now
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -25,9 +27,10 @@ from django.views.decorators.http import require_POST
 from django.views.generic import RedirectView
 
 from cluster_portal import __version__
+from cluster_portal.base.required import required
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk import start_page
-from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.entrance import answer_before
 from cluster_portal.desk.filters import SavedFilterForm, filter_of
 from cluster_portal.desk.log import LogForm, log
@@ -37,51 +40,47 @@ from cluster_portal.desk.permissions import DeskArea, is_coordinator, keeps_righ
 from cluster_portal.desk.rows import SEARCHED, Source, search
 
 QUERY_LENGTH = 100
-# Pages that have become part of others: how their addresses begin below the desk's, and the name of the page to which
-# they lead
+# Redirects for pages that were merged into others: {URL prefix below the desk's root: URL name of the target}.
 REDIRECTS: dict[str, str] = {}
-# Pages beside those for records: given the site, the addresses with their views (see `contents.py`).
-PAGES: list[Callable[[Any], list[URLPattern]]] = []
+# Functions that take the site and return the URL patterns of pages outside the model admins (see `contents.py`).
+PAGES: list[Callable[["CoordinatorSite"], list[URLPattern]]] = []
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 
 
-def page_of_view(view: Any) -> DeskAdmin | None:
-    """The page for records whose method the view is, however it is wrapped; None for what belongs to no such page."""
+def page_of_view(view: object) -> DeskAdmin | None:
+    """Return the `DeskAdmin` whose method the view is, or None. Decorators and `partial` are unwrapped."""
     while view:
-        if isinstance(owner := getattr(view, "__self__", None), DeskAdmin):
+        owner = getattr(view, "__self__", None)
+        if isinstance(owner, DeskAdmin):
             return owner
         view = getattr(view, "__wrapped__", None) or getattr(view, "func", None)
     return None
 
 
 class PickerView(AutocompleteJsonView):
-    """What a search-as-you-type box offers, each as its page at the desk names it."""
+    """The autocomplete endpoint, which labels each result with `DeskAdmin.label`."""
 
-    model_admin: Any
+    model_admin: DeskAdmin
 
-    def serialize_result(self, obj: Any, to_field_name: str) -> dict[str, str]:
+    def serialize_result(self, obj: Model, to_field_name: str) -> dict[str, str]:
         return {**super().serialize_result(obj, to_field_name), "text": self.model_admin.label(obj)}
 
 
 class CoordinatorSite(admin.AdminSite):
-    """The admin site; people log in by the portal's own page and need to be the coordinator's staff."""
+    """The admin site of the desk. It admits only the coordinator's staff, who log in on the portal's own page."""
 
     site_title = site_header = gettext_lazy("Coordinator’s desk")
     empty_value_display = "–"
     enable_nav_sidebar = False
 
     def __init__(self, name: str = "admin") -> None:
-        """Without Django's action that deletes many at once: what may be removed is removed on its own page, which says
-        what is lost.
-        """
+        """Disable Django's bulk deletion. A record is deleted on its own page, which explains what will be lost."""
         super().__init__(name)
         self.disable_action("delete_selected")
 
     def get_urls(self) -> list[Any]:
-        """Django's, but for the address that leads from any row of any table to its page: the desk links to the page
-        itself.
-        """
-        ours = [
+        """Add the desk's own pages, and remove Django's `view_on_site` URL, which can look up rows of any table."""
+        urls: list[URLPattern | URLResolver] = [
             path("search/", self.admin_view(self.search), name="search"),
             path("log/", self.admin_view(self.log), name="log"),
             path("snooze/", self.admin_view(require_POST(self.snooze)), name="snooze"),
@@ -89,49 +88,62 @@ class CoordinatorSite(admin.AdminSite):
             path("settings/", self.admin_view(self.settings), name="settings"),
             path("filters/", self.admin_view(require_POST(self.saved_filters)), name="saved-filters"),
         ]
-        ours += [pattern for pages in PAGES for pattern in pages(self)]
-        ours += [
-            re_path(f"^{old}", self.admin_view(RedirectView.as_view(pattern_name=page)))
-            for old, page in REDIRECTS.items()
-        ]
-        return [*ours, *(one for one in super().get_urls() if getattr(one, "name", "") != "view_on_site")]
+        for get_patterns in PAGES:
+            urls += get_patterns(self)
+        for old_prefix, url_name in REDIRECTS.items():
+            urls.append(re_path(f"^{old_prefix}", self.admin_view(RedirectView.as_view(pattern_name=url_name))))
+        urls += [url for url in super().get_urls() if getattr(url, "name", "") != "view_on_site"]
+        return urls
+
+    def desk_admins(self) -> dict[type[Model], DeskAdmin]:
+        """Return the admin of every registered model."""
+        return {model: desk_admin_for(model) for model in self._registry}
+
+    def visible_admins(self, request: HttpRequest) -> dict[type[Model], DeskAdmin]:
+        """Return the admins of the models that the user may view."""
+        return {
+            model: model_admin
+            for model, model_admin in self.desk_admins().items()
+            if model_admin.has_view_permission(request)
+        }
 
     def has_permission(self, request: HttpRequest) -> bool:
         return is_coordinator(request.user)
 
     def get_app_list(self, request: HttpRequest, app_label: str | None = None) -> list[Any]:
-        """Nothing: Django would list its models for every page, and ours show the `navigation`."""
+        """Return no apps. Django would build this list for every page, but the desk shows its own menu instead."""
         return []
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
         areas = [area for area in DeskArea.values if works_on(request.user, area)]
         return {
             **super().each_context(request),
-            "navigation": navigation(request, self._registry),
+            "navigation": navigation(request, self.desk_admins()),
             "areas": areas,
             "version": __version__,
         }
 
     def visible_sources(self, sources: Iterable[Source], request: HttpRequest) -> list[Source]:
-        """The sources whose records have a page that the person may see."""
-        pages = [page.opts for page in self._registry.values() if page.has_view_permission(request)]
-        names = tuple(f"admin:{page.app_label}_{page.model_name}_" for page in pages)
+        """Return the sources whose records the user may see, through their model admin or through their `area`."""
+        url_name_prefixes = tuple(
+            f"admin:{model._meta.app_label}_{model._meta.model_name}_" for model in self.visible_admins(request)
+        )
         return [
             source
             for source in sources
-            if source.page.startswith(names) or (source.area and works_on(request.user, source.area))
+            if source.page.startswith(url_name_prefixes) or (source.area and works_on(request.user, source.area))
         ]
 
     def show(
-        self, request: HttpRequest, template: str, title: Any, status: int | None = None, **context: Any
+        self, request: HttpRequest, template: str, title: str | Promise, status: int | None = None, **context: Any
     ) -> TemplateResponse:
-        """A page of the desk beside Django's own."""
+        """Render a custom page in the desk's layout."""
         return TemplateResponse(
             request, template, {**self.each_context(request), "title": title, **context}, status=status
         )
 
     def index(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> TemplateResponse:
-        """What waits, what comes next, and what apps show beside it."""
+        """Show the start page: the setup checklist, to-do items, upcoming dates and the parts that apps add."""
         return self.show(
             request,
             "admin/desk.html",
@@ -140,89 +152,106 @@ class CoordinatorSite(admin.AdminSite):
             groups=start_page.waiting_for(request.user, self.visible_sources(start_page.WAITING, request)),
             dates=start_page.dates_to_come(request.user, self.visible_sources(start_page.DATES, request)),
             parts=[(part.template, part.content()) for part in start_page.PARTS if works_on(request.user, part.area)],
-            snoozed=Snooze.objects.filter(person=request.user.pk, until__gt=localdate()).count(),
+            snoozed=Snooze.objects.filter(person=required(request.user.pk), until__gt=localdate()).count(),
             in_a_week=localdate() + timedelta(days=7),
         )
 
     def help(self, request: HttpRequest) -> TemplateResponse:
-        """How the desk works, a part for each section of the navigation."""
+        """Show the help page, which has a part for each section of the menu."""
         parts = [(section, SECTIONS[section], template) for section, template in HELP.items()]
         return self.show(request, "admin/help.html", _("Help"), parts=parts)
 
     def settings(self, request: HttpRequest) -> TemplateResponse:
-        """All that is set once or seldom, in the order in which one meets it."""
+        """Show the page that lists all settings."""
         return self.show(request, "admin/settings.html", SECTIONS["settings"])
 
     def search(self, request: HttpRequest) -> TemplateResponse:
-        """Whatever has the typed words, of all apps."""
+        """Show the results of searching all records that the user may see for the query parameter `q`."""
         words = clean_line(request.GET.get("q", ""))[:QUERY_LENGTH]
         found = search(words, self.visible_sources(SEARCHED, request))
         return self.show(request, "admin/search.html", _("Search the desk"), searched_for=words, groups=found)
 
     def log(self, request: HttpRequest) -> TemplateResponse:
-        """Who did what, when, before and after; of the records whose pages the person may see."""
-        pages = {model: page for model, page in self._registry.items() if page.has_view_permission(request)}
-        form = LogForm(request, pages)
-        form.is_valid()  # what cannot be understood is not asked
-        page, lines = log(pages, request.GET.get("p"), **form.cleaned_data)
+        """Show the audit log for the models that the user may see."""
+        admins = self.visible_admins(request)
+        form = LogForm(request, admins)
+        # Invalid filters are missing from `cleaned_data`, so they are ignored.
+        form.is_valid()
+        page, lines = log(admins, request.GET.get("p"), **form.cleaned_data)
         return self.show(request, "admin/log.html", _("Log"), form=form, page=page, lines=lines)
 
-    def refuse(self, request: HttpRequest, form: Form) -> None:
+    def report_errors(self, request: HttpRequest, form: Form) -> None:
+        """Show all of the form's errors to the user as one message."""
         messages.error(request, " ".join(str(error) for errors in form.errors.values() for error in errors))
 
     def snooze(self, request: HttpRequest) -> HttpResponse:
-        """Do not show something that waits until a day, or until it changes; or show all of it again."""
+        """Hide a to-do item until a date or until it changes. With `wake`, restore all that were hidden
+        until a date.
+        """
+        user_pk = required(request.user.pk)
         form = start_page.SnoozeForm(request.POST)
         if "wake" in request.POST:
-            Snooze.objects.filter(person=request.user.pk).exclude(until=None).delete()
+            Snooze.objects.filter(person=user_pk).exclude(until=None).delete()
         elif form.is_valid():
-            until = {"until": form.cleaned_data.pop("until"), "snoozed_at": now()}
-            Snooze.objects.update_or_create(person_id=request.user.pk, **form.cleaned_data, defaults=until)
+            Snooze.objects.update_or_create(
+                person_id=user_pk,
+                source=form.cleaned_data["source"],
+                record=form.cleaned_data["record"],
+                defaults={"until": form.cleaned_data["until"], "snoozed_at": now()},
+            )
         else:
-            self.refuse(request, form)
+            self.report_errors(request, form)
         return redirect("admin:index")
 
     def saved_filters(self, request: HttpRequest) -> HttpResponse:
-        """Keep a list's filter under a name, or remove one; back to the list."""
-        lists = {model._meta.label_lower: one for model, one in self._registry.items()}
-        page = lists.get(request.POST.get("page", ""))
-        if page is None or not page.has_view_permission(request):
+        """Save a list's filter under a name, or remove a saved one, and redirect back to the list."""
+        admins = {model._meta.label_lower: model_admin for model, model_admin in self.visible_admins(request).items()}
+        model_admin = admins.get(request.POST.get("page", ""))
+        if model_admin is None:
             raise Http404
-        address = reverse(f"admin:{page.opts.app_label}_{page.opts.model_name}_changelist")
+        list_url = reverse(f"admin:{model_admin.opts.app_label}_{model_admin.opts.model_name}_changelist")
         if "remove" in request.POST:
-            SavedFilter.objects.filter(page=page.opts.label_lower, name=request.POST["remove"]).delete()
+            SavedFilter.objects.filter(page=model_admin.opts.label_lower, name=request.POST["remove"]).delete()
             messages.success(request, _("The saved filter has been removed."))
-            return redirect(address)
+            return redirect(list_url)
         form = SavedFilterForm(request.POST)
-        if form.is_valid():
-            data = {"query": form.cleaned_data.pop("query"), "saved_by": request.user}
-            kept, _is_new = SavedFilter.objects.update_or_create(**form.cleaned_data, defaults=data)
-            messages.success(request, _("The filter is saved as “%(name)s”.") % {"name": kept})
-            return redirect(f"{address}?{kept.query}")
-        self.refuse(request, form)
-        return redirect(f"{address}?{filter_of(QueryDict(request.POST.get('query', '')))}")
+        if not form.is_valid():
+            self.report_errors(request, form)
+            query = filter_of(QueryDict(request.POST.get("query", "")))
+            return redirect(f"{list_url}?{query}")
+        saved, _created = SavedFilter.objects.update_or_create(
+            page=form.cleaned_data["page"],
+            name=form.cleaned_data["name"],
+            defaults={"query": form.cleaned_data["query"], "saved_by_id": request.user.pk},
+        )
+        messages.success(request, _("The filter is saved as “%(name)s”.") % {"name": saved})
+        return redirect(f"{list_url}?{saved.query}")
 
     def autocomplete_view(self, request: HttpRequest) -> Any:
         return PickerView.as_view(admin_site=self)(request)
 
     def app_index(self, request: HttpRequest, app_label: str, extra_context: Any = None) -> Any:
-        """Apps are the code's parts, not the coordinator's: there is one list of the records, on the first page."""
+        """Redirect to the start page. The desk is organised by sections, not by Django apps."""
         return redirect("admin:index")
 
     def admin_view(self, view: View, cacheable: bool = False) -> View:
-        """Somebody logged in who is not staff, or works on something else, gets 403, not a second log-in form; and so
-        does who was staff until the request had waited for others: nothing that it did stays. Staff come in by the
-        `entrance`.
+        """Wrap a view with the desk's access checks, and run each POST in a transaction.
+
+        A logged-in user who is not staff, or does not work on the view's area, gets 403 instead of another log-in form.
+        Staff must pass the checks in `entrance.py`. The rights are checked again at the end of a POST, because they may
+        have been revoked while it waited for a lock. The transaction is then rolled back.
         """
         inner = super().admin_view(view, cacheable)
-        page = page_of_view(view)
+        model_admin = page_of_view(view)
 
-        def checked(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
             if request.user.is_authenticated:
-                if not self.has_permission(request) or (page and not page.has_module_permission(request)):
+                if not self.has_permission(request):
                     raise PermissionDenied
-                if instead := answer_before(request):
-                    return instead
+                if model_admin and not model_admin.has_module_permission(request):
+                    raise PermissionDenied
+                if entrance_response := answer_before(request):
+                    return entrance_response
             if request.method != "POST":
                 return inner(request, *args, **kwargs)
             with transaction.atomic():
@@ -231,12 +260,11 @@ class CoordinatorSite(admin.AdminSite):
                     raise PermissionDenied
                 return response
 
-        wrapped: Any = update_wrapper(checked, inner)
-        return wrapped
+        return cast(View, update_wrapper(wrapper, inner))
 
     @method_decorator(login_not_required)
     def login(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """To the portal's own log-in, which checks where `next` leads."""
+        """Redirect anonymous users to the portal's log-in page, which validates `next`, and staff to the start page."""
         if not request.user.is_authenticated:
             return redirect_to_login(request.GET.get("next") or reverse("admin:index"))
         if not self.has_permission(request):

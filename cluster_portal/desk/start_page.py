@@ -1,5 +1,6 @@
-"""The desk's start page: what a new portal still needs, what waits for the person, what ends or begins when, and what
-apps show beside it. `contents.py` lists all of it.
+"""The desk's start page: the setup checklist, to-do items, upcoming dates and the parts that apps add.
+
+`contents.py` lists the contents of each.
 """
 
 import re
@@ -20,6 +21,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.required import required
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account, works_on
 from cluster_portal.desk.rows import Group, Row, Source, groups, rows_of
@@ -30,27 +32,29 @@ DATES_SHOWN = 10
 
 @dataclass(frozen=True)
 class Item:
-    """What to do and why. `is_done` gives a condition on the person's account; `page` is the name of the address where
-    it is done, with the place there or its parameters ("admin:index#content"). `area` is whose work it is; what has
-    none is everybody's own.
-    """
+    """An entry in the setup checklist of a new portal."""
 
     title: str | Promise
     why: str | Promise
+    # A function that returns a boolean SQL expression, which is evaluated on the current user's row.
     is_done: Callable[[], Any]
+    # The URL name of the page where it is done, optionally with a fragment or a query string: "admin:index#content".
     page: str
+    # The `DeskArea` whose staff see the item. If it is empty, all staff do.
     area: str = ""
 
     @property
     def address(self) -> str:
-        name, place = re.fullmatch(r"([\w:-]+)(.*)", self.page).groups()  # type: ignore[union-attr]
-        return reverse(name) + place
+        """Return the URL of the page where the item is done."""
+        url_name, suffix = required(re.fullmatch(r"([\w:-]+)(.*)", self.page)).groups()
+        return reverse(url_name) + suffix
 
 
 @dataclass(frozen=True)
 class Part:
-    """For those who work on its area: a template, and what it gets as `part` at each visit; nothing is shown of an
-    empty one.
+    """A custom block on the start page, for the staff who work on `area`.
+
+    `content` is called on each visit, and the template gets its result as `part`. If that is empty, nothing is shown.
     """
 
     template: str
@@ -58,34 +62,41 @@ class Part:
     area: str
 
 
-CHECKLIST: list[Item] = []  # nobody ticks anything off: the data say what is done
-CHECKLIST_SNOOZED = "checklist"  # as its `Snooze` names it
-# A row is gone when what it asks for is done. Until then it can be snoozed until a day, or marked as seen: then it
-# comes back when something new has happened to its record, or when the record waits again after it had been done.
+# Nobody ticks an item off. Whether it is done is computed from the data.
+CHECKLIST: list[Item] = []
+# The value of `Snooze.source` for the checklist.
+CHECKLIST_SNOOZED = "checklist"
+# The to-do items. An item disappears when its work is done. Until then it can be snoozed until a date, or marked as
+# seen. A seen item returns when its record changes, or when the record needs attention again after it was done.
 WAITING: list[Source] = []
 DATES: list[Source] = []
 PARTS: list[Part] = []
 
 
-class SnoozeForm(Prompts, forms.Form):
-    """Which row of what waits is not shown until which day; without a day until its record changes."""
+def snooze_source_choices() -> list[tuple[str, str]]:
+    """Return the form choices for what can be snoozed: each source of to-do items, and the checklist."""
+    names = [source.name for source in WAITING] + [CHECKLIST_SNOOZED]
+    return [(name, name) for name in names]
 
-    source = forms.ChoiceField(
-        choices=lambda: [(name, name) for name in (*(source.name for source in WAITING), CHECKLIST_SNOOZED)]
-    )
+
+class SnoozeForm(Prompts, forms.Form):
+    """The form that hides a to-do item until a date or, without a date, until its record changes."""
+
+    source = forms.ChoiceField(choices=snooze_source_choices)
     record = forms.CharField(max_length=40)
     until = forms.DateField(required=False, error_messages={"invalid": _("Choose a day to snooze until.")})
 
     def clean_until(self) -> date | None:
-        """From tomorrow to a year from now: what is put off for longer is forgotten."""
-        until, today = self.cleaned_data["until"], timezone.localdate()
+        """Accept a date from tomorrow to a year from now. An item that was hidden for longer would be forgotten."""
+        until = self.cleaned_data["until"]
+        today = timezone.localdate()
         if until and not today < until <= today + timedelta(days=366):
             raise ValidationError(_("Choose a day from tomorrow to a year from now."))
         return until
 
 
 def checklist(person: Account) -> list[Item]:
-    """What the person has left to do: one statement. Nothing while the list is snoozed."""
+    """Return the person's unfinished checklist items, using one query. A snoozed checklist gives none."""
     items = [item for item in CHECKLIST if not item.area or works_on(person, item.area)]
     snoozed = Snooze.objects.filter(person=OuterRef("pk"), source=CHECKLIST_SNOOZED, until__gt=timezone.localdate())
     account = get_user_model()._base_manager.filter(~Exists(snoozed), pk=person.pk)
@@ -94,25 +105,30 @@ def checklist(person: Account) -> list[Item]:
 
 
 def waiting_for(person: Account, sources: list[Source]) -> list[Group]:
-    """What waits of these sources, the oldest first."""
-    # Most sources have nothing snoozed, and to ask each for it would take a third of the page's time.
-    snoozed = {*Snooze.objects.filter(person=person.pk).values_list("source", flat=True)}
-    records = [awake(source, person) if source.name in snoozed else source.records(person) for source in sources]
-    return groups(sources, [rows_of(*pair, WAITING_SHOWN) for pair in zip(sources, records, strict=True)])
+    """Return the person's to-do items, grouped by source, oldest first and without the snoozed ones."""
+    # Most sources have no snoozes. Checking for them in every source's query would take a third of the page's time.
+    snoozed_sources = set(Snooze.objects.filter(person=person.pk).values_list("source", flat=True))
+    rows_by_source = []
+    for source in sources:
+        records = source.records(person)
+        if source.name in snoozed_sources:
+            records = without_snoozed(records, source, person)
+        rows_by_source.append(rows_of(source, records, WAITING_SHOWN))
+    return groups(sources, rows_by_source)
 
 
-def awake(source: Source, person: Account) -> QuerySet:
-    """The source's records without those that the person has snoozed."""
-    records = source.records(person).annotate(waiting_since=Cast(source.moment, DateTimeField()))
-    snoozed = Snooze.objects.filter(person=person.pk, source=source.name, record=Cast(OuterRef("pk"), TextField()))
-    return records.filter(
-        ~Exists(
-            snoozed.filter(Q(until__gt=timezone.localdate()) | Q(until=None, snoozed_at__gte=OuterRef("waiting_since")))
-        )
-    )
+def without_snoozed(records: QuerySet, source: Source, person: Account) -> QuerySet:
+    """Return the source's records without those that the person has snoozed or marked as seen."""
+    records = records.annotate(waiting_since=Cast(source.moment, DateTimeField()))
+    snoozes = Snooze.objects.filter(person=person.pk, source=source.name, record=Cast(OuterRef("pk"), TextField()))
+    until_later = Q(until__gt=timezone.localdate())
+    seen_since_last_change = Q(until=None, snoozed_at__gte=OuterRef("waiting_since"))
+    return records.filter(~Exists(snoozes.filter(until_later | seen_since_last_change)))
 
 
 def dates_to_come(person: Account, sources: list[Source]) -> list[Row]:
-    """The next dates of these sources, the nearest first."""
-    found = [row for source in sources for row in rows_of(source, source.records(person), DATES_SHOWN)]
-    return sorted(found, key=attrgetter("moment"))[:DATES_SHOWN]
+    """Return the next DATES_SHOWN dates across these sources, the earliest first."""
+    rows = []
+    for source in sources:
+        rows += rows_of(source, source.records(person), DATES_SHOWN)
+    return sorted(rows, key=attrgetter("moment"))[:DATES_SHOWN]

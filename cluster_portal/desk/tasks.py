@@ -10,16 +10,15 @@ from cluster_portal.desk.start_page import WAITING
 
 @shared_task
 def forget_snoozed() -> None:
-    """Forget that a row was snoozed or seen once what it asks for is done: if the record waits again later, that is
-    new.
+    """Delete the snoozes of to-do items that are done, so that an item appears again if it needs attention later.
 
-    The checklist is not a row, and stays snoozed.
+    The checklist is not a to-do item, and stays snoozed.
     """
     sources = {source.name: source for source in WAITING}
     snoozes = Snooze.objects.filter(source__in=sources).select_related("person").order_by("source", "person")
-    for (name, person), of_person in groupby(snoozes, lambda one: (one.source, one.person)):
-        keys = {one.record: one.pk for one in of_person}
-        waiting = sources[name].records(person).order_by().annotate(row_key=Cast("pk", TextField()))
-        for key in waiting.filter(row_key__in=[*keys]).values_list("row_key", flat=True):
-            keys.pop(key, None)
-        Snooze.objects.filter(pk__in=keys.values()).delete()
+    for (source_name, person), group in groupby(snoozes, lambda snooze: (snooze.source, snooze.person)):
+        snooze_pks = {snooze.record: snooze.pk for snooze in group}
+        waiting = sources[source_name].records(person).order_by().annotate(row_key=Cast("pk", TextField()))
+        still_waiting = set(waiting.filter(row_key__in=list(snooze_pks)).values_list("row_key", flat=True))
+        obsolete_pks = [pk for record, pk in snooze_pks.items() if record not in still_waiting]
+        Snooze.objects.filter(pk__in=obsolete_pks).delete()
