@@ -1,8 +1,9 @@
-"""What a voter fills in: the vote, a recusal, an objection to a recorded vote."""
+"""Forms for a founder's voter: the vote, a recusal, and an objection to a recorded vote."""
 
-from typing import Any
+from typing import Any, cast
 
 from django import forms
+from django.http import QueryDict
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -12,7 +13,11 @@ from members.models import User
 
 
 class BallotForm(Prompts, forms.Form):
-    """The vote; one that a colleague has cast since the page was opened is asked about once."""
+    """A founder's vote and comment.
+
+    If another voter of the founder has voted since the page was opened, the form is rejected once with a warning.
+    `earlier` is the founder's existing vote, and `person` is the user who submits the form.
+    """
 
     prompts = {"choice": _("Choose for, against or abstain.")}
 
@@ -28,11 +33,13 @@ class BallotForm(Prompts, forms.Form):
         help_text=_("The coordinator reads the comment, and it is recorded in the minutes."),
         widget=forms.Textarea(attrs={"rows": 1, "class": "form-control", "placeholder": " "}),
     )
-    seen = forms.CharField(required=False, widget=forms.HiddenInput)  # when the vote that the page showed was cast
+    # The timestamp of the vote that the page showed, or "none".
+    seen = forms.CharField(required=False, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, earlier: Vote | None = None, person: User | None = None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.earlier, self.person = earlier, person
+        self.earlier = earlier
+        self.person = person
         self.newest = earlier.cast_at.isoformat() if earlier else "none"
         if earlier and not self.initial:
             self.initial = {"choice": earlier.choice, "comment": earlier.comment}
@@ -40,26 +47,31 @@ class BallotForm(Prompts, forms.Form):
 
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean() or {}
-        vote, seen = self.earlier, cleaned.get("seen", "")
+        vote = self.earlier
+        seen = cleaned.get("seen", "")
         if vote and vote.voter != self.person and seen not in ("", self.newest):
-            sent: Any = self.data
-            self.data = sent = sent.copy()
-            sent[self.add_prefix("seen")] = self.newest  # who sends it again means it
-            words = gettext(
+            # Update the hidden field, so that submitting the form again confirms the replacement.
+            data = cast(QueryDict, self.data).copy()
+            data[self.add_prefix("seen")] = self.newest
+            self.data = data
+            message = gettext(
                 "%(person)s has voted “%(choice)s” for your organisation since you opened this page. Send your vote"
                 " again to replace it."
             )
-            self.add_error("choice", words % {"person": vote.voter, "choice": vote.get_choice_display()})
+            self.add_error("choice", message % {"person": vote.voter, "choice": vote.get_choice_display()})
         return cleaned
 
 
 class RecusalForm(Prompts, forms.Form):
+    """The reason why a founder recuses itself."""
+
     prompts = {"interest": _("Choose the reason for recusal.")}
 
     interest = forms.ChoiceField(
         label=_("Why does your organisation recuse itself?"), choices=Recusal.Interest.choices, widget=forms.RadioSelect
     )
-    agreed = forms.CharField(required=False, widget=forms.HiddenInput)  # the page that asks sends it
+    # Only the confirmation page fills this in.
+    agreed = forms.CharField(required=False, widget=forms.HiddenInput)
     word = forms.CharField(
         label=_("In a few words"),
         required=False,
@@ -76,6 +88,8 @@ class RecusalForm(Prompts, forms.Form):
 
 
 class ObjectionForm(Prompts, forms.Form):
+    """A founder's objection to the vote that the coordinator recorded for it."""
+
     prompts = {"objection": _("Describe what is wrong with the recorded vote.")}
 
     objection = forms.CharField(

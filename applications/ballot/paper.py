@@ -1,4 +1,4 @@
-"""The ballot paper in a voter's hands, to which one comes by logging in or by the link in an email."""
+"""A voter's access to a ballot, and the view decorators that grant it by log-in or by emailed link."""
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -29,12 +29,17 @@ from cluster_portal.base.requests.rate_limits import count_and_allow
 from members.models import Member, User
 from members.permissions import founder_of, signed_in
 
-STEPS_AN_HOUR = 10  # of a founder on a ballot
+# The rate limit on how often one founder may vote, recuse itself or withdraw on one ballot.
+STEPS_AN_HOUR = 10
 
 
 @dataclass
 class Paper:
-    """A ballot paper in somebody's hands: whose, for which founder, and by which link if not by logging in."""
+    """One voter's ballot paper: the application, the user, and the founder that the user votes for.
+
+    `link` and `link_reference` are set if the user came by an emailed link instead of logging in. `forms` has the forms
+    that replace the empty ones on the page, by the name of their context variable.
+    """
 
     application: Application
     person: User
@@ -44,19 +49,27 @@ class Paper:
     forms: dict[str, Form] = field(default_factory=dict)
 
     def address(self, name: str = "") -> str:
-        """The address of the paper, or of one of its actions ("recuse", "object", "take-back")."""
-        suffix = f"-{name}" if name else ""
+        """Return the URL of the ballot page, or of the action `name` ("recuse", "object" or "take-back")."""
+        if self.link and name:
+            return reverse(f"ballots:link-{name}", args=[self.link_reference])
         if self.link:
-            return reverse(f"ballots:link{suffix}", args=[self.link_reference])
+            return reverse("ballots:link", args=[self.link_reference])
         return reverse(f"ballots:{name or 'detail'}", args=[self.application.pk])
 
     @property
     def urls(self) -> dict[str, str]:
-        """The addresses of its actions, for templates."""
-        return {name: self.address(name.replace("_", "-")) for name in ("recuse", "object", "take_back")}
+        """Return the URLs of the voter's actions by name, for templates."""
+        return {
+            "recuse": self.address("recuse"),
+            "object": self.address("object"),
+            "take_back": self.address("take-back"),
+        }
 
     def after_step(self, request: HttpRequest) -> HttpResponseBase:
-        """To the paper as it is now; who came by a link gets a new one, for what was done has spent it."""
+        """Redirect to the ballot page after an action.
+
+        A user who came by an emailed link gets a new link, because the action has spent the old one.
+        """
         if not self.link:
             return redirect(self.address())
         link = VoteLink.make(self.application.ballot, self.founder, self.person, after=timezone.now())
@@ -64,25 +77,31 @@ class Paper:
 
     @property
     def own_vote(self) -> Vote | None:
-        """The vote that the founder has cast itself."""
+        """Return the vote that the founder cast itself, or None. A vote recorded by the coordinator is ignored."""
         cast = self.application.ballot.votes.exclude(manner=Vote.Manner.RECORDED)
         return cast.filter(founder=self.founder).first()
 
     @property
     def is_open(self) -> bool:
+        """Return whether votes are still accepted."""
         return self.application.status == Status.VOTING and not self.application.ballot.is_over
 
     def count_step(self) -> None:
-        """Raise Refused where the founder changes its mind too often: each time others are emailed."""
-        if not count_and_allow(
-            "steps on a ballot", f"{self.application.ballot.pk} {self.founder.pk}", STEPS_AN_HOUR, 3600
-        ):
+        """Count one action against the founder's hourly rate limit, and raise Refused if the limit is exceeded.
+
+        The limit exists because every action sends emails to other people.
+        """
+        key = f"{self.application.ballot.pk} {self.founder.pk}"
+        if not count_and_allow("steps on a ballot", key, amount=STEPS_AN_HOUR, seconds=3600):
             raise Refused(
                 gettext("Your organisation has changed its vote too often. Wait an hour, then cast your final vote.")
             )
 
     def check(self, may: Callable[[Ballot, User, VoteLink | None], object]) -> None:
-        """Raise what is refused however the form is filled in: VotingClosed, or what `may` raises."""
+        """Raise VotingClosed if voting has ended, and otherwise run the permission check `may`.
+
+        Views call this before validating their form, so that the user sees such a refusal whatever the form contains.
+        """
         if not self.is_open:
             raise VotingClosed
         may(self.application.ballot, self.person, self.link)
@@ -92,13 +111,15 @@ View = Callable[..., HttpResponseBase]
 
 
 def for_voters(view: View) -> View:
-    """Give the view the founder for which this person votes; refuse everybody else."""
+    """Decorate a view to receive the founder that the user votes for. Other users get a 403 response."""
 
     @wraps(view)
     def checked(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        """Call the view with the user's founder, or respond with 403 if the user is not a voter."""
         founder = founder_of(request.user)
         if founder is None:
-            if typed_words(request):  # the role ended while the page was open
+            if typed_words(request):
+                # The user lost the role while the page was open. Show the typed text, so that it is not lost.
                 why = gettext(
                     "You no longer vote for a founder, so nothing was recorded. If this is a mistake, ask the"
                     " coordinator."
@@ -111,11 +132,12 @@ def for_voters(view: View) -> View:
 
 
 def by_log_in(view: View) -> View:
-    """Give the view the paper of the person who is logged in; others' ballots are not found."""
+    """Decorate a view to receive the `Paper` of the logged-in voter. A ballot the user may not see gives 404."""
 
     @wraps(view)
     @for_voters
     def checked(request: HttpRequest, founder: Member, pk: int) -> HttpResponseBase:
+        """Call the view with the voter's `Paper` for application `pk`, or raise Http404."""
         application = get_object_or_404(Application.objects.select_related("ballot__rule", "municipality"), pk=pk)
         if not may_see_ballot(request.user, application):
             raise Http404
@@ -125,14 +147,20 @@ def by_log_in(view: View) -> View:
 
 
 def by_link(view: View) -> View:
-    """Give the view the paper that an emailed link opens; a link that has ended gives back what was typed."""
+    """Decorate a view to receive the `Paper` that an emailed vote link opens.
+
+    If the link is invalid or spent, or voting has ended, the user gets an error page that also shows any typed text.
+    """
 
     @by_emailed_link
     @wraps(view)
     def checked(request: HttpRequest, token: str, **kwargs: Any) -> HttpResponseBase:
+        """Call the view with the `Paper` for the link's token, or render why the link cannot be used."""
         link = VoteLink.read(token)
-        applications = Application.objects.select_related("ballot__rule", "municipality")
-        application = applications.filter(ballot=link.ballot_id).first() if link else None
+        application = None
+        if link:
+            applications = Application.objects.select_related("ballot__rule", "municipality")
+            application = applications.filter(ballot=link.ballot_id).first()
         if link is None or application is None:
             return refused(request, str(NOT_VALID if token else OPEN_AGAIN))
         person = link.person()
@@ -145,39 +173,47 @@ def by_link(view: View) -> View:
                 ),
             )
         only_for(person, request, typed_words(request))
-        paper = Paper(application, person, Member.objects.get(pk=link.founder_id), link, reference(token))
+        founder = Member.objects.get(pk=link.founder_id)
+        paper = Paper(application, person, founder, link=link, link_reference=reference(token))
         if not paper.is_open:
-            is_late = request.method == "POST" and paper.own_vote is None
-            why = VotingClosed().message if is_late else gettext("Voting on this application has closed.")
+            why = gettext("Voting on this application has closed.")
+            if request.method == "POST" and paper.own_vote is None:
+                why = VotingClosed().message
             return refused(request, why, application=application, is_closed=True)
         if link.is_spent(application.ballot):
             has_no_vote = paper.founder in application.ballot.missing
-            used = (
-                gettext("This link has been used. Log in to vote, or open the link in the latest email.")
-                if has_no_vote
-                else gettext("Your organisation has voted or recused itself, so this link has been used.")
-            )
-            return refused(request, used, application=application, has_no_vote=has_no_vote)
+            if has_no_vote:
+                why = gettext("This link has been used. Log in to vote, or open the link in the latest email.")
+            else:
+                why = gettext("Your organisation has voted or recused itself, so this link has been used.")
+            return refused(request, why, application=application, has_no_vote=has_no_vote)
         return view(request, paper, **kwargs)
 
     return checked
 
 
 def refused(request: HttpRequest, why: str, *, status: int = 410, **context: Any) -> HttpResponse:
-    """Why nothing can be done here, what was typed, and the way on; of a closed ballot its result."""
+    """Render the page that says `why` the user cannot vote and shows any text the user typed.
+
+    If `context` has an application whose ballot has closed, the page also shows the result.
+    """
     application = context.get("application")
-    ballot = Ballot.objects.filter(application=application).exclude(closed_at=None).first() if application else None
-    context |= {
-        "why": why,
-        "typed": typed_words(request),
-        "ballot": ballot,
-        "tally": ballot.tally() if ballot else None,
-    }
+    ballot = None
+    if application:
+        ballot = Ballot.objects.filter(application=application).exclude(closed_at=None).first()
+    tally = None
+    if ballot:
+        tally = ballot.tally()
+    context |= {"why": why, "typed": typed_words(request), "ballot": ballot, "tally": tally}
     response = render(request, "applications/ballot/link_ended.html", context, status=status)
     response["X-Robots-Tag"] = "noindex"
     return response
 
 
 def typed_words(request: HttpRequest) -> str:
-    """What the person wrote into the form that was sent, whichever it was."""
-    return next(filter(None, (request.POST.get(name, "").strip() for name in ("comment", "word", "objection"))), "")
+    """Return the free text posted in a vote, recusal or objection form, or an empty string."""
+    for name in ("comment", "word", "objection"):
+        text = request.POST.get(name, "").strip()
+        if text:
+            return text
+    return ""

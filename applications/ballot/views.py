@@ -1,7 +1,8 @@
-"""The founders’ pages: what waits for my vote, and what one does with the ballot paper."""
+"""Views for founders' voters: the list of ballots, the ballot page with its actions, and downloads."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from typing import Any
 
 from csp.decorators import csp_exempt
 from django.contrib import messages
@@ -32,7 +33,7 @@ from members.permissions import waits_until
 
 @for_voters
 def list_ballots(request: HttpRequest, founder: Member) -> HttpResponse:
-    """What waits for this founder's vote, where it may still change it, and what was decided."""
+    """List the founder's ballots in three groups: waiting for its vote, voted on but still open, and finished."""
     has_minutes = Exists(Minutes.objects.filter(application=OuterRef("pk")))
     ours = Application.objects.filter(ballot__entitled=founder).with_ballot().annotate(has_minutes=has_minutes)
     under_way = ours.filter(status=Status.VOTING).order_by("ballot__closes_at", "pk")
@@ -50,7 +51,10 @@ def list_ballots(request: HttpRequest, founder: Member) -> HttpResponse:
 
 
 def ballot(request: HttpRequest, paper: Paper) -> HttpResponseBase:
-    """The application and the ballot paper; POST votes. What was typed before a log-out is shown again."""
+    """Show the application with the voting form, and cast the vote on POST.
+
+    If the user's session had expired when the form was sent, the typed data is restored after logging in.
+    """
     typed_before = unsent.typed(request)
     if request.method != "POST":
         if typed_before is not None:
@@ -66,19 +70,26 @@ def ballot(request: HttpRequest, paper: Paper) -> HttpResponseBase:
     with refusals_shown(request):
         paper.check(voting.voting_founder)
         if form.is_valid():
-            data, earlier = form.cleaned_data, paper.own_vote
-            # Sent again it changes nothing, and the others' time to object does not begin again.
-            if earlier is None or (earlier.choice, earlier.comment) != (data["choice"], data["comment"]):
+            choice = form.cleaned_data["choice"]
+            comment = form.cleaned_data["comment"]
+            earlier = paper.own_vote
+            # Sending the same vote again must not restart the other founders' time to object.
+            if earlier is None or earlier.choice != choice or earlier.comment != comment:
                 paper.count_step()
-                voting.cast_vote(paper.application, paper.person, data["choice"], data["comment"], link=paper.link)
-            messages.success(request, _confirmation(data["choice"]))
-            return paper.after_step(request) if paper.link else redirect("ballots:list")
+                voting.cast_vote(paper.application, paper.person, choice, comment, link=paper.link)
+            messages.success(request, _confirmation(choice))
+            if paper.link:
+                return paper.after_step(request)
+            return redirect("ballots:list")
     paper.forms["form"] = form
-    return show(request, paper, 422)
+    return show(request, paper, status=422)
 
 
 def _confirmation(choice: str) -> str:
-    """Each choice has a whole sentence, because its label does not fit into one."""
+    """Return the success message for a vote.
+
+    Each choice has its own sentence, because the choice's label would not fit grammatically into a shared one.
+    """
     if choice == Vote.Choice.FOR:
         return gettext("You voted in favour. Thank you.")
     if choice == Vote.Choice.AGAINST:
@@ -87,9 +98,10 @@ def _confirmation(choice: str) -> str:
 
 
 def recuse(request: HttpRequest, paper: Paper) -> HttpResponseBase:
-    """Step aside because of an interest, which a page of its own asks to confirm."""
+    """Recuse the founder from the ballot. The first POST shows a confirmation page, and the second one saves."""
     if request.method != "POST":
         return shown_again(request, paper, "recusal_form", RecusalForm)
+    # On a POST, this deletes any copy of the form that was stored while the user was logged out.
     unsent.typed(request)
     form = RecusalForm(request.POST)
     with refusals_shown(request):
@@ -105,26 +117,30 @@ def recuse(request: HttpRequest, paper: Paper) -> HttpResponseBase:
             messages.success(request, gettext("Your organisation has recused itself from this decision."))
             return paper.after_step(request)
     paper.forms["recusal_form"] = form
-    return show(request, paper, 422)
+    return show(request, paper, status=422)
 
 
 def take_back(request: HttpRequest, paper: Paper) -> HttpResponseBase:
-    """Undo the founder's recusal or vote."""
-    if request.method == "POST":
-        with refusals_shown(request):
-            paper.check(voting.to_take_back)
-            paper.count_step()
-            voting.take_back(paper.application, paper.person, seen=request.POST.get("seen", ""), link=paper.link)
-            messages.success(request, gettext("It has been withdrawn. You can vote until the ballot closes."))
-            return paper.after_step(request)
-        return show(request, paper, 422)
-    return redirect(paper.address())
+    """Withdraw the founder's recusal or vote on POST. Other requests are redirected to the ballot page."""
+    if request.method != "POST":
+        return redirect(paper.address())
+    with refusals_shown(request):
+        paper.check(voting.to_take_back)
+        paper.count_step()
+        voting.take_back(paper.application, paper.person, seen=request.POST.get("seen", ""), link=paper.link)
+        messages.success(request, gettext("It has been withdrawn. You can vote until the ballot closes."))
+        return paper.after_step(request)
+    return show(request, paper, status=422)
 
 
 def object_to_vote(request: HttpRequest, paper: Paper) -> HttpResponseBase:
-    """Say that the vote recorded from paper is not ours; a GET (after a log-in) shows what was typed before."""
+    """Object to the vote that the coordinator recorded for the founder.
+
+    A GET, which follows a log-in, shows the text that the user had typed before.
+    """
     if request.method != "POST":
         return shown_again(request, paper, "objection_form", ObjectionForm)
+    # On a POST, this deletes any copy of the form that was stored while the user was logged out.
     unsent.typed(request)
     form = ObjectionForm(request.POST)
     with refusals_shown(request):
@@ -134,14 +150,12 @@ def object_to_vote(request: HttpRequest, paper: Paper) -> HttpResponseBase:
             messages.success(request, gettext("The coordinator is being notified. The recorded vote no longer counts."))
             return paper.after_step(request)
     paper.forms["objection_form"] = form
-    return show(request, paper, 422)
+    return show(request, paper, status=422)
 
 
 @contextmanager
 def refusals_shown(request: HttpRequest) -> Iterator[None]:
-    """The words of a refusal on the page; what is checked before the form is valid says them whatever the
-    form lacks.
-    """
+    """Catch `Refused` in the block and show its message as an error. Execution continues after the block."""
     try:
         yield
     except Refused as refusal:
@@ -149,7 +163,10 @@ def refusals_shown(request: HttpRequest) -> Iterator[None]:
 
 
 def shown_again(request: HttpRequest, paper: Paper, name: str, form: type[Form]) -> HttpResponse:
-    """The ballot with the form as it was filled in before the log-out; without anything typed just the ballot."""
+    """Show the ballot page with a form that the user sent while logged out, or redirect to it if there is none.
+
+    `name` is the form's context variable, and `form` is its class.
+    """
     typed_before = unsent.typed(request)
     if typed_before is None:
         return redirect(paper.address())
@@ -161,7 +178,7 @@ def shown_again(request: HttpRequest, paper: Paper, name: str, form: type[Form])
 
 
 def show(request: HttpRequest, paper: Paper, status: int = 200) -> HttpResponse:
-    """The page of the ballot. Others' votes are shown once this founder has voted itself or the ballot closed."""
+    """Render the ballot page. Other founders' votes appear only after this founder has voted or voting has ended."""
     application = get_object_or_404(
         Application.objects.with_ballot().select_related("municipality"), pk=paper.application.pk
     )
@@ -174,8 +191,9 @@ def show(request: HttpRequest, paper: Paper, status: int = 200) -> HttpResponse:
     may_object = vote is not None and vote.is_recorded and not vote.objected_at
     waits = waits_until(paper.person)
     has_forms = paper.is_open and not waits and not mine.recusal
+    # If the form that the user sent is not on the page any more, its text is shown separately so that it is not lost.
     form_is_gone = not has_forms or ("objection_form" in paper.forms and not may_object)
-    context = {
+    context: dict[str, Any] = {
         "paper": paper,
         "application": application,
         "ballot": ballot,
@@ -188,27 +206,35 @@ def show(request: HttpRequest, paper: Paper, status: int = 200) -> HttpResponse:
         "is_open": paper.is_open,
         "waits_until": waits,
         "may_object": may_object,
-        "typed": typed_words(request) if form_is_gone else "",
+        "typed": "",
         "tally": ballot.tally(),
         "rule_words": ballot.rule.in_words(len(stands)),
-        "shown": stands if has_voted or not paper.is_open else None,
+        "shown": None,
         "comments_shown": ballot.rule.comments_shown,
-        "clarifications": [] if application.status == Status.WITHDRAWN else clarifications(application),
-        "minutes": None if paper.link else application.minutes.listed(),
+        "clarifications": [],
+        "minutes": None,
         **paper.forms,
     }
+    if form_is_gone:
+        context["typed"] = typed_words(request)
+    if has_voted or not paper.is_open:
+        context["shown"] = stands
+    if application.status != Status.WITHDRAWN:
+        context["clarifications"] = clarifications(application)
+    if not paper.link:
+        context["minutes"] = application.minutes.listed()
     return render(request, "applications/ballot/detail.html", context, status=status)
 
 
 @by_link
 def link_attachment(request: HttpRequest, paper: Paper, attachment_pk: int) -> HttpResponseBase:
-    """An attachment of the application that the link's ballot is about."""
+    """Serve an attachment of the application to a voter who came by an emailed link."""
     return attachment_response(request, get_object_or_404(Attachment, pk=attachment_pk, application=paper.application))
 
 
 @asks_staff
 def scan(request: HttpRequest, scan_pk: int) -> HttpResponseBase:
-    """The document from which votes were recorded, in a tab of its own."""
+    """Serve the scanned document from which votes were recorded to a logged-in user who may see it."""
     file = get_object_or_404(Scan.objects.select_related("ballot__application"), pk=scan_pk)
     if not may_see_scan(request.user, file):
         raise Http404
@@ -217,28 +243,38 @@ def scan(request: HttpRequest, scan_pk: int) -> HttpResponseBase:
 
 @by_link
 def link_scan(request: HttpRequest, paper: Paper, scan_pk: int) -> HttpResponseBase:
-    """The same for who was told by email that a vote was recorded in its name."""
+    """Serve the scanned document of the founder's recorded vote to a voter who came by an emailed link."""
     votes = Vote.objects.filter(founder=paper.founder, ballot=paper.application.ballot)
     return attachment_response(request, get_object_or_404(Scan, pk=scan_pk, votes__in=votes))
 
 
-ballot_by_log_in, recuse_by_log_in, object_by_log_in = (
-    keeps_typed(by_log_in(view)) for view in (ballot, recuse, object_to_vote)
-)
-ballot_by_link, recuse_by_link, object_by_link = (
-    keeps_typed(by_link(view)) for view in (ballot, recuse, object_to_vote)
-)
-take_back_by_log_in, take_back_by_link = by_log_in(take_back), by_link(take_back)
+# Each action has two URLs: one for logged-in voters and one for emailed links.
+ballot_by_log_in = keeps_typed(by_log_in(ballot))
+recuse_by_log_in = keeps_typed(by_log_in(recuse))
+object_by_log_in = keeps_typed(by_log_in(object_to_vote))
+take_back_by_log_in = by_log_in(take_back)
+
+ballot_by_link = keeps_typed(by_link(ballot))
+recuse_by_link = keeps_typed(by_link(recuse))
+object_by_link = keeps_typed(by_link(object_to_vote))
+take_back_by_link = by_link(take_back)
 
 
 @require_safe
 @asks_staff
 def download(request: HttpRequest, pk: int, file_name: str) -> HttpResponseBase:
-    """The PDF of that name ("2026-03.lt.pdf") of application `pk`; an error page where it is not what was issued."""
-    editions = Minutes.objects.listed().filter(application=pk).select_related("application__ballot")
-    named = {edition.file_name(language): (edition, language) for edition in editions for language in LANGUAGES}
-    record, language = named.get(file_name, (None, ""))
-    if record is None or not may_see_minutes(request.user, record.application):
+    """Serve the minutes of application `pk` as a PDF, by a file name such as "2026-03.lt.pdf".
+
+    If the stored PDF fails its checksum, respond with an error page and status 503.
+    """
+    files = {}
+    for edition in Minutes.objects.listed().filter(application=pk).select_related("application__ballot"):
+        for language in LANGUAGES:
+            files[edition.file_name(language)] = (edition, language)
+    if file_name not in files:
+        raise Http404
+    record, language = files[file_name]
+    if not may_see_minutes(request.user, record.application):
         raise Http404
     pdf = checked_pdf(record, language)
     if pdf is None:
@@ -247,7 +283,7 @@ def download(request: HttpRequest, pk: int, file_name: str) -> HttpResponseBase:
         name = pgettext("file name", "minutes")
     response: HttpResponseBase = HttpResponse(pdf, content_type="application/pdf")
     response["Content-Disposition"] = f'inline; filename="{name}-{file_name}"'
-    # The pages' policy (`object-src 'none'`) would keep some browsers' readers shut.
+    # The site's Content Security Policy (`object-src 'none'`) would block the PDF viewer of some browsers.
     response = csp_exempt()(lambda _request: response)(request)
     response["X-Content-Type-Options"] = "nosniff"
     return response

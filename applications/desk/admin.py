@@ -1,4 +1,4 @@
-"""Applications at the desk, one read-only screen each with a page for every legal next step."""
+"""The admin for applications: a list, a read-only page for each, and a page for each step of the workflow."""
 
 from functools import partial
 from typing import Any
@@ -23,15 +23,18 @@ from cluster_portal.mail.models import OutgoingMail
 
 
 class StatusFilter(admin.SimpleListFilter):
-    """Every status but the draft, which is the applicant's own."""
+    """Filter by status. "Draft" is not offered, because the coordinator does not see drafts."""
 
-    title, parameter_name = _("status"), "status"
+    title = _("status")
+    parameter_name = "status"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
         return [(value, label) for value, label in Status.choices if value != Status.DRAFT]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        return queryset.filter(status=self.value()) if self.value() else queryset
+        if self.value():
+            return queryset.filter(status=self.value())
+        return queryset
 
 
 @admin.register(Application)
@@ -49,46 +52,48 @@ class ApplicationAdmin(DeskAdmin):
     ordering = ["-submitted_at"]
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """Those of the reports as well."""
+        """Return the query parameters that the list accepts, including those used by links in the reports."""
         return super().lookups(request) | {"decided_at__year", "minutes__isnull"}
 
     @admin.display(description=_("number"), ordering="pk")
     def reference(self, application: Application) -> str:
+        """Return the application's reference number for the list column."""
         return application.reference
 
     def get_search_results(self, request: HttpRequest, queryset: QuerySet, search_term: str) -> tuple[QuerySet, bool]:
-        if numbered := Application.objects.with_reference(search_term).values("pk"):
-            return queryset.filter(pk__in=numbered), False
+        """Search by reference number if the term matches one, and otherwise by `search_fields`."""
+        by_reference = Application.objects.with_reference(search_term).values("pk")
+        if by_reference:
+            return queryset.filter(pk__in=by_reference), False
         return super().get_search_results(request, queryset, search_term)
 
     @admin.display(description=_("status"), ordering="status")
     def shown_status(self, application: Application) -> str:
+        """Return the status as an HTML badge for the list column."""
         label = application.get_status_display()
         return format_html('<span class="status status-{}">{}</span>', application.status, label)
 
     def get_queryset(self, request: HttpRequest) -> QuerySet:
-        """What was submitted; a draft is nobody's but the applicant's."""
+        """Return only submitted applications. The coordinator must not see drafts."""
         return super().get_queryset(request).filter(submitted_at__isnull=False)
 
-    def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+    def has_add_permission(self, request: HttpRequest, obj: Application | None = None) -> bool:
         return False
 
     def has_change_permission(self, request: HttpRequest, obj: Application | None = None) -> bool:
         return False
 
     def get_urls(self) -> list[URLPattern]:
-        wrap, name = self.admin_site.admin_view, "applications_application"
-        return [
-            *(
-                path(f"<int:pk>/{verb}/", wrap(partial(self.step_view, step=step)), name=f"{name}_{verb}")
-                for verb, step in STEPS.items()
-            ),
-            path("<int:pk>/tally/", wrap(self.tally_view), name=f"{name}_tally"),
-            *super().get_urls(),
-        ]
+        admin_view = self.admin_site.admin_view
+        urls = []
+        for verb_name, step in STEPS.items():
+            view = admin_view(partial(self.step_view, step=step))
+            urls.append(path(f"<int:pk>/{verb_name}/", view, name=f"applications_application_{verb_name}"))
+        urls.append(path("<int:pk>/tally/", admin_view(self.tally_view), name="applications_application_tally"))
+        return urls + super().get_urls()
 
     def get_editable_or_404(self, request: HttpRequest, pk: str | int) -> Application:
-        """With its ballot. Raises Http404."""
+        """Return the submitted application with its ballot prefetched, or raise Http404."""
         queryset = (
             Application.objects.filter(submitted_at__isnull=False)
             .with_ballot()
@@ -99,12 +104,16 @@ class ApplicationAdmin(DeskAdmin):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Everything about one application; nothing is changed here."""
+        """Show the read-only page with everything about one application and buttons for its next steps."""
         if request.method not in ("GET", "HEAD"):
             raise PermissionDenied
         application = self.get_editable_or_404(request, object_id)
         steps = [(step, step.title_for(application)) for step in next_steps(application)]
-        open_for = balloting.close_voting.refusal(application) if application.status == Status.VOTING else None
+        why_open = None
+        if application.status == Status.VOTING:
+            refusal = balloting.close_voting.refusal(application)
+            if refusal:
+                why_open = refusal.message
         mails = OutgoingMail.objects.filter(topic=application.topic)
         counts = mails.order_by().values_list("status").annotate(count=Count("pk")).order_by("-count", "status")
         return self.show(
@@ -112,9 +121,9 @@ class ApplicationAdmin(DeskAdmin):
             "admin/applications/application/page.html",
             str(application),
             application=application,
-            steps=[step for step in steps if not step[0].is_rare],
-            rare_steps=[step for step in steps if step[0].is_rare],
-            why_open=open_for and open_for.message,
+            steps=[(step, title) for step, title in steps if not step.is_rare],
+            rare_steps=[(step, title) for step, title in steps if step.is_rare],
+            why_open=why_open,
             alike=dossier.alike(application),
             events=dossier.events(application),
             code_checks=dossier.code_checks(application),
@@ -124,7 +133,7 @@ class ApplicationAdmin(DeskAdmin):
         )
 
     def tally_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """The founders' votes as they stand now: what the page asks for every few seconds while a vote is open."""
+        """Render the current votes as a page fragment. The application's page polls this while voting is open."""
         application = self.get_editable_or_404(request, pk)
         if not hasattr(application, "ballot"):
             raise Http404

@@ -1,12 +1,13 @@
-"""Everything that the coordinator sees about one application on one screen, and what the log tells: the words of the
-verbs.
+"""Data for an application's page at the desk: possible duplicates, checks of its codes, and its history.
+
+The desk's log describes history rows with the same functions (see `TRAILS`).
 """
 
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import datetime
 from operator import attrgetter
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from django.db.models import Q, QuerySet, Value
 from django.utils import formats, timezone
@@ -30,6 +31,7 @@ from applications.workflow.balloting import OUTCOME_STATUSES
 from applications.workflow.transitions import VERBS, HistoryLine
 from cluster_portal.base.dates import localize_stored_date, short_date
 from cluster_portal.base.history import user_key
+from cluster_portal.base.required import required
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from cluster_portal.country.lt.search import bare
 from cluster_portal.desk.log import Trail, Words, history_of
@@ -38,10 +40,19 @@ from members.desk.duplicates import resembling
 from members.desk.log import trails_of
 from members.models import Member, User
 
+if TYPE_CHECKING:
+    from applications.models.history_types import HistoryRow
+
+# A sentence that says what happened, and the text that the user entered with the action, such as a reason.
+Description = tuple[str, str]
+
 
 @dataclass(frozen=True)
 class Event:
-    """One line of the history: when, who (None: a scheduled task), what and in which words."""
+    """One line of an application's history.
+
+    `who` is None for a scheduled task. `what` describes the action, and `text` is what the user wrote with it.
+    """
 
     at: datetime
     who: User | None
@@ -51,7 +62,11 @@ class Event:
 
 @dataclass(frozen=True)
 class Alike:
-    """What may be of the same organisation, why, and which application may be closed as a duplicate."""
+    """A member or another application that may be the same organisation.
+
+    `words` lists the similarities. `duplicate` is the application of the pair that may be closed as a duplicate, if
+    any.
+    """
 
     record: Member | Application
     words: list[str]
@@ -59,40 +74,54 @@ class Alike:
 
     @property
     def reason(self) -> str:
-        """Why an application was rejected or closed."""
+        """Return why the similar application was rejected or closed, or an empty string."""
         if isinstance(self.record, Member):
             return ""
         return self.record.rejection_reason or self.record.closing_words or self.record.get_closing_reason_display()
 
 
 def alike(ours: Application) -> list[Alike]:
-    """Members and applications that may be of the same organisation or person; the same person’s come first."""
+    """Return the members and other applications that resemble this application or have the same applicant.
+
+    The applicant's own applications come first.
+    """
     members = Member.objects.exclude(applications=ours.pk)
+    had_this_name = Member.objects.alias(former=bare("former_names")).filter(former__contains=bare(Value(ours.name)))
+    found = []
+    for member, similarities in resembling(members, ours, besides=Q(pk__in=had_this_name.values("pk"))):
+        found.append(Alike(member, similarities or [_("it had a similar name before")]))
+
     applications = Application.objects.filter(submitted_at__isnull=False).exclude(pk=ours.pk)
-    called_so = Member.objects.alias(former=bare("former_names")).filter(former__contains=bare(Value(ours.name)))
-    found = [
-        Alike(member, words or [_("it had a similar name before")])
-        for member, words in resembling(members, ours, besides=Q(pk__in=called_so.values("pk")))
-    ]
-    for other, words in resembling(
-        applications.select_related("applicant", "ballot"), ours, besides=Q(applicant=ours.applicant_id)
-    ):
-        same_person = [_("the same applicant")] if other.applicant_id == ours.applicant_id else []
-        found.append(Alike(other, [*words, *same_person], duplicate_of(ours, other)))
-    return sorted(found, key=lambda one: getattr(one.record, "applicant_id", None) != ours.applicant_id)
+    applications = applications.select_related("applicant", "ballot")
+    of_same_applicant = []
+    for other, similarities in resembling(applications, ours, besides=Q(applicant=ours.applicant_id)):
+        duplicate = duplicate_of(ours, other)
+        if other.applicant_id == ours.applicant_id:
+            of_same_applicant.append(Alike(other, [*similarities, _("the same applicant")], duplicate))
+        else:
+            found.append(Alike(other, list(similarities), duplicate))
+    return of_same_applicant + found
 
 
 def duplicate_of(ours: Application, other: Application) -> Application | None:
-    """Which of two open applications of one organisation may be closed as a duplicate: founders decide on one."""
-    codes = ("company_code", "vat_code")
-    is_same = any(getattr(other, code) and getattr(other, code) == getattr(ours, code) for code in codes)
-    if not (is_same and other.is_open and ours.is_open):
+    """Return the one of two applications that can be closed as a duplicate, preferring `other`, or None.
+
+    They are duplicates if both are open and share a company code or VAT code. The founders decide on only one.
+    """
+    same_company_code = other.company_code and other.company_code == ours.company_code
+    same_vat_code = other.vat_code and other.vat_code == ours.vat_code
+    if not (same_company_code or same_vat_code):
         return None
-    return next((one for one in (other, ours) if closing.close.refusal(one) is None), None)
+    if not (other.is_open and ours.is_open):
+        return None
+    for candidate in (other, ours):
+        if closing.close.refusal(candidate) is None:
+            return candidate
+    return None
 
 
 def code_checks(application: Application) -> dict[str, str]:
-    """The results of the codes' check digits in words, by the names of the fields."""
+    """Return a message about the check digit of the company code and of the VAT code, by field name."""
     found = {}
     for name, is_valid in (("company_code", company_code_is_valid), ("vat_code", vat_code_is_valid)):
         code = getattr(application, name)
@@ -106,48 +135,61 @@ def code_checks(application: Application) -> dict[str, str]:
 
 
 def history(application: Application, *, with_votes: bool = True) -> list[Event]:
-    """What has happened to the application, the oldest first: who did what and when."""
-    histories: list[tuple[QuerySet, Callable[[Any], tuple[str, str] | None]]] = [
-        (application.history.exclude(status=Status.DRAFT), application_words),
-        (BallotHistory.objects.filter(application=application), ballot_words),
+    """Return the application's history as events, oldest first. `with_votes` includes votes and recusals."""
+    tables: list[tuple[QuerySet, Callable[[Any], Description | None]]] = [
+        (application.history.exclude(status=Status.DRAFT), describe_application_row),
+        (BallotHistory.objects.filter(application=application), describe_ballot_row),
     ]
     if with_votes:
-        for table, words in ((VoteHistory, vote_words), (RecusalHistory, recusal_words)):
-            rows = table.objects.filter(ballot__application=application).select_related("founder")
-            histories.append((rows, words))
-    lines = [
-        (row, said)
-        for rows, words in histories
-        for row in rows.select_related("pgh_context").order_by("pgh_id")
-        if (said := words(row))
-    ]
-    people = User.objects.in_bulk({key for row, _said in lines if (key := user_key(row))})
-    events = [Event(moment(row), people.get(user_key(row) or 0), *said) for row, said in lines]
-    return sorted(events, key=attrgetter("at"))
+        votes = VoteHistory.objects.filter(ballot__application=application)
+        recusals = RecusalHistory.objects.filter(ballot__application=application)
+        tables.append((votes.select_related("founder"), describe_vote_row))
+        tables.append((recusals.select_related("founder"), describe_recusal_row))
+
+    described_rows = []
+    for rows, describe in tables:
+        for row in rows.select_related("pgh_context").order_by("pgh_id"):
+            description = describe(row)
+            if description:
+                described_rows.append((row, description))
+
+    user_pks = {user_key(row) for row, _description in described_rows}
+    users = User.objects.in_bulk(user_pks - {None})
+    timeline = []
+    for row, (what, text) in described_rows:
+        timeline.append(Event(at=action_time(row), who=users.get(user_key(row)), what=what, text=text))
+    return sorted(timeline, key=attrgetter("at"))
 
 
 def events(application: Application) -> list[Event]:
-    """The same with the staff's notes, the newest first."""
+    """Return the application's history merged with the staff's notes on it, newest first."""
     notes = Note.objects.about(application).select_related("author")
-    noted = [Event(note.at, note.author, capfirst(str(note)), note.text) for note in notes]
+    noted = [Event(at=note.at, who=note.author, what=capfirst(str(note)), text=note.text) for note in notes]
     return sorted([*history(application), *noted], key=attrgetter("at"), reverse=True)
 
 
-def application_words(row: Any) -> tuple[str, str] | None:
-    """What happened to the application at a history row, and the words that went with it; None if another row tells."""
+def describe_application_row(row: ApplicationHistory) -> Description | None:
+    """Describe a row of the application's history, or return None if a row of the ballot's history covers it."""
     line = history_line_of(row)
-    if line and line.of_ballot:
+    if line is None:
+        if row.status in OUTCOME_STATUSES:
+            return _("Voting closed: %(status)s") % {"status": row.get_status_display()}, ""
+        # The status was changed directly in the database, or by a verb that has since been removed.
+        return capfirst(row.get_status_display()), ""
+    if line.of_ballot:
         return None
-    if line:
-        chosen = f": {getattr(row, f'get_{line.choice}_display')()}" if line.choice else ""
-        return f"{line.words}{chosen}", localize_stored_date(getattr(row, line.text)) if line.text else ""
-    if row.status in OUTCOME_STATUSES:
-        return _("Voting closed: %(status)s") % {"status": row.get_status_display()}, ""
-    return capfirst(row.get_status_display()), ""  # by hand in the database, or by a verb that is no more
+    what = str(line.words)
+    if line.choice:
+        choice_label = getattr(row, f"get_{line.choice}_display")()
+        what = f"{what}: {choice_label}"
+    text = ""
+    if line.text:
+        text = localize_stored_date(getattr(row, line.text))
+    return what, text
 
 
-def ballot_words(row: Any) -> tuple[str, str] | None:
-    """The same for a row of the ballot."""
+def describe_ballot_row(row: BallotHistory) -> Description | None:
+    """Describe a row of the ballot's history, or return None if the row gets no line in the history."""
     line = history_line_of(row)
     if not line or not line.of_ballot:
         return None
@@ -158,24 +200,31 @@ def ballot_words(row: Any) -> tuple[str, str] | None:
     return _("%(what)s until %(day)s") % {"what": line.words, "day": until}, text
 
 
-def context_of(row: Any) -> dict[str, Any]:
-    """What a step has noted of itself with the history rows of its transaction."""
-    return row.pgh_context.metadata if row.pgh_context else {}
+def context_of(row: "HistoryRow") -> dict[str, Any]:
+    """Return the pghistory metadata of a history row, such as the verb, the user and the time of the action."""
+    if row.pgh_context is None:
+        return {}
+    return row.pgh_context.metadata
 
 
-def moment(row: Any) -> datetime:
-    """When that happened of which a history row tells."""
-    noted = context_of(row).get("moment")
-    return datetime.fromisoformat(noted) if noted else row.pgh_created_at
+def action_time(row: "HistoryRow") -> datetime:
+    """Return when the action behind a history row happened: the time its verb recorded, or the row's timestamp."""
+    recorded = context_of(row).get("moment")
+    if recorded:
+        return datetime.fromisoformat(recorded)
+    return row.pgh_created_at
 
 
-def history_line_of(row: Any) -> HistoryLine | None:
-    """How the verb that wrote a row is told."""
-    declared = VERBS.get(context_of(row).get("verb", ""))
-    return declared.history_line if declared else None
+def history_line_of(row: "HistoryRow") -> HistoryLine | None:
+    """Return the `HistoryLine` declared by the verb that wrote the history row, or None if there is none."""
+    verb = VERBS.get(context_of(row).get("verb", ""))
+    if verb is None:
+        return None
+    return verb.history_line
 
 
-def vote_words(row: Any) -> tuple[str, str]:
+def describe_vote_row(row: VoteHistory) -> Description:
+    """Describe a row of the votes' history: a vote that was cast, withdrawn, set aside or objected to."""
     vote = {"founder": row.founder, "choice": row.get_choice_display()}
     if context_of(row).get("verb") == "take_back":
         return _("%(founder)s withdrew its vote “%(choice)s”") % vote, ""
@@ -185,31 +234,47 @@ def vote_words(row: Any) -> tuple[str, str]:
         return _("%(founder)s objected to the recorded vote") % vote, row.objection
     manner = row.get_manner_display()
     if row.manner == Vote.Manner.RECORDED:
-        manner = f"{manner}, {short_date(row.decided_on)}, {row.reference}"
+        manner = f"{manner}, {short_date(required(row.decided_on))}, {row.reference}"
     what = _("%(founder)s: vote “%(choice)s” (%(manner)s)")
     return what % {**vote, "manner": manner}, row.comment
 
 
-def recusal_words(row: Any) -> tuple[str, str]:
+def describe_recusal_row(row: RecusalHistory) -> Description:
+    """Describe a row of the recusals' history: a recusal that was declared or withdrawn."""
     if row.pgh_label == "taken_back":
         return _("%(founder)s withdrew its recusal") % {"founder": row.founder}, ""
     recusal = {"founder": row.founder, "interest": row.get_interest_display(), "manner": row.get_manner_display()}
     return _("%(founder)s recused itself: %(interest)s (%(manner)s)") % recusal, row.word
 
 
-def as_in_dossier(words: Callable[[Any], tuple[str, str] | None]) -> Callable[[Any, Any], Words | None]:
-    """The dossier's words, with the text that went with them."""
-    return lambda row, _before: (": ".join(filter(None, found)), []) if (found := words(row)) else None
+def for_log(describe: Callable[[Any], Description | None]) -> Callable[[Any, Any], Words | None]:
+    """Adapt one of the `describe_…_row` functions to the signature that a `Trail` of the desk's log expects."""
+
+    def log_line(row: "HistoryRow", _previous_row: "HistoryRow | None") -> Words | None:
+        """Return the row's description as one sentence, with an empty list of field changes."""
+        description = describe(row)
+        if description is None:
+            return None
+        return ": ".join(filter(None, description)), []
+
+    return log_line
 
 
+def access_trails() -> list[Trail]:
+    """Return the log's sources for invitations and access requests, limited to submitted applications."""
+    is_submitted = Q(organisation__submitted_at__isnull=False)
+    trails = trails_of(Colleague, ApplicationAccessRequest, Application)
+    return [replace(trail, only=trail.only & is_submitted) for trail in trails]
+
+
+# The tables of this app that appear in the desk's log.
 TRAILS = [
-    Trail(ApplicationHistory, {Application: "pgh_obj"}, as_in_dossier(application_words), only=~Q(status=Status.DRAFT)),
-    Trail(BallotHistory, {Application: "application"}, as_in_dossier(ballot_words)),
-    Trail(VoteHistory, {Application: "ballot__application"}, as_in_dossier(vote_words)),
-    Trail(RecusalHistory, {Application: "ballot__application"}, as_in_dossier(recusal_words)),
-    history_of(DecisionRule, of_versions=True),
-    *(
-        replace(trail, only=trail.only & Q(organisation__submitted_at__isnull=False))
-        for trail in trails_of(Colleague, ApplicationAccessRequest, Application)
+    Trail(
+        ApplicationHistory, {Application: "pgh_obj"}, for_log(describe_application_row), only=~Q(status=Status.DRAFT)
     ),
+    Trail(BallotHistory, {Application: "application"}, for_log(describe_ballot_row)),
+    Trail(VoteHistory, {Application: "ballot__application"}, for_log(describe_vote_row)),
+    Trail(RecusalHistory, {Application: "ballot__application"}, for_log(describe_recusal_row)),
+    history_of(DecisionRule, of_versions=True),
+    *access_trails(),
 ]

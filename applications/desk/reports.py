@@ -1,11 +1,10 @@
-"""What the reports tell of applications: who voted; and for a label."""
+"""Report figures and tables: applications, the founders' participation, and evidence for a cluster label."""
 
 from collections import Counter
-from datetime import timedelta
-from functools import partial
-from typing import Any
+from datetime import date, timedelta
+from typing import TYPE_CHECKING, Any
 
-from django.contrib.auth import get_user_model
+from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -16,75 +15,132 @@ from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import Announcement, Subscription
 from cluster_portal.operations.month import Counted
 from cluster_portal.reports.tables import ReportRow, ReportTable, Value, listed
-from members.models import Kind, Mailing, Member
+from members.models import Kind, Mailing, Member, User
 from news.models import Post
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
 
-def counted(title: Any, field: str) -> Counted:
-    """How many applications have their `field` between two days, and the address of those of a year."""
-    return Counted(
-        title,
-        lambda first, last: Application.objects.filter(**{f"{field}__date__range": (first, last)}).count(),
-        lambda year: f"{reverse('admin:applications_application_changelist')}?{field}__year={year}",
-    )
+
+def counted(title: "StrOrPromise", field: str) -> Counted:
+    """Return a report figure that counts the applications whose date `field` lies in the reported period."""
+
+    def count_between(first: date, last: date) -> int:
+        """Count the applications whose date lies from `first` to `last`, inclusive."""
+        return Application.objects.filter(**{f"{field}__date__range": (first, last)}).count()
+
+    def list_url(year: int) -> str:
+        """Return the URL of the admin list of the applications counted in that year."""
+        return f"{reverse('admin:applications_application_changelist')}?{field}__year={year}"
+
+    return Counted(title, count=count_between, whole_list=list_url)
 
 
 def participation(year: int) -> list[ReportRow]:
-    """How each founder took part in the ballots that closed in the year: voted, recused itself, did not vote."""
+    """Return a row per founder with how often it voted, recused itself and did not vote in the year's ballots.
+
+    A ballot belongs to the year in which it closed.
+    """
     ballots = Ballot.objects.filter(closed_at__year=year)
-    parts = Counter(
-        (stand.founder.pk, stand.state if stand.state == "recused" else stand.counts)
-        for ballot in ballots.prefetch_related("votes", "recusals", "entitled")
-        for stand in ballot.stands()
-    )
-    return [
-        ReportRow(
-            founder.name,
-            [parts[founder.pk, part] for part in (True, "recused", False)],
-            reverse("admin:members_member_change", args=[founder.pk]),
-        )
-        for founder in Member.objects.filter(ballots__in=ballots).distinct()
-    ]
+    voted: Counter[int] = Counter()
+    recused: Counter[int] = Counter()
+    did_not_vote: Counter[int] = Counter()
+    for ballot in ballots.prefetch_related("votes", "recusals", "entitled"):
+        for stand in ballot.stands():
+            if stand.state == "recused":
+                recused[stand.founder.pk] += 1
+            elif stand.counts:
+                voted[stand.founder.pk] += 1
+            else:
+                did_not_vote[stand.founder.pk] += 1
+
+    rows = []
+    for founder in Member.objects.filter(ballots__in=ballots).distinct():
+        values = [voted[founder.pk], recused[founder.pk], did_not_vote[founder.pk]]
+        rows.append(ReportRow(founder.name, values, reverse("admin:members_member_change", args=[founder.pk])))
+    return rows
 
 
 def evidence(year: int) -> list[ReportRow]:
-    """What cluster labels ask for, as far as the portal has it on record; what it has not is said to be so, and is no
-    zero.
+    """Return the facts that assessors ask for when awarding a cluster management label.
+
+    The rows describe the present, so `year` is ignored. A fact that the portal does not have is shown as not on
+    record, never as zero.
     """
-    today, formed, of_year = timezone.localdate(), identity().formed_on, reverse("admin:report-year")
     year_ago = (timezone.now() - timedelta(days=365)).isoformat(timespec="minutes")
-    members, people = Member.objects.public(), get_user_model()._default_manager.all()
-    posts = partial(listed, Post.objects.live(), "&state=published", published_at__gte=year_ago)
-    rows: list[tuple[str, Value, str]] = [
-        (
-            _("Years since the cluster was formed"),
-            today.year - formed.year - (f"{today:%m%d}" < f"{formed:%m%d}") if formed else None,
-            reverse("about"),
+    statutes_url = identity().statutes_url
+    return [
+        evidence_row(_("Years since the cluster was formed"), cluster_age(), reverse("about")),
+        *member_rows(),
+        count_row(
+            _("People who work for the cluster in the portal"),
+            User.objects.all(),
+            is_active__exact=1,
+            is_staff__exact=1,
         ),
-        (_("Committed members"), *listed(members, status__exact="active")),
-        *((str(label), *listed(members, status__exact="active", kind__exact=kind)) for kind, label in Kind.choices),
-        (
-            _("Counties in which members are"),
-            members.values("municipality__county").exclude(municipality=None).distinct().count(),
-            of_year,
+        count_row(_("Founders’ decisions with minutes"), Application.objects.all(), minutes__isnull=False),
+        count_row(
+            _("News posts in the last year"), Post.objects.live(), "&state=published", published_at__gte=year_ago
         ),
-        (_("People who work for the cluster in the portal"), *listed(people, is_active__exact=1, is_staff__exact=1)),
-        (_("Founders’ decisions with minutes"), *listed(Application.objects.all(), minutes__isnull=False)),
-        (_("News posts in the last year"), *posts()),
-        (_("News posts in English as well"), *posts(title_en__gt="", body_en__gt="")),
-        (
+        count_row(
+            _("News posts in English as well"),
+            Post.objects.live(),
+            "&state=published",
+            published_at__gte=year_ago,
+            title_en__gt="",
+            body_en__gt="",
+        ),
+        count_row(
             _("Subscribers to the news"),
-            *listed(Subscription.objects.all(), announcement__exact=Announcement.NEWS.value, wanted__exact=1),
+            Subscription.objects.all(),
+            announcement__exact=Announcement.NEWS.value,
+            wanted__exact=1,
         ),
-        (_("Emails to members in the last year"), *listed(Mailing.objects.all(), sent_at__gte=year_ago)),
-        (_("Statutes"), identity().statutes_url, identity().statutes_url),
-        (_("Strategy and yearly plan"), None, ""),
-        (_("Budget and sources of income"), None, ""),
-        (_("Joint projects of members"), *listed(Post.objects.joint_projects(), "state=projects")),
-        (_("Survey of the members’ satisfaction"), None, ""),
-        (_("Qualifications of the cluster’s manager"), None, ""),
+        count_row(_("Emails to members in the last year"), Mailing.objects.all(), sent_at__gte=year_ago),
+        evidence_row(_("Statutes"), statutes_url, url=statutes_url),
+        evidence_row(_("Strategy and yearly plan")),
+        evidence_row(_("Budget and sources of income")),
+        count_row(_("Joint projects of members"), Post.objects.joint_projects(), "state=projects"),
+        evidence_row(_("Survey of the members’ satisfaction")),
+        evidence_row(_("Qualifications of the cluster’s manager")),
     ]
-    return [ReportRow(label, [value or None], address) for label, value, address in rows]
+
+
+def member_rows() -> list[ReportRow]:
+    """Return the evidence rows that count active members: in total, by kind, and the counties they are in."""
+    members = Member.objects.public()
+    rows = [count_row(_("Committed members"), members, status__exact="active")]
+    for kind, label in Kind.choices:
+        rows.append(count_row(str(label), members, status__exact="active", kind__exact=kind))
+    counties = members.values("municipality__county").exclude(municipality=None).distinct().count()
+    rows.append(evidence_row(_("Counties in which members are"), counties, reverse("admin:report-year")))
+    return rows
+
+
+def cluster_age() -> int | None:
+    """Return the number of full years since the cluster was formed, or None if that date is not set."""
+    formed_on = identity().formed_on
+    if formed_on is None:
+        return None
+    today = timezone.localdate()
+    years = today.year - formed_on.year
+    if (today.month, today.day) < (formed_on.month, formed_on.day):
+        years -= 1
+    return years
+
+
+def evidence_row(label: str, value: Value = None, url: str = "") -> ReportRow:
+    """Return a report row with one value. A zero or empty value becomes None, which is shown as not on record."""
+    return ReportRow(label, [value or None], url)
+
+
+def count_row(label: str, records: QuerySet, extra_query: str = "", **lookups: Any) -> ReportRow:
+    """Return a report row that counts the `records` matching `lookups` and links to their admin list.
+
+    `extra_query` is appended to the link's query string to select `records` in that list.
+    """
+    count, url = listed(records, extra_query, **lookups)
+    return evidence_row(label, count, url)
 
 
 COUNTED = [
@@ -93,18 +149,18 @@ COUNTED = [
 ]
 YEAR = [
     ReportTable(
-        "participation",
-        gettext_lazy("How founders took part in votes"),
-        [gettext_lazy("Voted"), gettext_lazy("Recused themselves"), gettext_lazy("Did not vote")],
-        participation,
+        name="participation",
+        title=gettext_lazy("How founders took part in votes"),
+        columns=[gettext_lazy("Voted"), gettext_lazy("Recused themselves"), gettext_lazy("Did not vote")],
+        rows=participation,
     ),
 ]
 READINESS = [
     ReportTable(
-        "label",
-        gettext_lazy("Evidence for a cluster management label"),
-        [gettext_lazy("On record")],
-        evidence,
+        name="label",
+        title=gettext_lazy("Evidence for a cluster management label"),
+        columns=[gettext_lazy("On record")],
+        rows=evidence,
         hint=gettext_lazy("Prepare separately any details that are not in the portal."),
     ),
 ]

@@ -1,9 +1,9 @@
-"""The decision rule at the desk: a new version is made of the one in force."""
+"""The admin for decision rules, where the coordinator creates a new version from the current rule."""
 
 import json
 from collections.abc import Sequence
 from fractions import Fraction
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.contrib import admin, messages
@@ -28,26 +28,27 @@ from members.permissions import signed_in
 
 
 class DaysField(SimpleArrayField):
-    """Numbers of days in one line; whatever is wrong with one of them, the sentence is of the line."""
+    """A comma-separated list of numbers of days, with one error message for any mistake in the list."""
 
     default_error_messages = {
         "invalid": _("Enter the days as numbers separated by commas: at most five, each from 1 to 90.")
     }
 
     def __init__(self, base_field: forms.Field, **kwargs: Any) -> None:
-        """With the model's limits: of its validators Django tells the form of a list nothing."""
+        # Django does not pass the validators of an ArrayField's items on to the form, so the limits are repeated here.
         super().__init__(forms.IntegerField(min_value=1, max_value=90), **kwargs)
 
     def clean(self, value: Any) -> Sequence[Any]:
         try:
             return super().clean(value)
         except ValidationError as error:
-            raise ValidationError(self.error_messages["invalid"], "invalid") from error
+            raise ValidationError(self.error_messages["invalid"], code="invalid") from error
 
 
 class DecisionRuleForm(EditForm):
-    """A new version of the rule, made of the one in force, whose quorum and majority may be others than today's
-    choices.
+    """The form for a new version of the decision rule, prefilled from the current rule.
+
+    The current quorum and majority are always offered, even if they are not among the standard choices.
     """
 
     holds_unsaved = True
@@ -77,13 +78,15 @@ class DecisionRuleForm(EditForm):
             "quorum": {**QUORUMS, str(rule.quorum): rule.quorum_in_words},
         }
         for name, choices in self.choices.items():
-            field: Any = self.fields[name]
-            field.choices = choices.items()
+            cast(forms.ChoiceField, self.fields[name]).choices = choices.items()
         self.stored |= present
         self.initial.update(present, seen=json.dumps(digests(self.stored)))
 
     def stored_in_words(self, name: str) -> str:
-        return str(self.choices[name][self.stored[name]]) if name in self.choices else super().stored_in_words(name)
+        """Return the stored value of a field as display text, using the choice's label for majority and quorum."""
+        if name in self.choices:
+            return str(self.choices[name][self.stored[name]])
+        return super().stored_in_words(name)
 
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean()
@@ -94,16 +97,19 @@ class DecisionRuleForm(EditForm):
         return cleaned
 
     def last_editor(self) -> AbstractBaseUser | None:
+        """Return the user who created the current rule, or None if that is unknown."""
         return next((edition.who for edition in revisions(DecisionRule.current())), None)
 
 
 @admin.register(DecisionRule)
 class DecisionRuleAdmin(DeskAdmin):
-    """A new version may be added; none is edited, for ballots keep the one they were opened under."""
+    """Rules can be added but never edited, because each ballot keeps the rule under which it was opened."""
 
     section = "settings"
     purpose = _("How many founders must agree, and in how many days")
-    list_title, add_title, change_title = _("Decision rules"), _("New decision rule"), _("Decision rule")
+    list_title = _("Decision rules")
+    add_title = _("New decision rule")
+    change_title = _("Decision rule")
     list_display = ["__str__", "voting_days", "created_at"]
     readonly_fields = ["words"]
 
@@ -115,19 +121,22 @@ class DecisionRuleAdmin(DeskAdmin):
         return [path("keep/", keep, name="applications_decisionrule_keep"), *super().get_urls()]
 
     def keep_view(self, request: HttpRequest) -> HttpResponse:
-        """Adopt the default as it is. Founders are not told: nothing changes for them."""
-        lock_table(DecisionRule)  # the button may have been pressed twice
+        """Save the default rule unchanged. Founders get no email, because nothing changes for them."""
+        # The lock stops a double click from creating two rules.
+        lock_table(DecisionRule)
         DecisionRule.in_force()
         messages.success(request, _("The default rule is adopted."))
         return redirect("admin:applications_decisionrule_changelist")
 
     @admin.display(description=_("in words"))
     def words(self, rule: DecisionRule) -> str:
+        """Return the rule in plain sentences, for the current number of founders."""
         return " ".join(rule.in_words(Member.objects.founders().count()))
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """The versions below the rule in force, which is none of them until one has been adopted or a vote
-        was opened.
+        """Show the current rule above the list of saved versions.
+
+        The current rule is an unsaved default until a rule has been adopted or a ballot has been opened.
         """
         rule = DecisionRule.current()
         context = {"rule": rule, "words": rule.in_words(Member.objects.founders().count()), **(extra_context or {})}
@@ -136,8 +145,10 @@ class DecisionRuleAdmin(DeskAdmin):
     def add_view(
         self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """The rule in force, to be changed. The first POST shows the new one in plain words; only the POST that sends
-        those very words back puts it in force.
+        """Show the form for a new rule, and save the rule after confirmation.
+
+        The first POST shows the new rule in plain sentences. Only a POST that sends those exact sentences back saves
+        the rule and emails the founders.
         """
         if request.method == "POST":
             lock_table(DecisionRule)

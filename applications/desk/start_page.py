@@ -1,9 +1,10 @@
-"""What the start page of the desk shows of applications: what waits, what ends when, and the votes under way."""
+"""What this app adds to the desk's start page and search: pending work, upcoming dates and open ballots."""
 
 from functools import cache
 from typing import Any
 
 from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Value, Window
+from django.db.models.expressions import Combinable
 from django.db.models.functions import Coalesce
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
@@ -19,14 +20,17 @@ PAGE = "admin:applications_application_change"
 LIST = "admin:applications_application_changelist"
 
 
-def queue(*conditions: Any, **values: Any) -> QuerySet:
-    """Applications on which the next step is the coordinator's, and that fulfil this as well."""
+def queue(*conditions: Q | Combinable, **values: Any) -> QuerySet:
+    """Return the applications on which the coordinator must act next, filtered by the given conditions."""
     return Application.objects.waiting_for_coordinator().filter(*conditions, **values)
 
 
 @cache
-def all_recused() -> Any:
-    """Whether every founder entitled to vote on an application has recused itself, in the portal or in a meeting."""
+def all_recused() -> Combinable:
+    """Return a query condition for applications whose entitled founders have all recused themselves.
+
+    Both recusals declared in the portal and those recorded from a meeting count.
+    """
     recused = Recusal.objects.filter(ballot=OuterRef("ballot")).values("founder")
     recorded = Vote.objects.filter(ballot=OuterRef("ballot"), choice=Vote.Choice.RECUSED, objected_at=None)
     entitled = Ballot.entitled.through.objects.filter(ballot=OuterRef("ballot"))
@@ -128,33 +132,46 @@ DATES = [
 
 CHECKLIST = [
     Item(
-        _("The decision rule"),
-        _("How many founders must vote, and how many must agree: keep the default or change it."),
-        lambda: Exists(DecisionRule.objects.all()),
-        "admin:applications_decisionrule_changelist",
-        DeskArea.SETTINGS,
+        title=_("The decision rule"),
+        why=_("How many founders must vote, and how many must agree: keep the default or change it."),
+        is_done=lambda: Exists(DecisionRule.objects.all()),
+        page="admin:applications_decisionrule_changelist",
+        area=DeskArea.SETTINGS,
     ),
 ]
 
 
-def found(words: str) -> QuerySet:
-    """Submitted applications with the words in a name or the contact's, or with this code, address or number."""
-    names = Application.objects.filter(submitted_at__isnull=False).annotate(
-        names=bare("name", "legal_name", "contact_name")
-    )
-    return names.filter(
-        Q(names__contains=bare(Value(words)))
-        | Q(company_code=words)
-        | Q(applicant__email__icontains=words)
-        | Q(pk__in=Application.objects.with_reference(words))
+def search_applications(term: str) -> QuerySet:
+    """Return the submitted applications that match a search term.
+
+    The term is compared with the organisation's and contact person's names, the company code, the applicant's email
+    address and the reference number.
+    """
+    submitted = Application.objects.filter(submitted_at__isnull=False)
+    return submitted.annotate(names=bare("name", "legal_name", "contact_name")).filter(
+        Q(names__contains=bare(Value(term)))
+        | Q(company_code=term)
+        | Q(applicant__email__icontains=term)
+        | Q(pk__in=Application.objects.with_reference(term))
     )
 
 
-SEARCHED = [Source("applications", _("Applications"), found, PAGE, moment=Coalesce(F("submitted_at"), F("created_at")))]
+SEARCHED = [
+    Source(
+        "applications",
+        _("Applications"),
+        search_applications,
+        PAGE,
+        moment=Coalesce(F("submitted_at"), F("created_at")),
+    )
+]
 
 
 def votes_under_way() -> QuerySet:
-    """The applications being voted on whose deadlines are nearest; each knows how many there are, in `under_way`."""
+    """Return the applications in voting that have the nearest deadlines.
+
+    Each is annotated with `under_way`, the total number of applications in voting.
+    """
     voting = Application.objects.filter(status=Status.VOTING).annotate(under_way=Window(Count("*")))
     return voting.with_ballot().order_by("ballot__closes_at", "pk")[:VOTES_SHOWN]
 

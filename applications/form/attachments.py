@@ -1,4 +1,4 @@
-"""The applicant’s attachments: adding, removing and looking at them."""
+"""Views for adding, removing and opening an application's attachments."""
 
 from typing import Any
 
@@ -26,9 +26,12 @@ from members.permissions import signed_in
 
 
 class AttachmentForm(Prompts, forms.Form):
-    """One file to add. The section may be left without any, so the field bears no mark of a required one."""
+    """The form for uploading one attachment.
 
-    # This form is refused only because of its file, so there is none to keep.
+    Attachments are optional, so the field is not marked as required, although `clean_file` rejects an empty upload.
+    """
+
+    # The form can fail only because of its file, so the widget need not keep the upload for a second attempt.
     file = CheckedFileField(label=gettext_lazy("File"), required=False, widget=forms.FileInput(attrs=ACCEPT))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -45,7 +48,7 @@ class AttachmentForm(Prompts, forms.Form):
 
 @keeps_typed
 def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
-    """Add attachments, one file at a time; "continue" takes the chosen file along."""
+    """List the attachments and add one file per POST. The "continue" button also saves a chosen file."""
     application = own_application(request, pk)
     if not may_edit(request.user, application):
         return moved_on(request, application)
@@ -54,11 +57,17 @@ def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
     too_many = ngettext(
         "At most %(count)d file can be attached.", "At most %(count)d files can be attached.", settings.ATTACHMENTS_MAX
     ) % {"count": settings.ATTACHMENTS_MAX}
-    going_on = "continue" in request.POST
-    if going_on and not request.FILES:
+    is_continuing = "continue" in request.POST
+    if is_continuing and not request.FILES:
         return redirect("applications:review", pk)
-    files = {"file": request.FILES["file"]} if "file" in request.FILES else {}  # to read a file takes time
-    form = AttachmentForm(*([request.POST, checked_files(files)] if request.method == "POST" else []))
+    if request.method == "POST":
+        # Checking a file is slow, so any uploads under other names are ignored.
+        files = {}
+        if "file" in request.FILES:
+            files["file"] = request.FILES["file"]
+        form = AttachmentForm(request.POST, checked_files(files))
+    else:
+        form = AttachmentForm()
     if form.is_valid():
         file = form.cleaned_data["file"]
         with transaction.atomic():
@@ -69,18 +78,21 @@ def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
                 Attachment(application=locked).keep(*file)
                 DraftEdit.note(locked, signed_in(request), {"attachments"})
                 messages.success(request, _("Attached: %(name)s") % {"name": file.name})
-                return redirect("applications:review" if going_on else "applications:attachments", pk)
+                if is_continuing:
+                    return redirect("applications:review", pk)
+                return redirect("applications:attachments", pk)
         form.add_error("file", too_many)
-    context = {
-        "form": form,
-        "application": application,
-        "full": too_many if application.attachments.count() >= settings.ATTACHMENTS_MAX else "",
-    }
+    context = {"form": form, "application": application, "full": ""}
+    if application.attachments.count() >= settings.ATTACHMENTS_MAX:
+        context["full"] = too_many
     return render(request, "applications/attachments.html", context, status=422 if form.errors else 200)
 
 
 def remove_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> HttpResponse:
-    """Take an attachment off again while the application may be changed; a GET (after a log-in) does nothing."""
+    """Delete an attachment on POST, if the application can still be edited.
+
+    A GET, which may follow a log-in, only redirects to the list of attachments.
+    """
     application = own_application(request, pk)
     if request.method == "POST":
         with transaction.atomic():
@@ -88,7 +100,7 @@ def remove_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> Http
             if not may_edit(request.user, locked):
                 return moved_on(request, locked)
             attachment = locked.attachments.filter(pk=attachment_pk).first()
-            if attachment:  # a second click finds nothing left to do
+            if attachment:  # After a double click, the attachment is already gone.
                 attachment.delete()
                 DraftEdit.note(locked, signed_in(request), {"attachments"})
                 messages.success(request, _("Removed: %(name)s") % {"name": attachment.name})
@@ -97,7 +109,7 @@ def remove_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> Http
 
 @asks_staff
 def attachment(request: HttpRequest, pk: int, attachment_pk: int) -> HttpResponseBase:
-    """Look at an attachment, in a tab of its own."""
+    """Serve an attachment to a user who may see it, or raise Http404."""
     file = get_object_or_404(Attachment.objects.select_related("application"), pk=attachment_pk, application=pk)
     if not may_see_attachments(request.user, file.application):
         raise Http404

@@ -1,4 +1,4 @@
-"""Who works on an application together; and asking for access to an organisation that is known already."""
+"""Views for an application's colleagues, and for requesting access to a member or to an existing application."""
 
 from typing import Any
 
@@ -25,6 +25,8 @@ from members.permissions import acting_for, signed_in
 
 
 class ColleagueForm(InvitationForm):
+    """The form with which the applicant invites a colleague."""
+
     class Meta(InvitationForm.Meta):
         model = Colleague
 
@@ -34,8 +36,9 @@ class ColleagueForm(InvitationForm):
 
 
 def colleagues(request: HttpRequest, pk: int) -> HttpResponse:
-    """Who works on the application, and who changed what; the applicant invites others here."""
-    application, person = own_application(request, pk), signed_in(request)
+    """List the application's colleagues and recent edits. On POST, the applicant invites another colleague."""
+    application = own_application(request, pk)
+    person = signed_in(request)
     decides = is_applicant(person, application)
     if request.method == "POST" and not decides:
         raise PermissionDenied
@@ -59,8 +62,12 @@ def colleagues(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def revoke_colleague(request: HttpRequest, pk: int, colleague_pk: int) -> HttpResponse:
-    """Revoke an invitation or the right that it gave, or send it again; a colleague leaves in the same way."""
-    application, person = own_application(request, pk), signed_in(request)
+    """Revoke a colleague's invitation or access, or resend the invitation if the POST contains "again".
+
+    Colleagues also use this view to leave an application.
+    """
+    application = own_application(request, pk)
+    person = signed_in(request)
     colleague = get_object_or_404(Colleague.objects.filter(organisation=application), pk=colleague_pk)
     if "again" in request.POST:
         send_again(request, colleague)
@@ -73,7 +80,7 @@ def revoke_colleague(request: HttpRequest, pk: int, colleague_pk: int) -> HttpRe
 
 
 class AccessForm(NameForm):
-    """What the organisation's people are told."""
+    """The requester's name and a message to the organisation's representatives."""
 
     message = forms.CharField(
         label=gettext_lazy("Message to its representatives"),
@@ -85,8 +92,10 @@ class AccessForm(NameForm):
 
 
 def ask_access(request: HttpRequest) -> HttpResponse:
-    """Ask to act for the organisation with the company code `?code=`, which the form that has refused it
-    (`CompanyCodeForm`) signs: whoever tries others here learns nothing.
+    """Request access to the member or open application that has the company code in the `code` parameter.
+
+    `CompanyCodeForm` signs the code when it rejects it as a duplicate. The signature stops users from trying other
+    codes here to find out who has applied.
     """
     person = signed_in(request)
     try:

@@ -1,4 +1,4 @@
-"""Filling in an application section by section, and handing it in; and what all pages of the applicant share."""
+"""Views for filling in and submitting an application, and helpers that all the applicant's views share."""
 
 from collections.abc import Sequence
 from datetime import timedelta
@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from applications.exceptions import Incomplete, Refused, WrongStatus
-from applications.form.forms import SECTION_FORMS, SectionForm, worded
+from applications.form.forms import SECTION_FORMS, SectionForm, display_value
 from applications.form.sections import (
     SECTION_TITLES,
     STEPS,
@@ -43,8 +43,9 @@ from members.permissions import signed_in
 
 
 def own_application(request: HttpRequest, pk: int) -> Application:
-    """The application if this person is its applicant or a colleague; else 404, so that nobody learns of others'
-    applications.
+    """Return the application if the user is its applicant or a colleague.
+
+    Otherwise raise Http404, so that the response does not reveal that the application exists.
     """
     application = get_object_or_404(Application.objects.select_related("municipality", "member"), pk=pk)
     if not may_see_status(request.user, application):
@@ -53,16 +54,26 @@ def own_application(request: HttpRequest, pk: int) -> Application:
 
 
 def locked_application(request: HttpRequest, pk: int) -> Application:
-    """The application to be written to; 403 for who lost the right while waiting for the lock."""
+    """Lock the application's row and return it. Call this inside a transaction.
+
+    Raise PermissionDenied if the user may not edit it, for example after losing access while waiting for the lock. The
+    caller must check whether the application's status still allows editing.
+    """
     application = Application.objects.select_for_update().get(pk=pk)
     person = signed_in(request)
-    if (application.is_editable and not may_edit(person, application)) or not keeps_rights(person):
+    if application.is_editable and not may_edit(person, application):
+        raise PermissionDenied
+    if not keeps_rights(person):
         raise PermissionDenied
     return application
 
 
 def moved_on(request: HttpRequest, application: Application, typed: Sequence[tuple[str, str]] = ()) -> HttpResponse:
-    """Where a stale page's form leads: to the status page, or first to a page that gives back what was typed."""
+    """Respond to an action that the application's status or the user's role does not allow.
+
+    If `typed` has (label, text) pairs, show them with status 409 so that the user's text is not lost. Otherwise
+    redirect to the status page with a warning.
+    """
     if typed:
         context = {"application": application, "typed": typed}
         return render(request, "applications/moved_on.html", context, status=409)
@@ -73,10 +84,13 @@ def moved_on(request: HttpRequest, application: Application, typed: Sequence[tup
     return redirect(application)
 
 
-BEGUN_A_DAY = 5  # by one person: a draft that is discarded keeps its files
+# How many applications one user may start in a day. The limit exists because a discarded draft keeps its files.
+BEGUN_A_DAY = 5
 
 
 class ConsentForm(Prompts, forms.Form):
+    """The confirmation that the applicant must tick before submitting."""
+
     prompts = {"consent": CONFIRM}
 
     consent = forms.BooleanField(
@@ -90,8 +104,10 @@ class ConsentForm(Prompts, forms.Form):
 @keeps_typed
 @login_required(login_url=reverse_lazy("account_request_login_code"))
 def new(request: HttpRequest) -> HttpResponse:
-    """Begin an application, with `?from=` on what a closed one held. A person has one draft at a time: a double click
-    makes one.
+    """Start an application, or continue the user's existing draft.
+
+    A user has at most one draft, even after a double click. `?from=<pk>` prefills the new draft from one of the user's
+    ended applications.
     """
     person = signed_in(request)
     draft = person.applications.filter(status=Status.DRAFT).first()
@@ -101,24 +117,36 @@ def new(request: HttpRequest) -> HttpResponse:
         return redirect(draft)
     with transaction.atomic():
         if request.method == "POST":
-            # Others may still refer to the account, as a step on the draft does last.
+            # Locking the user serialises concurrent requests. `no_key` lets other transactions still create references
+            # to the user, which a verb on the draft does while it holds the draft's lock.
             get_object_or_404(User.objects.select_for_update(no_key=True), pk=person.pk, is_active=True)
             draft = person.applications.select_for_update().filter(status=Status.DRAFT).first()
         if draft:
             return fill_in(request, draft, "code", typed_before)
-        # The person's own rejected, withdrawn or closed application, to start again with what it held
-        closed = person.applications.filter(status__in=[Status.REJECTED, Status.WITHDRAWN, Status.CLOSED])
-        closed = closed.exclude(status=Status.REJECTED, applicant_told_at=None)
-        earlier = closed.filter(pk=parse_pk(Application, request.GET.get("from", ""))).first()
-        copied = {name: getattr(earlier, name) for name in (*Application.COPIED, "motivation")} if earlier else {}
-        new = Application(applicant=person, **(copied or {"contact_email": person.email}))
-        return fill_in(request, new, "code", typed_before, earlier=earlier)
+        earlier = application_to_copy(request, person)
+        if earlier:
+            initial = {name: getattr(earlier, name) for name in (*Application.COPIED, "motivation")}
+        else:
+            initial = {"contact_email": person.email}
+        return fill_in(request, Application(applicant=person, **initial), "code", typed_before, earlier=earlier)
+
+
+def application_to_copy(request: HttpRequest, person: User) -> Application | None:
+    """Return the user's rejected, withdrawn or closed application that the `from` parameter names, or None."""
+    ended = person.applications.filter(status__in=[Status.REJECTED, Status.WITHDRAWN, Status.CLOSED])
+    # Copying must not reveal a rejection that the coordinator has not sent yet.
+    ended = ended.exclude(status=Status.REJECTED, applicant_told_at=None)
+    return ended.filter(pk=parse_pk(Application, request.GET.get("from", ""))).first()
 
 
 @keeps_typed
 def section(request: HttpRequest, pk: int, section: str) -> HttpResponse:
-    """One section of the form. Who may not see the application, any more or at all, gets back what was typed."""
-    if section == Section.MOTIVATION:  # the page of the activity asks for it; one opened before may still send it
+    """Show or save one section of the application form.
+
+    A user who has no access gets a 404 page that shows any posted text, so that the text is not lost.
+    """
+    # The motivation is asked on the activity page, but a page opened before an upgrade may still post to its own URL.
+    if section == Section.MOTIVATION:
         if request.method != "POST" and not unsent.typed(request):
             return redirect("applications:section", pk, Section.ACTIVITY)
         section = Section.ACTIVITY
@@ -137,40 +165,52 @@ def section(request: HttpRequest, pk: int, section: str) -> HttpResponse:
         if not may_edit(request.user, application):
             data = request.POST if request.method == "POST" else typed_before
             return moved_on(request, application, typed_into(section, data))
-        if "keep" in request.POST and section != "code":  # which tells of other applications, to few codes a day
-            return keep(request, application, section)
+        # The company code is not autosaved. Checking it can reveal other applications, so it is rate-limited.
+        if "keep" in request.POST and section != "code":
+            return autosave(request, application, section)
         return fill_in(request, application, section, typed_before)
 
 
-def keep(request: HttpRequest, application: Application, section: str) -> JsonResponse:
-    """Save what is typed so far, for the script that sends it: what is right, and nobody else has changed."""
+def autosave(request: HttpRequest, application: Application, section: str) -> JsonResponse:
+    """Save the section's valid fields for the page's autosave script, and return a status message as JSON.
+
+    Fields that another user has changed since the page was opened are not overwritten.
+    """
     form = SECTION_FORMS[section](request.POST, instance=application, lenient=True)
     form.is_valid()
     conflicts = form.leave_conflicts()
     if not save(request, form):
         return JsonResponse({}, status=409)
     stored = values(Application.objects.get(pk=application.pk), form.names)
+    invalid_fields = [field for field in form.visible_fields() if field.errors]
     if conflicts:
-        words = _("Somebody else has changed “%(field)s”: save the section to compare.") % {"field": conflicts[0][0]}
-    elif refused := [field for field in form.visible_fields() if field.errors]:
-        words = _("“%(field)s” is not saved: %(why)s") % {"field": refused[0].label, "why": refused[0].errors[0]}
+        label, _stored_text = conflicts[0]
+        message = _("Somebody else has changed “%(field)s”: save the section to compare.") % {"field": label}
+    elif invalid_fields:
+        field = invalid_fields[0]
+        message = _("“%(field)s” is not saved: %(why)s") % {"field": field.label, "why": field.errors[0]}
     else:
-        words = _("Saved at %(time)s.") % {"time": date_format(timezone.localtime(), "H:i")}
-    return JsonResponse({"seen": form.seen_once_saved(stored), "words": words})
+        message = _("Saved at %(time)s.") % {"time": date_format(timezone.localtime(), "H:i")}
+    return JsonResponse({"seen": form.seen_once_saved(stored), "words": message})
 
 
 def typed_into(section: str, data: QueryDict | None) -> list[tuple[str, str]]:
-    """(label, text) of what `data` hold for a section's form, right or wrong, to be given back."""
+    """Return (label, text) for each filled-in field in a section's posted `data`, whether valid or not.
+
+    Error pages show these so that the user can copy text that could not be saved. Check boxes are left out.
+    """
     if not data:
         return []
     form = SECTION_FORMS[section](data, instance=Application(), lenient=True)
     form.is_valid()
-    texts = [
-        (str(field.label), worded(field, form.cleaned_data.get(field.name, field.value())))
-        for field in form.visible_fields()
-        if not isinstance(field.field, forms.BooleanField)
-    ]
-    return [(label, text) for label, text in texts if text]
+    typed = []
+    for field in form.visible_fields():
+        if isinstance(field.field, forms.BooleanField):
+            continue
+        text = display_value(field, form.cleaned_data.get(field.name, field.value()))
+        if text:
+            typed.append((str(field.label), text))
+    return typed
 
 
 def fill_in(
@@ -180,11 +220,13 @@ def fill_in(
     typed_before: QueryDict | None,
     earlier: Application | None = None,
 ) -> HttpResponse:
-    """Show or save one section; what else was saved since the sent form was opened is not overwritten.
+    """Render one section's form, or save it on POST and redirect to the next page.
 
-    `typed_before` came while the person was logged out: it is shown, not saved. `earlier` is an application whose areas
-    a new one takes over.
+    Valid fields are saved even if others have errors. Fields that another user has changed since the page was opened
+    are not overwritten. `typed_before` is form data sent while the user was logged out, which is shown but not saved.
+    `earlier` is an ended application whose areas a new draft copies.
     """
+    # The button for continuing later makes the required fields optional.
     leaving = "later" in request.POST
     sent = request.POST if request.method == "POST" else typed_before
     form = SECTION_FORMS[section](sent, instance=application, lenient=leaving)
@@ -196,41 +238,62 @@ def fill_in(
     }
     status = 200
     if sent is not None:
-        valid, conflicts = form.is_valid(), form.leave_conflicts()
+        is_valid = form.is_valid()
+        conflicts = form.leave_conflicts()
         if request.method == "POST":
-            form.settle()
-            kept = bool(valid or leaving or application.pk) and save(request, form, earlier)
-            if valid and kept and not conflicts:
-                if application.status == Status.INFORMATION_REQUESTED:
-                    messages.success(request, _("The change is saved. Now answer the coordinator."))
-                elif leaving:
-                    messages.success(request, _("The draft is saved. You can continue whenever you like."))
-                else:
-                    return redirect(section_address(application, next_section(application, section)))
-                return redirect(application)
-            context["partly"], status = kept and not conflicts, 422
+            form.before_save()
+            is_saved = False
+            # An invalid first page does not create a draft, unless the user wants to continue later.
+            if is_valid or leaving or application.pk:
+                is_saved = save(request, form, earlier)
+            if is_valid and is_saved and not conflicts:
+                return redirect_after_saving(request, application, section, leaving=leaving)
+            context["partly"] = is_saved and not conflicts
+            status = 422
         if conflicts:
-            context["saved"], status = conflicts, 409
+            context["saved"] = conflicts
+            status = 409
         context["unsent"] = request.method == "GET"
-        if application.pk:  # the form has written into this one what it could not save
+        if application.pk:
+            # Reload the application, because validation has put unsaved values into the form's instance.
             application = Application.objects.get(pk=application.pk)
             form.show_as_seen(values(application, form.names))
-        form.require(True)  # the page says what is needed in the end
-    context |= {
-        "application": application,
-        "earlier": earlier,
-        "action": section_address(application, section) if application.pk else request.get_full_path(),
-    }
+        # The page marks the fields that submission needs, even if this request did not require them.
+        form.require(required=True)
+    action = request.get_full_path()
+    if application.pk:
+        action = section_address(application, section)
+    context |= {"application": application, "earlier": earlier, "action": action}
     return render(request, "applications/section.html", context, status=status)
 
 
+def redirect_after_saving(
+    request: HttpRequest, application: Application, section: str, *, leaving: bool
+) -> HttpResponse:
+    """Redirect to the next incomplete section of a draft, or else to the status page with a success message.
+
+    `leaving` means that the user chose to continue later.
+    """
+    if application.status == Status.INFORMATION_REQUESTED:
+        messages.success(request, _("The change is saved. Now answer the coordinator."))
+        return redirect(application)
+    if leaving:
+        messages.success(request, _("The draft is saved. You can continue whenever you like."))
+        return redirect(application)
+    return redirect(section_address(application, next_section(application, after=section)))
+
+
 def save(request: HttpRequest, form: SectionForm, earlier: Application | None = None) -> bool:
-    """Keep the valid fields. False where the database refuses, or the person has begun too many."""
-    begins = form.instance.pk is None
+    """Save the form's valid fields, log the edit, and return whether saving succeeded.
+
+    Add a form error and return False if the application is a duplicate or the user has started too many today. A new
+    draft copies the areas of the application `earlier`.
+    """
+    is_new = form.instance.pk is None
     a_day_ago = timezone.now() - timedelta(days=1)
-    if begins and form.instance.applicant.applications.filter(created_at__gt=a_day_ago).count() >= BEGUN_A_DAY:
-        words = _("You can start up to %(count)d applications a day. Try again tomorrow.")
-        form.add_error(None, words % {"count": BEGUN_A_DAY})
+    if is_new and form.instance.applicant.applications.filter(created_at__gt=a_day_ago).count() >= BEGUN_A_DAY:
+        message = _("You can start up to %(count)d applications a day. Try again tomorrow.")
+        form.add_error(None, message % {"count": BEGUN_A_DAY})
         return False
     try:
         with transaction.atomic():
@@ -239,28 +302,37 @@ def save(request: HttpRequest, form: SectionForm, earlier: Application | None = 
         field = ONE_OPEN_APPLICATION.get(violated_constraint(error))
         if field is None:
             raise
-        # Another application with this code has been opened since the form was checked.
+        # Another application with this code was submitted after the form was validated.
         form.add_error(field, _("This organisation already has an open application."))
         return False
     if "areas" in form.cleaned_data:
         form.instance.areas.set(form.cleaned_data["areas"])
-    if begins and earlier:
+    if is_new and earlier:
         form.instance.areas.set(earlier.areas.all())
-    now = values(Application.objects.get(pk=form.instance.pk), form.names)
-    changed = {name for name in form.names if now[name] != form.stored.get(name) and (form.stored or now[name])}
-    DraftEdit.note(form.instance, signed_in(request), changed)
+    DraftEdit.note(form.instance, signed_in(request), changed_fields(form))
     return True
+
+
+def changed_fields(form: SectionForm) -> set[str]:
+    """Return the names of the fields whose value in the database has changed since the form was created."""
+    saved = values(Application.objects.get(pk=form.instance.pk), form.names)
+    if not form.stored:
+        # The application is new, so every field that is not empty counts as changed.
+        return {name for name in form.names if saved[name]}
+    return {name for name in form.names if saved[name] != form.stored.get(name)}
 
 
 @keeps_typed
 def review(request: HttpRequest, pk: int) -> HttpResponse:
-    """Everything on one page, what is missing, the consent, and the button that submits."""
+    """Show all of the draft's answers and what is missing. On POST, record the consent and submit the draft."""
     application = own_application(request, pk)
     if application.status != Status.DRAFT:
-        return already_submitted(request, application) if request.method == "POST" else redirect(application)
-    if not may_edit(request.user, application) or (
-        request.method == "POST" and not is_applicant(request.user, application)
-    ):
+        if request.method == "POST":
+            return already_submitted(request, application)
+        return redirect(application)
+    if not may_edit(request.user, application):
+        return moved_on(request, application)
+    if request.method == "POST" and not is_applicant(request.user, application):
         return moved_on(request, application)
     typed_before = unsent.typed(request)
     sent = request.POST if request.method == "POST" else typed_before
@@ -271,11 +343,13 @@ def review(request: HttpRequest, pk: int) -> HttpResponse:
             application.save(update_fields=["consented_at", "updated_at"])
         try:
             joining.submit(application, signed_in(request))
-        except WrongStatus:  # the second of two clicks
+        except WrongStatus:
+            # After a double click, the first request has already submitted the application.
             application.refresh_from_db()
             return already_submitted(request, application)
         except Incomplete:
-            pass  # the page itself says what is missing
+            # The page lists what is missing, so no message is needed.
+            pass
         except Refused as refusal:
             messages.error(request, refusal.message)
         else:
@@ -293,7 +367,7 @@ def review(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def already_submitted(request: HttpRequest, application: Application) -> HttpResponse:
-    """To the status page: a second click has nothing left to do."""
+    """Redirect to the status page when a user submits an application that is not a draft, as after a double click."""
     if application.status == Status.SUBMITTED:
         messages.info(request, _("The application is submitted."))
         return redirect(application)

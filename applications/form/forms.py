@@ -1,6 +1,6 @@
-"""What is filled in in each section of an application."""
+"""The forms for the sections of an application."""
 
-from typing import Any, ClassVar, NoReturn
+from typing import TYPE_CHECKING, Any, ClassVar, NoReturn, cast
 
 from django import forms
 from django.core import signing
@@ -22,13 +22,18 @@ from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_v
 from members.models import User
 from members.organisation.forms import TagsField
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
 ACCESS_SALT = "applications.form.access"
-HOLDS = {"company_code": company_code_is_valid, "vat_code": vat_code_is_valid}
-TOLD_A_DAY = 5  # codes of others' applications, to one person
+# The function that verifies the check digit of each code field.
+CHECK_DIGIT_TESTS = {"company_code": company_code_is_valid, "vat_code": vat_code_is_valid}
+# How many times a day one user may learn that somebody else has applied with a company code.
+TOLD_A_DAY = 5
 
 
 class SectionForm(OpenedForm):
-    """One section. `lenient` saves what was typed so far: nothing is required then."""
+    """The base form for one section. With `lenient`, required fields may be empty, so a partial draft can be saved."""
 
     prompts = PROMPTS
 
@@ -37,18 +42,21 @@ class SectionForm(OpenedForm):
         self.require(not lenient)
 
     def require(self, required: bool) -> None:
-        """Make the fields that a submission needs required, or let them be empty; what was submitted keeps its name."""
+        """Make the fields needed for submission required or optional.
+
+        The name is always required once the application has been submitted.
+        """
         for name, field in self.fields.items():
             if name in self.prompts:
                 was_submitted = name == "name" and self.instance.submitted_at is not None
                 field.required = (required and self.needs(name)) or was_submitted
 
     def needs(self, name: str) -> bool:
-        """Whether a submission needs the field, which is one of those that have a prompt."""
+        """Return whether the field `name`, which must be a key of `prompts`, is required for submission."""
         return not (self.instance.without_code and name in REGISTERED_ONLY_FIELDS)
 
-    def settle(self) -> None:
-        """Change what else the section says, whether or not the application can be saved."""
+    def before_save(self) -> None:
+        """Apply the section's side effects. This hook runs on a POST even if the application is then not saved."""
 
     def clean(self) -> dict[str, Any]:
         super().clean()
@@ -56,16 +64,20 @@ class SectionForm(OpenedForm):
         return self.cleaned_data
 
     def leave_conflicts(self) -> list[tuple[str, str]]:
-        """(label, saved text) of the fields that were saved otherwise since the page was opened, and that this
-        validated form would overwrite: saving it now keeps what is stored there.
+        """Drop the posted values that would overwrite a change made since the page was opened.
+
+        Call this after validation. Saving the form then keeps the stored values of those fields. Return the label and
+        the stored text of each.
         """
-        opened_new = self.data.get("seen") in ("", "{}")  # before there was an application: it has seen nothing of it
-        conflicts = [
-            name
-            for name in (self.names if opened_new else self.changed_meanwhile())
-            if name in self.cleaned_data and name in self.stored
-            if comparable(self.cleaned_data[name]) != self.stored[name]
-        ]
+        # If the page was opened before the application existed, the user has seen none of the stored values.
+        opened_before_creation = self.data.get("seen") in ("", "{}")
+        unseen = self.names if opened_before_creation else self.changed_meanwhile()
+        conflicts = []
+        for name in unseen:
+            if name not in self.cleaned_data or name not in self.stored:
+                continue
+            if comparable(self.cleaned_data[name]) != self.stored[name]:
+                conflicts.append(name)
         for name in conflicts:
             del self.cleaned_data[name]
             field = own_field(Application, name)
@@ -75,53 +87,62 @@ class SectionForm(OpenedForm):
 
 
 class CodeForm(SectionForm):
-    """A section with a code of the organisation; one whose check digit alone fails may be confirmed."""
+    """The base form for a section with a company or VAT code. The user may confirm a code with a wrong check digit."""
 
-    code: ClassVar[str]  # the name of its field
+    # The name of the code's field.
+    code: ClassVar[str]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         typed = self.data.get(self.code) if self.is_bound else getattr(self.instance, self.code)
         code = self.fields[self.code].to_python(typed)
-        # The box to confirm a code appears only beside one that needs it.
-        if not code or HOLDS[self.code](code) or not has_form(self.code, code):
+        # The confirmation check box appears only for a well-formed code whose check digit is wrong.
+        if not code or CHECK_DIGIT_TESTS[self.code](code) or not is_well_formed(self.code, code):
             del self.fields[f"{self.code}_confirmed"]
             setattr(self.instance, f"{self.code}_confirmed", False)
 
     def leave_conflicts(self) -> list[tuple[str, str]]:
-        """Where the stored code stays, so does its confirmation."""
-        conflicts, confirm = super().leave_conflicts(), f"{self.code}_confirmed"
+        """Drop conflicting values as the base class does. If the stored code is kept, keep its confirmation too."""
+        conflicts = super().leave_conflicts()
+        confirm = f"{self.code}_confirmed"
         if confirm not in self.fields and getattr(self.instance, self.code) == self.stored.get(self.code):
             setattr(self.instance, confirm, self.stored[confirm])
         return conflicts
 
-    def way_on(self, code: str) -> tuple[str, Any]:
-        """Where who gives a member's code goes on: address and words of a link."""
+    def help_link(self, code: str) -> "tuple[str, StrOrPromise]":
+        """Return the URL and text of the link to show when the entered code is already in use."""
         return reverse("how-to-join"), _("How applications are handled")
 
     def refuse_duplicate(self) -> str:
-        """The code; refused, with a link, where it is a member's or of another open application of this person."""
-        if not (code := self.cleaned_data[self.code]):
+        """Return the cleaned code, or raise ValidationError with a link if it is a duplicate.
+
+        It is a duplicate if a member or another of this user's open applications has it.
+        """
+        code = self.cleaned_data[self.code]
+        if not code:
             return code
         own_field(Application, self.code).run_validators(code)
         with_code = Application(pk=self.instance.pk, **{self.code: code})
-        if words := already_member(with_code):
-            refuse(words, *self.way_on(code))
+        if message := already_member(with_code):
+            raise_error_with_link(message, *self.help_link(code))
         of_person = Application.objects.open().filter(applicant=self.instance.applicant_id)
         if other := of_person.of_same_organisation(with_code).first():
-            refuse(_("This organisation already has an open application."), other.get_absolute_url(), _("See it"))
+            raise_error_with_link(
+                _("This organisation already has an open application."), other.get_absolute_url(), _("See it")
+            )
         return code
 
     def clean(self) -> dict[str, Any]:
-        cleaned, confirm = super().clean(), f"{self.code}_confirmed"
+        cleaned = super().clean()
+        confirm = f"{self.code}_confirmed"
         if cleaned.get(self.code) and confirm in self.fields and not cleaned.get(confirm):
-            words = _("The check digit does not match. Please check again; if the code is correct, confirm it below.")
-            self.add_error(self.code, words)
+            message = _("The check digit does not match. Please check again; if the code is correct, confirm it below.")
+            self.add_error(self.code, message)
         return cleaned
 
 
 class CompanyCodeForm(CodeForm):
-    """The first question: which organisation it is. Whoever has no name in the portal yet gives it here as well."""
+    """The first section, which asks for the company code, and for the user's name if the account has none."""
 
     code = "company_code"
 
@@ -144,51 +165,60 @@ class CompanyCodeForm(CodeForm):
         super().__init__(*args, **kwargs)
         for name, autocomplete in (("first_name", "given-name"), ("last_name", "family-name")):
             self.fields[name].widget.attrs["autocomplete"] = autocomplete
-            # A first page that was refused has kept the name; the person may still correct it there.
-            if getattr(self.instance.applicant, name) and (self.instance.pk or not self.data.get(name)):
+            has_name = bool(getattr(self.instance.applicant, name))
+            # A rejected first page has already saved the name. The field stays there, so that the user can correct it.
+            is_retrying_first_page = not self.instance.pk and bool(self.data.get(name))
+            if has_name and not is_retrying_first_page:
                 del self.fields[name]
-        if not (
-            self.is_bound
-            and self.others_apply(str(self.fields["company_code"].to_python(self.data.get("company_code")) or ""))
-        ):
+        offers_separate = False
+        if self.is_bound:
+            code = self.fields["company_code"].to_python(self.data.get("company_code"))
+            offers_separate = self.others_apply(str(code or ""))
+        if not offers_separate:
             del self.fields["separate"]
 
     def others_apply(self, code: str) -> bool:
-        """Whether to tell that somebody else's application for this organisation is under way: to few codes a day, or
-        whoever tries them all learns who applies. The person may begin another in spite of it, and the coordinator sees
-        both.
-        """
-        if self.data.get("separate"):  # whatever the code
-            return True
-        others = Application.objects.open().exclude(applicant=self.instance.applicant_id).filter(company_code=code)
-        is_new = code not in ("", self.stored.get("company_code"))
-        person = str(self.instance.applicant_id)
-        return is_new and others.exists() and count_and_allow("known codes", person, TOLD_A_DAY, 24 * 3600)
+        """Return whether to warn the user that somebody else has an open application with this company code.
 
-    def way_on(self, code: str) -> tuple[str, Any]:
+        Each warning counts against a daily rate limit, so that nobody can find the applicants by trying all codes. The
+        user may start a separate application anyway, and the coordinator then sees both.
+        """
+        # If the user has already ticked the box, keep it without revealing anything about this code.
+        if self.data.get("separate"):
+            return True
+        if code in ("", self.stored.get("company_code")):
+            return False
+        others = Application.objects.open().exclude(applicant=self.instance.applicant_id).filter(company_code=code)
+        if not others.exists():
+            return False
+        return count_and_allow("known codes", str(self.instance.applicant_id), amount=TOLD_A_DAY, seconds=24 * 3600)
+
+    def help_link(self, code: str) -> "tuple[str, StrOrPromise]":
+        """Return the URL and text of a link for requesting access to the organisation with this company code."""
         signed = signing.Signer(salt=ACCESS_SALT).sign(code)
         return f"{reverse('applications:access')}?code={signed}", _("If it is yours, ask for access.")
 
     def clean_company_code(self) -> str:
         code = self.refuse_duplicate()
         if "separate" in self.fields and not self.data.get("separate"):
-            refuse(_("There already is an application for this organisation."), *self.way_on(code))
+            raise_error_with_link(_("There already is an application for this organisation."), *self.help_link(code))
         return code
 
     def clean(self) -> dict[str, Any]:
-        if self.cleaned_data.get("without_code"):  # what was typed before the box was ticked does not count
+        if self.cleaned_data.get("without_code"):
+            # Ignore any code that was typed before the box was ticked.
             self.cleaned_data["company_code"] = ""
             self.errors.pop("company_code", None)
         return super().clean()
 
     def needs(self, name: str) -> bool:
+        """Return whether the field is required. The company code is not if the organisation has none."""
         return name != "company_code" or not self.data.get("without_code", self.instance.without_code)
 
-    def settle(self) -> None:
-        """Call the applicant by the names that were given here, and let them be the contact person unless there is
-        another.
-        """
-        person, names = self.instance.applicant, {}
+    def before_save(self) -> None:
+        """Save the entered name to the applicant's account, and use it as the contact person if there is none."""
+        person = self.instance.applicant
+        names = {}
         for name in ("first_name", "last_name"):
             if typed := self.cleaned_data.get(name):
                 names[name] = typed
@@ -199,7 +229,7 @@ class CompanyCodeForm(CodeForm):
 
 
 class OrganisationForm(CodeForm):
-    """What the organisation is called and where it is."""
+    """The section with the organisation's names, type, location, website and VAT code."""
 
     code = "vat_code"
 
@@ -218,14 +248,14 @@ class OrganisationForm(CodeForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        vars(self.fields["municipality"])["empty_label"] = _("Choose a municipality")
+        cast(forms.ModelChoiceField, self.fields["municipality"]).empty_label = _("Choose a municipality")
 
     def clean_vat_code(self) -> str:
         return self.refuse_duplicate()
 
 
 class ActivityForm(SectionForm):
-    """What the organisation does, in the language in which the applicant writes, and why it wants to join."""
+    """The section on what the organisation does and why it wants to join. It asks for texts in one language."""
 
     offers = TagsField(label=_("What you offer"), required=False, help_text=_("Separate with commas."))
     seeks = TagsField(label=_("What you look for"), required=False, help_text="")
@@ -250,18 +280,26 @@ class ActivityForm(SectionForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        begun = f"summary_{self.instance.described_in}"
-        written = next((name for name in field_order("summary") if name in self.data), begun)
-        for name in ("summary", "description"):
-            del self.fields[f"{name}_{'en' if written == 'summary_lt' else 'lt'}"]
-        if self.is_bound and "motivation" not in self.data:  # from a page opened when another page asked for it
+        language = self.writing_language()
+        unused_language = "en" if language == "lt" else "lt"
+        del self.fields[f"summary_{unused_language}"]
+        del self.fields[f"description_{unused_language}"]
+        # Earlier versions asked for the motivation on a separate page. Either page may be submitted after an upgrade.
+        if self.is_bound and "motivation" not in self.data:
             del self.fields["motivation"]
-        elif self.is_bound and written not in self.data:  # from that other page
+        elif self.is_bound and f"summary_{language}" not in self.data:
             self.fields = {"seen": self.fields["seen"], "motivation": self.fields["motivation"]}
+
+    def writing_language(self) -> str:
+        """Return the language ("lt" or "en") of the posted summary, or else of the application's existing text."""
+        for name in field_order("summary"):
+            if name in self.data:
+                return name.removeprefix("summary_")
+        return self.instance.described_in
 
 
 class ContactForm(SectionForm):
-    """Whom to ask. Seen by the coordinator and the founders only."""
+    """The section with the contact person, whom only the coordinator and the founders see."""
 
     class Meta:
         model = Application
@@ -282,15 +320,19 @@ SECTION_FORMS: dict[str, type[SectionForm]] = {
 }
 
 
-def worded(field: forms.BoundField, value: Any) -> str:
-    """A field's value, cleaned, saved or raw, as people read it."""
+def display_value(field: forms.BoundField, value: Any) -> str:
+    """Format a form field's cleaned, stored or raw value as text, with labels for choices and commas between items."""
     labels = {str(key): str(label) for key, label in getattr(field.field, "choices", ())}
-    values = value if isinstance(value, list | QuerySet) else [value]
-    return ", ".join(labels.get(str(comparable(one)), str(one)) for one in values if one not in (None, ""))
+    items = value if isinstance(value, list | QuerySet) else [value]
+    texts = []
+    for item in items:
+        if item not in (None, ""):
+            texts.append(labels.get(str(comparable(item)), str(item)))
+    return ", ".join(texts)
 
 
-def has_form(name: str, code: str) -> bool:
-    """Whether `code` has the form of the field `name`, whatever its check digit."""
+def is_well_formed(name: str, code: str) -> bool:
+    """Return whether `code` has the format that the model field `name` requires, ignoring its check digit."""
     try:
         own_field(Application, name).run_validators(code)
     except ValidationError:
@@ -298,6 +340,6 @@ def has_form(name: str, code: str) -> bool:
     return True
 
 
-def refuse(sentence: Any, url: str, link: Any) -> NoReturn:
-    """Raises ValidationError: the sentence and a link to what exists."""
-    raise ValidationError(format_html('{} <a href="{}">{}</a>', sentence, url, link))
+def raise_error_with_link(message: "StrOrPromise", url: str, link_text: "StrOrPromise") -> NoReturn:
+    """Raise a ValidationError whose message is followed by an HTML link."""
+    raise ValidationError(format_html('{} <a href="{}">{}</a>', message, url, link_text))

@@ -1,4 +1,4 @@
-"""The sections of the form: their order, addresses and what is missing in them."""
+"""The sections of the application form: their order, their URLs and what is missing in each."""
 
 from django import forms
 from django.urls import reverse
@@ -6,65 +6,82 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.copies import Answer, language_of
-from applications.form.forms import SECTION_FORMS, worded
+from applications.form.forms import SECTION_FORMS, display_value
 from applications.models import Application, Section
 from applications.workflow.joining import missing_fields
 
-# In their order; the last two have pages of their own kind.
+# The sections in order. The last two, attachments and review, have their own views.
 SECTION_TITLES = {**dict(Section.choices), "review": _("Review and submit")}
-STEPS = {"code": 2, "organisation": 3, "activity": 4}  # of five: the email address is the first, the review the last
+# The number of each section in the five-step progress indicator. Step 1 is the email address and step 5 the review.
+STEPS = {"code": 2, "organisation": 3, "activity": 4}
 
 
 def section_of(field: str) -> str:
-    """The section in which a field is filled in."""
-    return next((section for section, form in SECTION_FORMS.items() if field in form.base_fields), "review")
+    """Return the name of the section whose form has this field, or "review" if none has it."""
+    for section, form_class in SECTION_FORMS.items():
+        if field in form_class.base_fields:
+            return section
+    return "review"
 
 
 def section_address(application: Application, section: str) -> str:
-    """The address of one section of the form."""
+    """Return the URL of one section of the application's form."""
     if section in ("attachments", "review"):
         return reverse(f"applications:{section}", args=[application.pk])
     return reverse("applications:section", args=[application.pk, section])
 
 
 def next_section(application: Application, after: str = "") -> str:
-    """The first section, or the next one `after` another, that lacks something; the review where none does."""
-    lacking = {section_of(name) for name in missing_fields(application)}
-    order = list(SECTION_TITLES)
-    rest = order[order.index(after) + 1 :] if after else order
-    return next(name for name in rest if name in lacking or name == "review")
+    """Return the first section that lacks required data, or "review" if there is none.
+
+    If `after` names a section, only the sections that follow it are considered.
+    """
+    incomplete = {section_of(name) for name in missing_fields(application)}
+    candidates = list(SECTION_TITLES)
+    if after:
+        candidates = candidates[candidates.index(after) + 1 :]
+    for name in candidates:
+        if name in incomplete:
+            return name
+    return "review"
 
 
 def missing_with_addresses(application: Application) -> list[tuple[str, str]]:
-    """(address of the field, sentence) of everything that is still lacking, but for the consent."""
-    return [
-        (f"{section_address(application, section_of(name))}#id_{'areas_0' if name == 'areas' else name}", sentence)
-        for name, sentence in missing_fields(application).items()
-        if name != "consent"
-    ]
+    """Return (URL of the input, error message) for each required field that is empty, except the consent."""
+    missing = []
+    for name, message in missing_fields(application).items():
+        if name == "consent":
+            continue
+        # The areas are check boxes, so the link points to the first of them.
+        input_id = "id_areas_0" if name == "areas" else f"id_{name}"
+        missing.append((f"{section_address(application, section_of(name))}#{input_id}", message))
+    return missing
 
 
 def tasks(application: Application) -> list[tuple[str, str, str, str]]:
-    """Title and address of each section of a draft, and how it stands: "done", "to-do" or "optional", and in words."""
-    lacking = {section_of(name) for name in missing_fields(application)}
-    states = {name: "to-do" if name in lacking else "done" for name in SECTION_FORMS}
+    """Return the draft's checklist, with (title, URL, state, state label) for each section.
+
+    The state is "done", "to-do" or "optional".
+    """
+    incomplete = {section_of(name) for name in missing_fields(application)}
+    states = {name: "to-do" if name in incomplete else "done" for name in SECTION_FORMS}
     states["attachments"] = "done" if application.attachments.exists() else "optional"
-    words = {"done": gettext("Completed"), "to-do": gettext("To be completed"), "optional": gettext("Optional")}
+    labels = {"done": gettext("Completed"), "to-do": gettext("To be completed"), "optional": gettext("Optional")}
     return [
-        (str(SECTION_TITLES[name]), section_address(application, name), state, words[state])
+        (str(SECTION_TITLES[name]), section_address(application, name), state, labels[state])
         for name, state in states.items()
     ]
 
 
 def answers(application: Application) -> list[tuple[str, str, list[Answer]]]:
-    """Title, address and answers of each section of the form, to be read again before submitting."""
-    found = []
+    """Return (title, URL, non-empty answers) for each section, for the applicant to check before submitting."""
+    sections = []
     for section, form_class in SECTION_FORMS.items():
         form = form_class(instance=application)
-        rows = [
-            Answer(str(field.label), worded(field, form.stored[field.name]), language_of(field.name))
-            for field in form.visible_fields()
-            if form.stored.get(field.name) and not isinstance(field.field, forms.BooleanField)
-        ]
-        found.append((str(SECTION_TITLES[section]), section_address(application, section), rows))
-    return found
+        rows = []
+        for field in form.visible_fields():
+            value = form.stored.get(field.name)
+            if value and not isinstance(field.field, forms.BooleanField):
+                rows.append(Answer(str(field.label), display_value(field, value), language_of(field.name)))
+        sections.append((str(SECTION_TITLES[section]), section_address(application, section), rows))
+    return sections

@@ -1,7 +1,8 @@
-"""The applicant’s applications: how each stands, answering the coordinator and asking, withdrawing."""
+"""The applicant's views of an application: list, status page, copies, questions, answers and withdrawal."""
 
 from datetime import datetime, timedelta
 from hashlib import sha256
+from typing import TYPE_CHECKING
 
 from django import forms
 from django.contrib import messages
@@ -36,10 +37,16 @@ from members.directory import member_page
 from members.models import User
 from members.permissions import signed_in
 
-A_DAY = 10  # questions of one person
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+# How many questions one user may send to the coordinator in a day.
+A_DAY = 10
 
 
 class QuestionForm(Prompts, forms.Form):
+    """A question from the applicant or a colleague to the coordinator."""
+
     prompts = {"question": _("Write your question.")}
 
     question = forms.CharField(label=_("Your question"), max_length=2000, widget=forms.Textarea(attrs={"rows": 5}))
@@ -47,25 +54,13 @@ class QuestionForm(Prompts, forms.Form):
 
 @keeps_typed
 def ask(request: HttpRequest, pk: int) -> HttpResponse:
-    """Email what is asked to the coordinator's people, whose answer goes to whoever asks."""
+    """Show the question form, and on POST email the question to the coordinator's staff, who reply by email."""
     application = own_application(request, pk)
     person = signed_in(request)
     form = QuestionForm(request.POST if request.method == "POST" else unsent.typed(request))
     if request.method == "POST" and form.is_valid():
-        if count_and_allow("questions", str(person.pk), A_DAY, 24 * 3600):
-            with transaction.atomic():
-                question = form.cleaned_data["question"]
-                once = sha256(question.encode()).hexdigest()[:20]  # however often it is sent
-                emails.queue(
-                    application,
-                    "applicant_asks",
-                    emails.staff(),
-                    {"person": person, "question": question},
-                    key=f"{application.topic}:applicant_asks:{person.pk}-{once}",
-                    series=_series_of_questions(application, person),
-                    kind=LETTER,
-                    reply_to=person.email,
-                )
+        if count_and_allow("questions", str(person.pk), amount=A_DAY, seconds=24 * 3600):
+            queue_question(application, person, form.cleaned_data["question"])
             messages.success(
                 request,
                 gettext("Your question has been sent. Replies will go to %(address)s.") % {"address": person.email},
@@ -77,24 +72,43 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
     return render(request, "applications/ask.html", context, status=422 if form.errors else 200)
 
 
+@transaction.atomic
+def queue_question(application: Application, person: User, question: str) -> None:
+    """Queue an email with the user's question to the coordinator's staff, with the user as Reply-To."""
+    # The key contains a hash of the text, so the same question is emailed only once however often it is submitted.
+    digest = sha256(question.encode()).hexdigest()[:20]
+    emails.queue(
+        application,
+        "applicant_asks",
+        emails.staff(),
+        {"person": person, "question": question},
+        key=f"{application.topic}:applicant_asks:{person.pk}-{digest}",
+        series=_series_of_questions(application, person),
+        kind=LETTER,
+        reply_to=person.email,
+    )
+
+
 def _series_of_questions(application: Application, person: User) -> str:
+    """Return the `series` value that groups this user's questions about the application in the outbox."""
     return f"questions:{application.pk}:{person.pk}"
 
 
 def asked_at(application: Application, person: User) -> datetime | None:
-    """When this person last asked, as long as the record of the email is kept."""
+    """Return when the user last sent a question about the application, or None if the outbox has no such email."""
     asked = OutgoingMail.objects.filter(series=_series_of_questions(application, person))
     return asked.aggregate(last=Max("created_at"))["last"]
 
 
-# What the applicant sees of the way of an application, and the statuses that look like another there
-WAY = {
+# The stages of the progress indicator on the status page.
+PROGRESS_STAGES = {
     Status.SUBMITTED: _("Review"),
     Status.VOTING: _("Founders vote"),
     Status.APPROVED: _("Decision"),
     Status.ADMITTED: _("Member"),
 }
-STANDS_FOR = {
+# Statuses that have no stage of their own, and the stage at which each is shown.
+SHOWN_AT_STAGE = {
     Status.INFORMATION_REQUESTED: Status.SUBMITTED,
     Status.LAPSED: Status.VOTING,
     Status.REJECTED: Status.VOTING,
@@ -102,13 +116,15 @@ STANDS_FOR = {
 
 
 class AnswerForm(Prompts, forms.Form):
+    """The applicant's answer to the coordinator's question."""
+
     prompts = {"answer": _("Write your answer.")}
 
     answer = forms.CharField(label=_("Your answer"), max_length=5000, widget=forms.Textarea(attrs={"rows": 5}))
 
 
 def list_applications(request: HttpRequest) -> HttpResponse:
-    """All applications of this person and its colleagues; the person's own draft says what it still lacks."""
+    """List the applications in which the user is the applicant or a colleague, and what the user's draft lacks."""
     person = signed_in(request)
     applications = list(Application.objects.shown_to(person).select_related("applicant"))
     drafts = (one for one in applications if one.status == Status.DRAFT and one.applicant == person)
@@ -122,35 +138,39 @@ def list_applications(request: HttpRequest) -> HttpResponse:
 
 
 def detail(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> HttpResponse:
-    """The status page in the applicant's words: how it stands, what happens next, by when."""
+    """Show the status page: where the application is, what happens next and by when.
+
+    `answer` is a bound form to display again, passed by the `answer` view.
+    """
     application = own_application(request, pk)
     if application.status == Status.DRAFT:
         return draft(request, application)
-    ballot = getattr(application, "ballot", None)
-    public = Status(application.public_status)
-    current = STANDS_FOR.get(public, public)
-    place = list(WAY).index(current) if current in WAY else -1
+    public_status = Status(application.public_status)
     voting_days = DecisionRule.current().voting_days
-    # The answer that was begun before something in the application was changed
+    # Restore an answer that the applicant had begun before leaving to edit a section.
     begun = unsent.typed(request, reverse("applications:answer", args=[application.pk]))
+    initial = {}
+    if begun:
+        initial["answer"] = begun.get("answer", "")
+    missing = []
+    if application.is_editable:
+        missing = missing_with_addresses(application)
+    # The page cites the minutes only for a decision that the applicant may know about.
+    decision = None
+    if public_status in (Status.APPROVED, Status.ADMITTED, Status.REJECTED):
+        decision = application.minutes.listed().filter(edition=1).last()
     context = {
         "application": application,
-        "public_status": public,
-        "ballot": ballot,
-        "answer_form": answer or AnswerForm(initial={"answer": begun.get("answer", "")} if begun else {}),
-        "missing": missing_with_addresses(application) if application.is_editable else [],
-        # The number of the decision that the applicant has been told of.
-        "decision": application.minutes.listed().filter(edition=1).last()
-        if public in (Status.APPROVED, Status.ADMITTED, Status.REJECTED)
-        else None,
+        "public_status": public_status,
+        "ballot": getattr(application, "ballot", None),
+        "answer_form": answer or AnswerForm(initial=initial),
+        "missing": missing,
+        "decision": decision,
         "closing_reason": FOR_APPLICANT.get(application.closing_reason, ""),
         "is_applicant": is_applicant(request.user, application),
         "may_edit": may_edit(request.user, application),
         "may_withdraw": may_withdraw(request.user, application),
-        "steps": [
-            (label, "is-done" if number < place else "is-current" if number == place else "")
-            for number, label in enumerate(WAY.values())
-        ],
+        "steps": progress_steps(public_status),
         "voting_time": voting_time(voting_days),
         "voted_by": timezone.localdate() + timedelta(days=voting_days),
         "sections": Section.choices,
@@ -163,8 +183,28 @@ def detail(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> H
     return render(request, "applications/detail.html", context, status=status)
 
 
+def progress_steps(public_status: Status) -> "list[tuple[StrOrPromise, str]]":
+    """Return (label, CSS class) for each stage of the progress indicator.
+
+    No stage is marked if the application was withdrawn or closed.
+    """
+    current = SHOWN_AT_STAGE.get(public_status, public_status)
+    if current not in PROGRESS_STAGES:
+        return [(label, "") for label in PROGRESS_STAGES.values()]
+    current_index = list(PROGRESS_STAGES).index(current)
+    steps: list[tuple[StrOrPromise, str]] = []
+    for index, label in enumerate(PROGRESS_STAGES.values()):
+        if index < current_index:
+            steps.append((label, "is-done"))
+        elif index == current_index:
+            steps.append((label, "is-current"))
+        else:
+            steps.append((label, ""))
+    return steps
+
+
 def draft(request: HttpRequest, application: Application) -> HttpResponse:
-    """The draft's own page: its sections, and where to go on."""
+    """Render the overview of a draft: a checklist of its sections and a link to the next incomplete one."""
     missing = missing_with_addresses(application)
     context = {
         "application": application,
@@ -181,7 +221,7 @@ def draft(request: HttpRequest, application: Application) -> HttpResponse:
 
 @require_safe
 def copy(request: HttpRequest, pk: int, number: int, as_pdf: bool = False) -> HttpResponse:
-    """What was submitted, as it was then: to be read and printed, or to keep."""
+    """Show the submitted version `number` of the application as a printable page, or download it as a PDF."""
     application = own_application(request, pk)
     revision = get_object_or_404(application.revisions, number=number)
     if as_pdf:
@@ -195,14 +235,19 @@ def copy(request: HttpRequest, pk: int, number: int, as_pdf: bool = False) -> Ht
 
 @require_safe
 def preview(request: HttpRequest, pk: int) -> HttpResponse:
-    """The page in the directory as it would stand: the member is made, shown and rolled back."""
+    """Show how the organisation's directory page would look after admission.
+
+    The member is created and rendered in a transaction that is then rolled back.
+    """
     application = own_application(request, pk)
-    if words := already_member(application):
-        messages.error(request, words)
+    if message := already_member(application):
+        messages.error(request, message)
         return redirect(application)
     with transaction.atomic():
         member = member_to_be(application)
-        member.name, member.joined_on, member.takes_messages = str(application), None, False
+        member.name = str(application)
+        member.joined_on = None
+        member.takes_messages = False
         member.save()
         member.areas.set(application.areas.all())
         response = member_page.preview(request, member.slug, "applications/preview.html")
@@ -212,16 +257,18 @@ def preview(request: HttpRequest, pk: int) -> HttpResponse:
 
 @keeps_typed
 def answer(request: HttpRequest, pk: int) -> HttpResponse:
-    """Answer the coordinator's question and hand the application in again. A POST that names a section in `change` goes
-    there first; the answer begun waits meanwhile.
+    """Answer the coordinator's question and submit the application again.
+
+    A POST that names a section in `change` redirects to that section instead, and stores the unfinished answer until
+    the user returns.
     """
     application = own_application(request, pk)
     typed_before = unsent.typed(request)
-    place = request.POST.get("change")
-    if place in Section.values and application.status == Status.INFORMATION_REQUESTED:
-        to_the_section = redirect(section_address(application, place))
-        unsent.keep(request, answer, to_the_section)
-        return to_the_section
+    section = request.POST.get("change")
+    if section in Section.values and application.status == Status.INFORMATION_REQUESTED:
+        response = redirect(section_address(application, section))
+        unsent.keep(request, answer, response)
+        return response
     sent = request.POST if request.method == "POST" else typed_before
     if sent is None:
         return redirect(application)
@@ -241,25 +288,29 @@ def answer(request: HttpRequest, pk: int) -> HttpResponse:
     if application.status == Status.INFORMATION_REQUESTED:
         return detail(request, pk, form)
     text = sent.get("answer", "").strip()
-    if text and text == application.answer:  # the second of two clicks
+    if not text:
+        return moved_on(request, application)
+    if text == application.answer:
+        # After a double click, the first request has already saved this answer.
         return redirect(application)
-    return moved_on(request, application, [(str(form.fields["answer"].label), text)] if text else [])
+    return moved_on(request, application, typed=[(str(form.fields["answer"].label), text)])
 
 
 def withdraw(request: HttpRequest, pk: int) -> HttpResponse:
-    """Say what is lost, and withdraw on POST."""
+    """Show a confirmation page, and on POST withdraw the application or discard the draft."""
     application = own_application(request, pk)
-    done = (
-        gettext("The draft is discarded.")
-        if application.status == Status.DRAFT
-        else gettext("The application is withdrawn.")
-    )
+    if application.status == Status.DRAFT:
+        done = gettext("The draft is discarded.")
+    else:
+        done = gettext("The application is withdrawn.")
     if request.method == "POST":
         try:
             joining.withdraw(application, signed_in(request))
-        except Refused:  # whose words may name a decision that the applicant has not been told
+        except Refused:
+            # The refusal's message is not shown, because it could reveal a decision the applicant does not know yet.
             application.refresh_from_db()
-            if application.status != Status.WITHDRAWN:  # else it is the second of two clicks
+            # After a double click the application is already withdrawn, which is not an error.
+            if application.status != Status.WITHDRAWN:
                 return moved_on(request, application)
         else:
             messages.success(request, done)
