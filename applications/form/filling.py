@@ -117,8 +117,8 @@ def new(request: HttpRequest) -> HttpResponse:
         return redirect(draft)
     with transaction.atomic():
         if request.method == "POST":
-            # Locking the user serialises concurrent requests. `no_key` lets other transactions still create references
-            # to the user, which a verb on the draft does while it holds the draft's lock.
+            # Locking the user serialises concurrent requests. `no_key` still allows the key-share lock that a verb on
+            # the draft takes on the user at its end, so the two cannot deadlock.
             get_object_or_404(User.objects.select_for_update(no_key=True), pk=person.pk, is_active=True)
             draft = person.applications.select_for_update().filter(status=Status.DRAFT).first()
         if draft:
