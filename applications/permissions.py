@@ -27,6 +27,7 @@ def is_applicant(user: User | AnonymousUser, application: Application) -> bool:
 
 
 def may_withdraw(user: User | AnonymousUser, application: Application) -> bool:
+    """Return whether the user is the applicant and the application can still be withdrawn."""
     return is_applicant(user, application) and joining.withdraw.is_legal(application)
 
 

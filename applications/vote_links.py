@@ -46,6 +46,7 @@ class VoteLink:
 
     @property
     def path(self) -> str:
+        """Return the URL path of the ballot page that this link opens."""
         return reverse("ballots:link", args=[self.token])
 
     @classmethod
@@ -54,9 +55,10 @@ class VoteLink:
 
         If `after` is given, the link is dated just after it, so that an action at that time does not spend the link.
         """
-        made_at = timezone.now()
         if after:
             made_at = after + timedelta(milliseconds=1)
+        else:
+            made_at = timezone.now()
         return cls(ballot_id=ballot.pk, round=ballot.round, founder_id=founder.pk, person_id=person.pk, made_at=made_at)
 
     @classmethod

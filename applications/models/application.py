@@ -22,7 +22,7 @@ from cluster_portal.base.required import required
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from cluster_portal.base.uploads.kept import KeptFile
-from cluster_portal.base.uploads.kept import private_storage as private_storage  # the first migration finds it here
+from cluster_portal.base.uploads.kept import private_storage as private_storage  # The first migration uses it.
 from members.models import Member, Organisation, User
 
 if TYPE_CHECKING:

@@ -117,6 +117,7 @@ class Colleague(ForApplication, Invitation):
 
     @property
     def heading(self) -> str:
+        """Return the heading of the invitation's page."""
         return _("Invitation to work on an application: “%(organisation)s”") % {"organisation": self.organisation}
 
     def take_in(self, person: User) -> None:

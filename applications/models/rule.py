@@ -117,6 +117,7 @@ class DecisionRule(models.Model):
 
     @approves_by.setter
     def approves_by(self, choice: str) -> None:
+        """Set the required majority from a `Majority` value, or from a share of all founders such as "3/4"."""
         if choice in Majority:
             self.threshold = choice
         else:

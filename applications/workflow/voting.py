@@ -111,7 +111,10 @@ def take_back(application: Application, by: User, *, seen: str = "", link: VoteL
     """
     ballot = application.ballot
     founder, said = to_take_back(ballot, by, link)
-    said_at = said.declared_at if isinstance(said, Recusal) else said.cast_at
+    if isinstance(said, Recusal):
+        said_at = said.declared_at
+    else:
+        said_at = said.cast_at
     if seen not in ("", said_at.isoformat()):
         raise Refused(
             _("Your organisation has voted or recused itself since you opened this page. Nothing was withdrawn.")
