@@ -1,6 +1,4 @@
-"""Certificates of membership: issuing and revoking them, their PDF in both languages, and the page behind
-the QR code.
-"""
+"""Membership certificates: issuing and revoking them, their bilingual PDF, and the page that their QR code opens."""
 
 from pathlib import Path
 
@@ -30,12 +28,14 @@ LAYOUT = Path(settings.BASE_DIR, "templates", "members", "certificate.typ")
 
 
 def issue(member: Member, by: User) -> Certificate:
-    """Issue a certificate with the member's present names, and revoke the one that it has. The caller knows of no
-    obstacle.
+    """Issue a certificate with the member's current name, and revoke its previous one.
+
+    The caller must check that the member may have a certificate.
     """
     with transaction.atomic():
         now = timezone.localtime()
-        number = next_number(Certificate, "sequence", year=now.year)  # locks the table: one certificate a member
+        # This locks the table, so that a member never has two valid certificates.
+        number = next_number(Certificate, "sequence", year=now.year)
         member.certificates.filter(revoked_at=None).update(revoked_at=now, revoked_by=by)
         return Certificate.objects.create(
             member=member,
@@ -50,34 +50,42 @@ def issue(member: Member, by: User) -> Certificate:
 
 
 def revoke(certificate: Certificate, by: User) -> bool:
-    """Revoke it; False where it was revoked already."""
-    present = Certificate.objects.filter(pk=certificate.pk, revoked_at=None)
-    return bool(present.update(revoked_at=timezone.now(), revoked_by=by))
+    """Revoke the certificate and return True, or return False if it was already revoked."""
+    unrevoked = Certificate.objects.filter(pk=certificate.pk, revoked_at=None)
+    return bool(unrevoked.update(revoked_at=timezone.now(), revoked_by=by))
 
 
 def pdf(certificate: Certificate) -> bytes:
-    """The same bytes each time, as long as the cluster's look and name are the same."""
+    """Render the certificate as a PDF. The bytes are the same each time, unless the cluster's name or
+    design changes.
+    """
     with translation.override("lt"):
-        address = settings.SITE_URL + reverse("certificate", args=[certificate.token])
-    words = {"name": certificate.name, "texts": [text_in(language, certificate) for language in ("lt", "en")]}
-    code = qrcode.make(address, image_factory=SvgPathImage, border=0).to_string(encoding="unicode")
-    return typeset(LAYOUT, words, certificate.issued_at, address=address, qr=code)
+        url = settings.SITE_URL + reverse("certificate", args=[certificate.token])
+    data = {"name": certificate.name, "texts": [text_in(language, certificate) for language in ("lt", "en")]}
+    qr_code = qrcode.make(url, image_factory=SvgPathImage, border=0).to_string(encoding="unicode")
+    return typeset(LAYOUT, data, certificate.issued_at, address=url, qr=qr_code)
 
 
 def text_in(language: str, certificate: Certificate) -> dict[str, str]:
+    """Return the certificate's texts in one language, under the keys that the PDF layout uses."""
     with translation.override(language):
         cluster = identity()
-        since = certificate.joined_on and formats.date_format(certificate.joined_on, "DATE_FORMAT")
+        code = ""
+        if certificate.company_code:
+            code = _("Company code %(code)s") % {"code": certificate.company_code}
+        since = ""
+        if certificate.joined_on:
+            since = _("Member since %(day)s") % {"day": formats.date_format(certificate.joined_on, "DATE_FORMAT")}
+        sentence = _("This certifies that the organisation is a member of the %(cluster)s:")
+        issued_on = formats.date_format(timezone.localdate(certificate.issued_at), "DATE_FORMAT")
         return {
             "language": language,
             "cluster": cluster.name,
             "title": _("Membership certificate no. %(number)s") % {"number": certificate.number},
-            "sentence": _("This certifies that the organisation is a member of the %(cluster)s:")
-            % {"cluster": cluster.genitive},
-            "code": _("Company code %(code)s") % {"code": certificate.company_code} if certificate.company_code else "",
-            "since": _("Member since %(day)s") % {"day": since} if since else "",
-            "issued": _("Issued on %(day)s")
-            % {"day": formats.date_format(timezone.localdate(certificate.issued_at), "DATE_FORMAT")},
+            "sentence": sentence % {"cluster": cluster.genitive},
+            "code": code,
+            "since": since,
+            "issued": _("Issued on %(day)s") % {"day": issued_on},
             "check": _("The code leads to the page that says whether the certificate is valid today."),
         }
 
@@ -85,7 +93,7 @@ def text_in(language: str, certificate: Certificate) -> dict[str, str]:
 @login_not_required
 @require_safe
 def certificate(request: HttpRequest, code: str) -> HttpResponse:
-    """Whether the certificate is valid today, for whoever holds it."""
+    """Show anybody who has the certificate's URL whether it is valid today."""
     found = get_object_or_404(Certificate.objects.select_related("member"), token=code)
     title = _("Membership certificate no. %(number)s") % {"number": found.number}
     return render(request, "members/certificate.html", {"certificate": found, "title": title})
@@ -94,12 +102,13 @@ def certificate(request: HttpRequest, code: str) -> HttpResponse:
 @require_safe
 @asks_staff
 def certificate_pdf(request: HttpRequest, code: str) -> HttpResponseBase:
-    """The PDF, for the coordinator's staff and those who edit the member's page."""
+    """Serve the PDF to staff who work on members and, while the certificate is valid, to the member's editors."""
     found = get_object_or_404(Certificate.objects.select_related("member"), token=code)
-    edits = organisations_of(request.user).filter(pk=found.member_id).exists()
-    if not (works_on(request.user, DeskArea.MEMBERS) or (found.is_valid and edits)):
+    is_editor = organisations_of(request.user).filter(pk=found.member_id).exists()
+    if not (works_on(request.user, DeskArea.MEMBERS) or (found.is_valid and is_editor)):
         raise Http404
     response = HttpResponse(pdf(found), content_type="application/pdf")
     name = pgettext("file name", "certificate")
     response["Content-Disposition"] = f'inline; filename="{name}-{found.number}.pdf"'
+    # Only the PDF is exempt from the Content Security Policy, so the decorator is not applied to the whole view.
     return csp_exempt()(lambda _request: response)(request)

@@ -1,6 +1,4 @@
-"""The members' part of a cluster's file: areas of activity, founders with their coordinator, members
-admitted before.
-"""
+"""The tables of a cluster's TOML file that this app loads: areas of activity, founders and other members."""
 
 from collections.abc import Iterator
 from typing import Any, ClassVar
@@ -18,21 +16,24 @@ from members.models.places import municipality_named
 
 
 class AreasTable(Table):
-    """Their keys are their addresses; they stand in the order of the file."""
+    """The areas of activity. An entry's key becomes the area's slug, and the file's order becomes their order."""
 
-    name, model = "areas", Area
+    name = "areas"
+    model = Area
     fields = ("name_lt", "name_en", "description_lt", "description_en")
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Area:
         area = super().record(key, entry, file)
-        area.slug, area.position = key, list(self.entries(file)).index(key) + 1
+        area.slug = key
+        area.position = list(self.entries(file)).index(key) + 1
         return area
 
 
 class MembersTable(Table):
-    """Members that were admitted before the portal was there."""
+    """The members that were admitted before the portal existed."""
 
-    name, model = "members", Member
+    name = "members"
+    model = Member
     notes: ClassVar[dict[str, type]] = {"areas": list, "municipality": str}
     fields = tuple(column for column in (*CSV_COLUMNS, *PRIVATE_COLUMNS) if column not in ("areas", "municipality"))
     refers_to = {"areas": ("areas",)}
@@ -47,24 +48,28 @@ class MembersTable(Table):
         return member
 
     def save(self, record: Member, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
-        record.number, record.slug = next_number(Member), Member.free_slug(record.name)
+        record.number = next_number(Member)
+        record.slug = Member.free_slug(record.name)
         super().save(record, key, entry, loaded)
         record.areas.set(Area.objects.filter(pk__in=self.referred("areas", entry, loaded)))
 
 
 class FoundersTable(MembersTable):
-    """The founders; the file says beside them which one coordinates. A demo gives each of them an account
-    to vote with.
+    """The founders. The file's top-level key `coordinator` names the one that coordinates the cluster.
+
+    In a demo, `demo_account` gives a founder an account to vote with.
     """
 
     name = "founders"
     notes = {**MembersTable.notes, "demo_account": str}
     of_file = ("coordinator",)
-    comes_whole = True  # each has a vote: a file whose keys have changed must not give one of them a second
+    # No founder may be added by a later load. Otherwise a renamed key would give the same founder a second vote.
+    comes_whole = True
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Member:
         founder = super().record(key, entry, file)
-        founder.is_founder, founder.is_coordinator = True, key == file.get("coordinator")
+        founder.is_founder = True
+        founder.is_coordinator = key == file.get("coordinator")
         return founder
 
     def save(self, record: Member, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:

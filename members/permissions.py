@@ -1,4 +1,4 @@
-"""Who may do what with members. Deny by default: a view names one of these."""
+"""Who may do what with members. Access is denied by default, and each view checks one of these functions."""
 
 from datetime import datetime
 from functools import cached_property
@@ -14,14 +14,17 @@ from members.models import Member, Representative, User
 
 
 def signed_in(request: HttpRequest) -> User:
-    """The person of a page that `LogInMiddleware` closes to everybody else."""
+    """Return the logged-in user, typed as `User`. Raise PermissionDenied for an anonymous visitor.
+
+    `LogInMiddleware` normally turns anonymous visitors away before the view runs.
+    """
     if not request.user.is_authenticated:
         raise PermissionDenied
     return request.user
 
 
 def founder_of(user: User | AnonymousUser) -> Member | None:
-    """The active founder for which this person votes, or None."""
+    """Return the active founder on whose behalf the user votes, or None."""
     if not user.is_authenticated:
         return None
     votes = Representative.objects.filter(user=user, role=Representative.Role.VOTER)
@@ -29,33 +32,36 @@ def founder_of(user: User | AnonymousUser) -> Member | None:
 
 
 def waits_until(user: User | AnonymousUser) -> datetime | None:
-    """When a newly appointed voter may vote for the first time; None for who may vote now, and who is no voter."""
+    """Return the time from which a newly appointed voter may vote, or None if the user has no waiting period."""
     role = Representative.objects.filter(user=user.pk, role=Representative.Role.VOTER).first()
-    return role.waits_until if role else None
+    if role is None:
+        return None
+    return role.waits_until
 
 
 def organisations_of(user: User | AnonymousUser) -> QuerySet[Member]:
-    """The members whose pages this person may edit (as owner or editor), in the directory's order."""
+    """Return the members whose pages the user may edit as main representative or editor, in directory order."""
     if not user.is_authenticated:
         return Member.objects.none()
     return Member.objects.exclude(status=Member.Status.FORMER).filter(pk__in=editing(user).values("member"))
 
 
 def acting_for(user: User) -> QuerySet[Member]:
-    """The members for which this person does anything, in the directory's order."""
-    return Member.objects.exclude(status=Member.Status.FORMER).filter(
-        pk__in=Representative.objects.filter(user=user).values("member")
-    )
+    """Return the members in which the user has any role, except former members, in directory order."""
+    roles = Representative.objects.filter(user=user)
+    return Member.objects.exclude(status=Member.Status.FORMER).filter(pk__in=roles.values("member"))
 
 
 def editing(user: User) -> QuerySet[Representative]:
-    """The person's roles that let it edit a member's page."""
+    """Return the user's roles that allow editing a member's page: main representative and editor."""
     return Representative.objects.filter(user=user, role__in=[Representative.Role.OWNER, Representative.Role.EDITOR])
 
 
 def keeps_organisation(user: User, member: Member) -> bool:
-    """Whether the person may still edit the member's page, and until the transaction ends (see `keeps_rights`). The
-    caller has locked the table of members.
+    """Check again that the user may edit the member's page, and lock the rows that grant this.
+
+    The permission then cannot be taken away until the transaction ends (see `keeps_rights`). The caller must lock the
+    member table first.
     """
     return (
         keeps_rights(user)
@@ -65,22 +71,27 @@ def keeps_organisation(user: User, member: Member) -> bool:
 
 
 def is_owner(user: User, member: Member) -> bool:
-    """Whether the person is a main representative of the member, which has not left."""
+    """Return whether the user is an active main representative of the member, and the member has not left."""
     return user.is_active and organisations_of(user).filter(pk__in=owning(user).values("member"), pk=member.pk).exists()
 
 
 def owning(user: User) -> QuerySet[Representative]:
+    """Return the user's roles as a main representative."""
     return editing(user).filter(role=Representative.Role.OWNER)
 
 
 def keeps_ownership(user: User, member: Member) -> bool:
-    """Whether the person is still a main representative, and until the transaction ends (see `keeps_organisation`)."""
+    """Check again that the user is the member's main representative, and lock the rows that grant this.
+
+    The locks last until the transaction ends. The caller must lock the member table first.
+    """
     return keeps_organisation(user, member) and lock_for_share(owning(user).filter(member=member))
 
 
 def keeps_vote(user: User, founder: Member) -> bool:
-    """Whether the person still votes for the founder; if so, it does until the transaction ends (see
-    `keeps_rights`).
+    """Check again that the user is a voter of this active founder, and lock the rows that grant this.
+
+    The vote then cannot be taken away until the transaction ends (see `keeps_rights`).
     """
     role = Representative.objects.filter(user=user, member=founder, role=Representative.Role.VOTER)
     return (
@@ -89,19 +100,22 @@ def keeps_vote(user: User, founder: Member) -> bool:
 
 
 class Roles:
-    """What the page's menu needs to know of the person; each is asked at most once a request."""
+    """The user's roles, as the site's menu needs them. Each is queried lazily and at most once per request."""
 
     def __init__(self, user: User | AnonymousUser) -> None:
         self.user = user
 
     @cached_property
     def is_coordinator(self) -> bool:
+        """Return whether the user has access to the desk."""
         return is_coordinator(self.user)
 
     @cached_property
     def is_voter(self) -> bool:
+        """Return whether the user votes for an active founder."""
         return founder_of(self.user) is not None
 
     @cached_property
     def is_representative(self) -> bool:
+        """Return whether the user may edit the page of at least one member."""
         return organisations_of(self.user).exists()

@@ -1,4 +1,4 @@
-"""What of people is not kept for ever: see `operations/retention.py`."""
+"""The retention rules for log-ins, invitations and access requests. See `cluster_portal/operations/retention.py`."""
 
 from datetime import timedelta
 from typing import Any
@@ -11,39 +11,62 @@ from cluster_portal.operations.retention import Rule
 from members.models import AccessRequest, Invitation, LogIn
 
 
-def old_log_ins(kept: timedelta) -> QuerySet[LogIn]:
-    return LogIn.objects.filter(at__lt=timezone.now() - kept)
+def old_log_ins(period: timedelta) -> QuerySet[LogIn]:
+    """Return the log-in records that are older than the retention period."""
+    return LogIn.objects.filter(at__lt=timezone.now() - period)
 
 
-def ended(kept: timedelta) -> list[QuerySet[Any]]:
-    """Invitations that give no right any more, and answered requests for access, so long ago; of all apps."""
-    before = timezone.now() - kept
-    found = []
-    for model in Invitation.__subclasses__():
-        over = Q(revoked_at__lt=before) | Q(accepted_at=None, revoked_at=None, invited_at__lt=before)
-        found.append(model._base_manager.filter(over if model.IS_THE_RIGHT else over | Q(accepted_at__lt=before)))
-    return found + [model._base_manager.filter(answered_at__lt=before) for model in AccessRequest.__subclasses__()]
+def delete_old_log_ins(period: timedelta) -> int:
+    """Delete the log-in records that are older than the retention period, and return how many there were."""
+    deleted, _by_model = old_log_ins(period).delete()
+    return deleted
+
+
+def old_invitations_and_requests(period: timedelta) -> list[QuerySet[Any]]:
+    """Return the invitations and access requests that ended before the retention period, as one queryset per model.
+
+    An accepted invitation is left out if it is what grants the access (`IS_THE_RIGHT`), until it is revoked.
+    """
+    cutoff = timezone.now() - period
+    querysets = []
+    for invitation_model in Invitation.__subclasses__():
+        has_ended = Q(revoked_at__lt=cutoff) | Q(accepted_at=None, revoked_at=None, invited_at__lt=cutoff)
+        if not invitation_model.IS_THE_RIGHT:
+            has_ended |= Q(accepted_at__lt=cutoff)
+        querysets.append(invitation_model._base_manager.filter(has_ended))
+    return querysets + [model._base_manager.filter(answered_at__lt=cutoff) for model in AccessRequest.__subclasses__()]
+
+
+def delete_old_invitations_and_requests(period: timedelta) -> int:
+    """Delete the invitations and access requests that ended before the retention period, and return their number."""
+    total = 0
+    for rows in old_invitations_and_requests(period):
+        deleted, _by_model = rows.delete()
+        total += deleted
+    return total
 
 
 RULES = [
     Rule(
-        "log-ins",
-        _("Log-ins"),
-        _("Who logged in from where, and who was refused."),
-        180,
-        30,
-        365,
-        lambda kept: old_log_ins(kept).count(),
-        lambda kept: old_log_ins(kept).delete()[0],
+        name="log-ins",
+        title=_("Log-ins"),
+        effect=_("Who logged in from where, and who was refused."),
+        days=180,
+        least=30,
+        most=365,
+        count=lambda period: old_log_ins(period).count(),
+        erase=delete_old_log_ins,
     ),
     Rule(
-        "invitations",
-        _("Invitations and requests for access"),
-        _("The addresses that were invited, and who asked. Whoever acts for an organisation stays in its history."),
-        365,
-        30,
-        1095,
-        lambda kept: sum(rows.count() for rows in ended(kept)),
-        lambda kept: sum(rows.delete()[0] for rows in ended(kept)),
+        name="invitations",
+        title=_("Invitations and requests for access"),
+        effect=_(
+            "The addresses that were invited, and who asked. Whoever acts for an organisation stays in its history."
+        ),
+        days=365,
+        least=30,
+        most=1095,
+        count=lambda period: sum(rows.count() for rows in old_invitations_and_requests(period)),
+        erase=delete_old_invitations_and_requests,
     ),
 ]

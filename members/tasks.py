@@ -1,4 +1,4 @@
-"""The register's scheduled tasks."""
+"""The Celery tasks of the members app."""
 
 from datetime import timedelta
 
@@ -16,69 +16,80 @@ from members.organisation import confirming
 from members.people import voters
 from members.privacy import erasure
 
-BY_DAY = range(8, 17)  # hours
+OFFICE_HOURS = range(8, 17)
 UPLOADS_KEPT = timedelta(hours=2)
-LOG_INS_OF_NOBODY_KEPT = timedelta(days=7)  # tries with an address that has no account
+# How long log-in attempts are stored if their email address has no account.
+UNKNOWN_LOG_INS_KEPT = timedelta(days=7)
 
 
 @shared_task
 def tell_of_voters() -> int:
+    """Send the emails about changes of founders' voters that have not been announced yet."""
     return voters.tell_of_changes()
 
 
 @shared_task
 def end_memberships() -> int:
+    """End the memberships whose confirmed departure date has come, and return how many were ended."""
     return steps.end_confirmed()
 
 
 @shared_task
 def end_colleagues() -> int:
-    """Take the right to the desk from those whose last day has passed, which no longer lets them in; returns from how
-    many.
+    """Remove staff status from colleagues whose last day has passed, and return how many there were.
+
+    The desk already refuses them after that day, whether or not this task has run.
     """
     return User.objects.filter(is_staff=True, desk_until__lt=timezone.localdate()).update(is_staff=False)
 
 
 @shared_task
 def ask_for_confirmation() -> int:
-    """Ask members' owners, by day, whether their data still hold; returns of how many members."""
-    return confirming.ask_owners() if timezone.localtime().hour in BY_DAY else 0
+    """Ask main representatives for the yearly confirmation of their member's data, during office hours only.
+
+    Return the number of members that were asked.
+    """
+    if timezone.localtime().hour not in OFFICE_HOURS:
+        return 0
+    return confirming.ask_owners()
 
 
 @shared_task
 def forget_sessions() -> None:
-    """Delete the sessions that have run out, and where they were: they tell who logged in."""
+    """Delete expired sessions and allauth's records of them, which show who logged in from where."""
     call_command("clearsessions")
     UserSession.objects.exclude(session_key__in=Session.objects.values("session_key")).delete()
 
 
 @shared_task
 def forget_log_ins() -> None:
-    """Delete tries with addresses that have no account; how long all others are kept the coordinator sets."""
-    LogIn.objects.filter(user=None, at__lt=timezone.now() - LOG_INS_OF_NOBODY_KEPT).delete()
+    """Delete old log-in attempts whose email address has no account. The others follow a retention rule."""
+    LogIn.objects.filter(user=None, at__lt=timezone.now() - UNKNOWN_LOG_INS_KEPT).delete()
 
 
 @shared_task
 def forget_account_changes() -> None:
-    """Delete old records of how people changed their log-in: they hold the addresses from before.
+    """Delete old records of account changes, because they contain people's previous email addresses.
 
-    An earlier address stays while a member's record names it. It is how the portal knows whose address that is, and so
-    keeps a removed person out.
+    A change of email address is kept while a member's record still has the old address. The portal needs it to know
+    whose address that is, and so to keep a removed person out.
     """
     old = AccountChange.objects.filter(changed_at__lt=timezone.now() - AccountChange.KEPT)
-    naming = Member.objects.filter(
+    members_with_address = Member.objects.filter(
         Q(contact_email__iexact=OuterRef("old_address")) | Q(email__iexact=OuterRef("old_address"))
     )
-    old.exclude(Exists(naming), what=AccountChange.What.EMAIL_CHANGED).delete()
+    old.exclude(Exists(members_with_address), what=AccountChange.What.EMAIL_CHANGED).delete()
 
 
 @shared_task
 def forget_told_of_erasure() -> None:
+    """Remove the email address from each notice of erased data, once that notice is sent or has failed."""
     erasure.forget_told()
 
 
 @shared_task
 def forget_uploads() -> None:
+    """Delete the uploaded member lists that have not been touched for `UPLOADS_KEPT`."""
     Upload.objects.filter(changed_at__lt=timezone.now() - UPLOADS_KEPT).delete()
 
 

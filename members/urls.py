@@ -1,4 +1,4 @@
-"""Addresses of the directory."""
+"""The URLs of the public member directory."""
 
 from django.urls import path
 from django.utils.translation import pgettext_lazy

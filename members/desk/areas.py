@@ -101,7 +101,7 @@ class AreaAdmin(DeskAdmin):
         """Lock the whole table, because a new area's slug and position depend on all other areas."""
         lock_table(Area)
 
-    def get_fields(self, request: HttpRequest, obj: Area | None = None) -> list[str]:
+    def get_fields(self, request: HttpRequest, obj: Area | None = None) -> list[Any]:
         fields = ["name_lt", "name_en", "description_lt", "description_en"]
         if obj:
             fields += ["position", "slug"]

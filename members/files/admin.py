@@ -1,4 +1,8 @@
-"""Members by files at the desk: who imported or downloaded what, and the pages that do it."""
+"""The desk's page for importing members from a file.
+
+The import has four stages: upload a file, match its columns to member fields, review the changes, and confirm them. In
+between, the file's contents are stored in the user's `Upload` row.
+"""
 
 from typing import Any, ClassVar
 
@@ -28,13 +32,15 @@ from members.people.invitations import revoke
 from members.permissions import signed_in
 
 BYTES_MAX = 10 * 1024 * 1024
-ROWS = 3_000  # as many as are written while the page waits; `import_members` takes more
-CHOSEN = "member_columns"  # in the session: the titles of a file, and what the person said of them, for the next try
-EXAMPLES = 3  # values of a column that are shown where one says what it is
+# The most rows that can be imported within one request. The command `import_members` accepts more.
+ROWS = 3_000
+# The session stores a file's column titles and how the user matched them, in case the file is uploaded again.
+MATCHING_SESSION_KEY = "member_columns"
+EXAMPLES_SHOWN = 3  # Sample values shown for each column while the user matches it.
 
 
 class UploadForm(Prompts, forms.Form):
-    """The file to import."""
+    """The form for uploading the file to import."""
 
     prompts: ClassVar = {"file": _("Choose a file.")}
 
@@ -48,7 +54,7 @@ class UploadForm(Prompts, forms.Form):
     )
 
     def clean_file(self) -> UploadedFile:
-        """The file, with its `table`; one that is too large is not read."""
+        """Check the file's size, then parse it into `self.table` and check its number of rows."""
         upload = self.cleaned_data["file"]
         if upload.size > BYTES_MAX:
             raise ValidationError(
@@ -61,51 +67,56 @@ class UploadForm(Prompts, forms.Form):
 
 
 class MatchingForm(Prompts, forms.Form):
-    """Which column of a file is which; those that are not chosen are left out."""
+    """The form that matches each column of the file to a member field. Unmatched columns are not imported."""
 
     def __init__(self, upload: Upload, *args: Any) -> None:
         super().__init__(*args)
-        choices = [
-            ("", _("Leave out")),
-            *((column, label(column)) for column in CSV_COLUMNS),
-            *((column, gettext("%(column)s – not public") % {"column": label(column)}) for column in PRIVATE_COLUMNS),
-        ]
-        for place, (title, column) in enumerate(zip(upload.titles, upload.columns, strict=True)):
-            name = title or gettext("Column %(number)d, without a title") % {"number": place + 1}
-            self.fields[str(place)] = forms.ChoiceField(
-                label=name, choices=choices, required=False, initial=column or ""
+        choices = [("", gettext("Leave out"))]
+        for column in CSV_COLUMNS:
+            choices.append((column, column_label(column)))
+        for column in PRIVATE_COLUMNS:
+            choices.append((column, gettext("%(column)s – not public") % {"column": column_label(column)}))
+        for index, (title, column) in enumerate(zip(upload.titles, upload.columns, strict=True)):
+            distinct_values = list(dict.fromkeys(cells[index] for _line, cells in upload.rows if cells[index]))
+            self.fields[str(index)] = forms.ChoiceField(
+                label=title or gettext("Column %(number)d, without a title") % {"number": index + 1},
+                choices=choices,
+                required=False,
+                initial=column or "",
+                help_text="; ".join(distinct_values[:EXAMPLES_SHOWN]),
             )
-            values = dict.fromkeys(cells[place] for _line, cells in upload.rows if cells[place])
-            self.fields[str(place)].help_text = "; ".join(list(values)[:EXAMPLES])
 
     def clean(self) -> dict[str, Any]:
-        """The name must be there, and each of the others once at most."""
+        """Require a column for the name, and reject a member field that is chosen for two columns."""
         super().clean()
         chosen = [column for column in self.cleaned_data.values() if column]
         if "name" not in chosen and not self.errors:
             raise ValidationError(_("Choose which column has the name of the organisation."))
-        for place, column in self.cleaned_data.copy().items():
+        for field_name, column in self.cleaned_data.copy().items():
             if column and chosen.count(column) > 1:
-                self.add_error(place, _("You have chosen this for two columns."))
+                self.add_error(field_name, _("You have chosen this for two columns."))
         return self.cleaned_data
 
     @property
     def columns(self) -> list[str]:
-        return [self.cleaned_data[place] for place in self.fields]
+        """Return the member field chosen for each column of the file, or an empty string if it is left out."""
+        return [self.cleaned_data[field_name] for field_name in self.fields]
 
 
 @admin.register(Transfer)
 class TransferAdmin(StaffReads):
-    """Importing members. What was imported and downloaded the log tells, and nobody changes."""
+    """The admin that hosts the import page. Past imports and downloads are read-only and appear in the desk's log."""
 
-    section, area = "reports", DeskArea.MEMBERS
-    list_title, change_title = _("Imports and downloads"), _("Import or download")
+    section = "reports"
+    area = DeskArea.MEMBERS
+    list_title = _("Imports and downloads")
+    change_title = _("Import or download")
 
-    def changelist_view(self, request: HttpRequest, extra_context: Any = None) -> HttpResponse:
+    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         return redirect(f"{reverse('admin:log')}?of={self.opts.label_lower}")
 
     def change_view(
-        self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: Any = None
+        self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
         return self.history_view(request, object_id)
 
@@ -114,111 +125,146 @@ class TransferAdmin(StaffReads):
         return [path("import/", view, name="members_transfer_import"), *super().get_urls()]
 
     def import_view(self, request: HttpRequest) -> HttpResponse:
-        """The person's own file, at whatever step it is: choosing it, what its columns are, what it changes, what it
-        has changed.
-        """
-        of_person = Upload.objects.filter(person=signed_in(request))
-        if request.method == "POST":
-            return self.step(request, of_person.select_for_update().first())
-        return self.page(request, of_person.first())
+        """Show the current stage of the user's import, or handle the button that they pressed on it."""
+        uploads = Upload.objects.filter(person=signed_in(request))
+        if request.method != "POST":
+            return self.render_stage(request, uploads.first())
 
-    def step(self, request: HttpRequest, upload: Upload | None) -> HttpResponse:
-        """What the pressed button asks for."""
+        upload = uploads.select_for_update().first()
         if "choose" in request.POST or upload is None:
-            form = UploadForm(request.POST, request.FILES)
-            if not form.is_valid():
-                return self.page(request, None, form)
-            if upload is None:
-                lock_table(Upload)  # the button may have been pressed twice
-                if Upload.objects.filter(person=signed_in(request)).exists():
-                    return redirect("admin:members_transfer_import")
-            table = form.table
-            titles, chosen = request.session.get(CHOSEN, ([], []))
-            columns = chosen if titles == table.titles else recognised(table.titles)
-            upload = Upload(
-                person=signed_in(request),
-                name=form.cleaned_data["file"].name[:200],
-                encoding=table.encoding,
-                titles=table.titles,
-                columns=columns,
-                rows=table.rows,
-                state=Upload.State.MATCHING,
-                outcome={"unread": table.unread, "failed_cells": table.failed_cells},
-            )
-            if "name" in columns and None not in columns:
-                check(upload)
-            else:
-                upload.save()
-        elif "match" in request.POST:
-            matching = MatchingForm(upload, request.POST)
-            if not matching.is_valid():
-                return self.page(request, upload, matching)
-            upload.columns = matching.columns
-            request.session[CHOSEN] = upload.titles, upload.columns
-            check(upload)
-        elif "discard" in request.POST:
+            return self.receive_file(request, upload)
+        if "match" in request.POST:
+            return self.match_columns(request, upload)
+        if "discard" in request.POST:
             upload.delete()
-        elif upload.state != Upload.State.IMPORTED and not (
-            request.POST.get("import") == upload.changed_at.isoformat() and can_import(upload) and write(upload)
-        ):
-            messages.warning(request, gettext("These details have changed since you looked. Review the changes again."))
+        elif upload.state != Upload.State.IMPORTED:
+            self.confirm_import(request, upload)
         return redirect("admin:members_transfer_import")
 
-    def page(self, request: HttpRequest, upload: Upload | None, form: forms.Form | None = None) -> HttpResponse:
-        """The page of the step at which the file is."""
-        is_matching = upload and (
-            upload.state not in (Upload.State.CHECKED, Upload.State.IMPORTED)
-            or (upload.state == Upload.State.CHECKED and "columns" in request.GET)
+    def receive_file(self, request: HttpRequest, previous: Upload | None) -> HttpResponse:
+        """Store an uploaded file in place of the user's previous one, and check it if all its columns are known."""
+        form = UploadForm(request.POST, request.FILES)
+        if not form.is_valid():
+            return self.render_stage(request, None, form)
+        if previous is None:
+            # There is no row to lock yet, and a double click may be creating one right now.
+            lock_table(Upload)
+            if Upload.objects.filter(person=signed_in(request)).exists():
+                return redirect("admin:members_transfer_import")
+
+        table = form.table
+        matched_titles, columns = request.session.get(MATCHING_SESSION_KEY, ([], []))
+        if matched_titles != table.titles:
+            columns = recognised(table.titles)
+        upload = Upload(
+            person=signed_in(request),
+            name=form.cleaned_data["file"].name[:200],
+            encoding=table.encoding,
+            titles=table.titles,
+            columns=columns,
+            rows=table.rows,
+            state=Upload.State.MATCHING,
+            outcome={"unread": table.unread, "failed_cells": table.failed_cells},
         )
-        form = form or (MatchingForm(upload) if upload and is_matching else UploadForm())
-        context: dict[str, Any] = {"upload": upload, "form": form, "is_matching": is_matching}
-        if upload:
-            columns = list(zip(upload.titles, upload.columns, strict=True))
-            faults = upload.outcome.get("errors", [])
-            context |= {
-                "faults": faults,
-                "faulty_rows": len({fault[0] for fault in faults}),
-                "can_import": can_import(upload),
-                "is_broken": upload.state == Upload.State.CHECKED and not can_import(upload) and bool(faults),
-                "seen": upload.changed_at.isoformat(),
-                "left_out": [title for title, column in columns if title and not column],
-                "private": [title or label(column) for title, column in columns if column in PRIVATE_COLUMNS],
-                **to_invite(),
-                "nameless": upload.state == Upload.State.IMPORTED and Tag.objects.filter(name_en="").count(),
-            }
-        return self.show(request, "admin/members/transfer/import.html", _("Import members"), **context)
+        if "name" in columns and None not in columns:
+            check(upload)
+        else:
+            upload.save()
+        return redirect("admin:members_transfer_import")
+
+    def match_columns(self, request: HttpRequest, upload: Upload) -> HttpResponse:
+        """Save which member field the user chose for each column, and check the file."""
+        form = MatchingForm(upload, request.POST)
+        if not form.is_valid():
+            return self.render_stage(request, upload, form)
+        upload.columns = form.columns
+        request.session[MATCHING_SESSION_KEY] = (upload.titles, upload.columns)
+        check(upload)
+        return redirect("admin:members_transfer_import")
+
+    def confirm_import(self, request: HttpRequest, upload: Upload) -> None:
+        """Import the file, or show a warning if its changes differ from those that the user reviewed."""
+        page_is_current = request.POST.get("import") == upload.changed_at.isoformat()
+        imported = False
+        if page_is_current and can_import(upload):
+            imported = write(upload)
+        if not imported:
+            messages.warning(request, gettext("These details have changed since you looked. Review the changes again."))
+
+    def render_stage(self, request: HttpRequest, upload: Upload | None, form: forms.Form | None = None) -> HttpResponse:
+        """Render the import page for the upload's current stage. Pass `form` to show a form with its errors."""
+        template = "admin/members/transfer/import.html"
+        title = _("Import members")
+        if upload is None:
+            return self.show(request, template, title, upload=None, form=form or UploadForm(), is_matching=False)
+
+        if upload.state == Upload.State.CHECKED:
+            # The user can go back from the review to matching the columns.
+            is_matching = "columns" in request.GET
+        else:
+            is_matching = upload.state != Upload.State.IMPORTED
+        if form is None:
+            form = MatchingForm(upload) if is_matching else UploadForm()
+        context = upload_context(upload)
+        return self.show(request, template, title, upload=upload, form=form, is_matching=is_matching, **context)
+
+
+def upload_context(upload: Upload) -> dict[str, Any]:
+    """Return the template context that summarises an upload: its errors, its columns and what to do next."""
+    columns = list(zip(upload.titles, upload.columns, strict=True))
+    errors = upload.outcome.get("errors", [])
+    tags_without_english = 0
+    if upload.state == Upload.State.IMPORTED:
+        tags_without_english = Tag.objects.filter(name_en="").count()
+    return {
+        "faults": errors,
+        "faulty_rows": len({error[0] for error in errors}),
+        "can_import": can_import(upload),
+        "is_broken": upload.state == Upload.State.CHECKED and not can_import(upload) and bool(errors),
+        "seen": upload.changed_at.isoformat(),
+        "left_out": [title for title, column in columns if title and not column],
+        "private": [title or column_label(column) for title, column in columns if column in PRIVATE_COLUMNS],
+        **to_invite(),
+        "nameless": tags_without_english,
+    }
 
 
 def can_import(upload: Upload) -> bool:
-    """Whether the file was checked and changes something."""
+    """Return whether the upload has been checked and would change something."""
     return upload.state == Upload.State.CHECKED and bool(upload.outcome.get("changes"))
 
 
 def check(upload: Upload) -> Importer:
-    """Find out what the file changes, and keep it for the person's page, in the language of the moment: the new members
-    that may be there already first, then the changes of members, then the other new ones.
+    """Work out what importing the upload would change, and save that in `upload.outcome` for review.
+
+    The texts are stored in the active language. Possible duplicates are listed first, then the updated members, then
+    the other new members.
     """
     failed_cells = upload.outcome.get("failed_cells", [])
     importer = Importer(upload.titles, upload.columns, upload.rows, failed_cells)
-    titles, alike = dict(zip(upload.columns, upload.titles, strict=True)), importer.alike()
-    effects = sorted(importer.effects, key=lambda effect: (effect.line not in alike, effect.is_new))
+    duplicates = importer.possible_duplicates()
+    titles = dict(zip(upload.columns, upload.titles, strict=True))
+
+    def title_of(column: str) -> str:
+        """Return the column's title in the file, or the field's label if it has no title."""
+        return titles.get(column) or column_label(column)
+
+    changes = []
+    for effect in sorted(importer.effects, key=lambda effect: (effect.line not in duplicates, effect.is_new)):
+        similar_name = duplicates.get(effect.line, "")
+        changes.append([effect.line, effect.member.name, effect.is_new, differences(effect, similar_name)])
     upload.outcome = {
-        "errors": [
-            [line, titles.get(column) or label(column), reason, name] for line, column, reason, name in importer.errors
-        ],
-        "changes": [
-            [effect.line, effect.member.name, effect.is_new, differences(effect, alike.get(effect.line, ""))]
-            for effect in effects
-        ],
+        "errors": [[line, title_of(column), reason, name] for line, column, reason, name in importer.errors],
+        "changes": changes,
         "left_out": importer.left_out,
-        "alike": len(alike),
+        "alike": len(duplicates),
         "added": len(importer.added),
         "updated": len(importer.updated),
         "unchanged": importer.unchanged,
         "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive],
         "unread": upload.outcome.get("unread", []),
         "failed_cells": failed_cells,
-        "skipped_cells": [[line, titles.get(column) or label(column)] for line, column in importer.skipped_cells],
+        "skipped_cells": [[line, title_of(column)] for line, column in importer.skipped_cells],
     }
     upload.state = Upload.State.CHECKED
     upload.save()
@@ -226,39 +272,53 @@ def check(upload: Upload) -> Importer:
 
 
 def write(upload: Upload) -> bool:
-    """Write what the file changes; false where that is no longer what its person has seen."""
+    """Lock the member table, import the checked upload and return True.
+
+    Return False without importing if the changes differ from those that the user reviewed.
+    """
     lock_table(Member)
-    seen = upload.outcome["changes"]
+    reviewed_changes = upload.outcome["changes"]
     importer = check(upload)
-    if seen != upload.outcome["changes"]:
+    if reviewed_changes != upload.outcome["changes"]:
         return False
     importer.write()
-    contacts = [effect for effect in importer.effects if "contact_email" in effect.changes]
-    for invitation in outdated({effect.member.pk: effect.changes["contact_email"][0] for effect in contacts}):
+
+    old_contact_emails = {}
+    for effect in importer.effects:
+        if "contact_email" in effect.changes:
+            old_email, _new_email = effect.changes["contact_email"]
+            old_contact_emails[effect.member.pk] = old_email
+    for invitation in outdated(old_contact_emails):
         revoke(invitation, upload.person)
+
+    counts = {"added": len(importer.added), "changed": len(importer.updated)}
     Transfer.objects.create(
         person=upload.person,
         what=Transfer.What.IMPORT,
         file=upload.name,
         rows=len(upload.rows),
-        details=gettext("Added: %(added)d, changed: %(changed)d.")
-        % {"added": len(importer.added), "changed": len(importer.updated)},
+        details=gettext("Added: %(added)d, changed: %(changed)d.") % counts,
     )
-    upload.state, upload.rows = Upload.State.IMPORTED, []
+    upload.state = Upload.State.IMPORTED
+    upload.rows = []
     upload.save()
     return True
 
 
-def differences(effect: RowEffect, alike: str) -> list[list[str]]:
-    """What changes: the field, its old value, the new one; first the name of a member that this new one may be, if any
-    is `alike`.
+def differences(effect: RowEffect, similar_name: str) -> list[list[str]]:
+    """Return [label, old value, new value] for each field that one row of the file changes.
+
+    If `similar_name` is given, the list starts with a warning that the new member may be a duplicate of that one.
     """
-    found = [[gettext("Another member has a similar name"), "", alike]] if alike else []
+    rows = []
+    if similar_name:
+        rows.append([gettext("Another member has a similar name"), "", similar_name])
     for column, (old, new) in effect.changes.items():
         if column != "name" or not effect.is_new:
-            found.append([label(column), *Change(own_field(Member, column), old, new).difference])
-    return found
+            rows.append([column_label(column), *Change(own_field(Member, column), old, new).difference])
+    return rows
 
 
-def label(column: str) -> str:
+def column_label(column: str) -> str:
+    """Return the capitalised verbose name of the member field with this name."""
     return str(capfirst(own_field(Member, column).verbose_name))

@@ -1,78 +1,90 @@
-"""Members, or the people who act for them, as files from the desk: exactly those of its list."""
+"""Downloading the desk's member list, or the representatives of those members, as XLSX or CSV."""
 
 from collections.abc import Iterator
 from io import BytesIO
 from itertools import groupby
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from django import forms
+from django.contrib.admin.views.main import ChangeList
 from django.db.models import QuerySet
 from django.utils.text import capfirst
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.forms.changes import own_field
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.desk.filters import TextFilter
 from cluster_portal.reports.documents import text_cells
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS, csv_file, dialled, member_rows, with_parts
 from members.models import Member, Representative, Transfer, User
 from members.models.tags import join_tags
 
-# What people also want to see of a member, and no file may change.
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+# Member fields that a download shows but an import must not change.
 PORTAL_COLUMNS = ("number", "status")
-# Letters of a workbook's column: of a day, which shows as ### where it has no room, and of the widest one
-DAY, WIDEST = len("2026-01-31"), 60
+# Column widths in characters. Excel shows "###" if a column is too narrow for a date.
+DATE_WIDTH = len("2026-01-31")
+MAX_COLUMN_WIDTH = 60
 
 
-def choice(label: Any, *choices: tuple[str, Any]) -> forms.ChoiceField:
-    """A question with all its answers in sight, of which the first is the usual one."""
+def radio_field(label: "StrOrPromise", *choices: tuple[str, "StrOrPromise"]) -> forms.ChoiceField:
+    """Return a field of radio buttons with the first choice preselected."""
     return forms.ChoiceField(label=label, choices=choices, widget=forms.RadioSelect, initial=choices[0][0])
 
 
 class DownloadForm(Prompts, forms.Form):
-    """What is downloaded, and for whom it is made."""
+    """The options of a download: members or people, for human readers or for programs, and XLSX or CSV."""
 
-    what = choice(
+    what = radio_field(
         _("What"),
         (Transfer.What.MEMBERS, _("The members: one row each")),
         (Transfer.What.PEOPLE, _("Their people, with email addresses: one row each")),
     )
-    words = choice(
+    words = radio_field(
         _("Made for"),
         ("people", _("people: titles and values in your language")),
         ("machine", _("programs: always the same, as in the open data")),
     )
-    ending = choice(_("File"), ("xlsx", _("Excel workbook (XLSX)")), ("csv", _("Text table (CSV)")))
+    ending = radio_field(_("File"), ("xlsx", _("Excel workbook (XLSX)")), ("csv", _("Text table (CSV)")))
 
     def make(self, members: QuerySet[Member]) -> tuple[bytes, str, int]:
-        """The file about these members, its name and the number of its rows."""
-        chosen = self.cleaned_data
-        is_plain = chosen["words"] == "people"
-        if chosen["what"] == Transfer.What.PEOPLE:
-            rows, name = list(people_rows(members, is_plain)), pgettext("file name", "people")
+        """Build the file for these members. Return its content, its file name and its number of data rows."""
+        translated = self.cleaned_data["words"] == "people"
+        extension = self.cleaned_data["ending"]
+        if self.cleaned_data["what"] == Transfer.What.PEOPLE:
+            name = pgettext("file name", "people")
+            rows = list(people_rows(members, translated=translated))
         else:
-            rows = list(member_rows_in_words(members) if is_plain else member_rows(members))
             name = pgettext("file name", "members")
-        content = workbook(rows) if chosen["ending"] == "xlsx" else csv_file(rows)
-        return content, f"{name}.{chosen['ending']}", len(rows) - 1
+            rows = list(translated_member_rows(members) if translated else member_rows(members))
+        content = workbook(rows) if extension == "xlsx" else csv_file(rows)
+        return content, f"{name}.{extension}", len(rows) - 1
 
 
-def chosen_filters(page: Any) -> str:
-    """What a list of the desk (Django's ChangeList) is searched and filtered by, in words."""
-    chosen = [gettext("Search: %(words)s") % {"words": page.query}] if page.query else []
-    for one in page.filter_specs:
-        if typed := getattr(one, "typed", ""):
-            chosen.append(f"{capfirst(one.title)}: {typed}")
-        _all, *choices = one.choices(page)
-        chosen += [f"{capfirst(one.title)}: {choice['display']}" for choice in choices if choice["selected"]]
-    return "; ".join(chosen)
+def chosen_filters(changelist: ChangeList) -> str:
+    """Describe the search term and active filters of an admin list in one line of text."""
+    parts = []
+    if changelist.query:
+        parts.append(gettext("Search: %(words)s") % {"words": changelist.query})
+    for list_filter in changelist.filter_specs:
+        name = capfirst(list_filter.title)
+        if isinstance(list_filter, TextFilter) and list_filter.typed:
+            parts.append(f"{name}: {list_filter.typed}")
+        # A filter's first choice is "All".
+        _all, *choices = list_filter.choices(changelist)
+        parts += [f"{name}: {choice['display']}" for choice in choices if choice["selected"]]
+    return "; ".join(parts)
 
 
-def member_rows_in_words(members: QuerySet[Member]) -> Iterator[list[Any]]:
-    """The titles, then a row for each member, as the person who asks reads them."""
+def translated_member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
+    """Yield a header row and then one row for each member, with titles and values in the active language."""
     columns = (*PORTAL_COLUMNS, *CSV_COLUMNS, *PRIVATE_COLUMNS)
-    yield [title(Member._meta.get_field(column)) for column in columns]
+    yield [title(own_field(Member, column)) for column in columns]
     for member in with_parts(members):
-        words = {
+        formatted = {
             "status": member.get_status_display(),
             "kind": member.get_kind_display(),
             "municipality": member.municipality and member.municipality.name,
@@ -82,12 +94,19 @@ def member_rows_in_words(members: QuerySet[Member]) -> Iterator[list[Any]]:
             "phone": dialled(member.phone),
             "contact_phone": dialled(member.contact_phone),
         }
-        yield [words[column] if column in words else getattr(member, column) for column in columns]
+        row = []
+        for column in columns:
+            if column in formatted:
+                row.append(formatted[column])
+            else:
+                row.append(getattr(member, column))
+        yield row
 
 
-def people_rows(members: QuerySet[Member], is_plain: bool) -> Iterator[list[Any]]:
-    """The titles, then a row for each person of a member with all their roles there; not those whose
-    account is closed.
+def people_rows(members: QuerySet[Member], *, translated: bool) -> Iterator[list[Any]]:
+    """Yield a header row and then one row for each representative of each member, with all their roles in it.
+
+    Closed accounts are left out. If `translated` is false, the rows contain field names and codes instead of labels.
     """
     fields = [
         Representative._meta.get_field("member"),
@@ -98,28 +117,37 @@ def people_rows(members: QuerySet[Member], is_plain: bool) -> Iterator[list[Any]
         Representative._meta.get_field("role"),
         User._meta.get_field("language"),
     ]
-    yield [title(field) if is_plain else field.name for field in fields]
-    roles = (
+    if translated:
+        yield [title(field) for field in fields]
+    else:
+        yield [field.name for field in fields]
+    all_roles = (
         Representative.objects.filter(member__in=members.order_by().values("pk"), user__is_active=True)
         .select_related("member", "user")
         .order_by("member__sort_key", "member", "user__last_name", "user", "role")
     )
-    for _keys, group in groupby(roles, lambda role: (role.member_id, role.user_id)):
-        rows = list(group)
-        member, person = rows[0].member, rows[0].user
-        role = ", ".join(one.get_role_display() for one in rows) if is_plain else "|".join(one.role for one in rows)
-        language = person.get_language_display() if is_plain else person.language
-        yield [member.name, member.company_code, person.first_name, person.last_name, person.email, role, language]
+    for _key, group in groupby(all_roles, lambda role: (role.member_id, role.user_id)):
+        roles = list(group)
+        member = roles[0].member
+        person = roles[0].user
+        if translated:
+            names = ", ".join(role.get_role_display() for role in roles)
+            language = person.get_language_display()
+        else:
+            names = "|".join(role.role for role in roles)
+            language = person.language
+        yield [member.name, member.company_code, person.first_name, person.last_name, person.email, names, language]
 
 
 def title(field: Any) -> str:
-    """What a field's column is called."""
+    """Return the column title for a model field, which is its capitalised verbose name."""
     return str(capfirst(field.verbose_name))
 
 
 def workbook(rows: list[list[Any]]) -> bytes:
-    """The table as a workbook, with columns as wide as what is in them."""
-    from openpyxl import Workbook  # only here: to load it takes long, and few ask for it
+    """Return the rows as an XLSX file, with each column sized to its content."""
+    # openpyxl is slow to import and rarely needed.
+    from openpyxl import Workbook
     from openpyxl.utils import get_column_letter
 
     book = Workbook(write_only=True)
@@ -127,8 +155,10 @@ def workbook(rows: list[list[Any]]) -> bytes:
     sheet.freeze_panes = "A2"
     for number, column in enumerate(zip(*rows, strict=True), 1):
         longest = max(len(str(value)) for value in column)
-        sheet.column_dimensions[get_column_letter(number)].width = min(max(longest, DAY) + 2, WIDEST)
+        width = max(longest, DATE_WIDTH) + 2
+        sheet.column_dimensions[get_column_letter(number)].width = min(width, MAX_COLUMN_WIDTH)
     for row in rows:
         sheet.append(text_cells(sheet, row))
-    book.save(file := BytesIO())
+    file = BytesIO()
+    book.save(file)
     return file.getvalue()

@@ -1,4 +1,4 @@
-"""Members from rows of text: added, or updated by company code (else by name), all at once."""
+"""Adding and updating members from the rows of a file. Rows are matched to members by company code, or else by name."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
@@ -15,17 +15,17 @@ from cluster_portal.country.lt.codes import clean_code
 from cluster_portal.country.lt.days import months_come_first
 from cluster_portal.country.lt.names import short_and_legal
 from cluster_portal.country.lt.search import key_words
-from members.files.rows import Cells, Line, members_among
-from members.models import Member, MemberAddress
+from members.files.rows import Cells, Line, split_member_rows
+from members.models import Area, Member, MemberAddress
 from members.organisation.forms import refuse_joining_too_late
 from members.people.shutting_out import contact_replaced
 
-BATCH = 200  # rows that one statement writes
+BATCH_SIZE = 200
 
 
 @dataclass(frozen=True)
 class RowEffect:
-    """What a row does to its member: the values that change, by column, from what to what."""
+    """What one row of a file does to its member. `changes` maps each changed field to its old and new value."""
 
     line: Line
     member: Member
@@ -34,10 +34,9 @@ class RowEffect:
 
 
 class Importer:
-    """What the rows of a file change, and all that is wrong with them: `errors` are (line, column, reason, name) of
-    those that stay out.
+    """An import that has been worked out but not yet saved. `write` saves it.
 
-    Whoever goes on to write it has locked the table first: it is worked out from all members.
+    The result depends on all members, so a caller that will write it must lock the member table before creating it.
     """
 
     def __init__(
@@ -47,116 +46,147 @@ class Importer:
         rows: list[tuple[Line, list[str]]],
         failed_cells: Iterable[tuple[Line, int]] = (),
     ) -> None:
-        """`failed_cells` are those with a formula error (see `MemberTable`). They change no stored value."""
+        """Validate the rows and work out what they change.
+
+        `columns` names the member field of each column. `failed_cells` are the cells with a formula error (see
+        `MemberTable`), which leave the stored values unchanged.
+        """
         members = Member.objects.unmerged().select_related("municipality").defer("search_vector")
         self.members = list(members.prefetch_related("areas", "steps"))
         self.by_code = {member.company_code: member for member in self.members if member.company_code}
         self.by_name: dict[str, list[Member]] = defaultdict(list)
         for member in self.members:
             self.by_name[member.name.casefold()].append(member)
-        self.lines: dict[int, Line] = {}  # by the member's id(): new ones have no key yet
+        # The line of each member in the file. The key is `id(member)`, because new members have no primary key yet.
+        self.lines: dict[int, Line] = {}
+
+        # The (line, column, reason, name) of each error. Rows with an error are not imported.
         self.errors: list[tuple[Line, str, str, str]] = []
-        self.effects: list[RowEffect] = []  # of rows that change something
+        # One effect for each row that changes something.
+        self.effects: list[RowEffect] = []
         self.unchanged = 0
-        found, self.left_out = members_among(
-            titles, columns, rows, self.is_known
-        )  # rows about no member, each with its text
-        self.cells = Cells(months_come_first(cells.get("joined_on", "") for _line, cells in found))
-        failed = {(line, columns[place]) for line, place in failed_cells}
-        self.skipped_cells: list[tuple[Line, str]] = []  # The line and column of each failed cell in a member's row.
-        for line, cells in found:
+        # The line and column of each formula error in a member's row.
+        self.skipped_cells: list[tuple[Line, str]] = []
+
+        # `left_out` has the line and text of each row that is not about a member, such as a heading.
+        member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_known)
+        self.parser = Cells(months_come_first(cells.get("joined_on", "") for _line, cells in member_rows))
+        failed = {(line, columns[index]) for line, index in failed_cells}
+        for line, cells in member_rows:
             skipped = [column for column in cells if (line, column) in failed]
             self.skipped_cells += [(line, column) for column in skipped]
-            reasons = self.take(line, cells, skipped)
+            reasons = self.apply_row(line, cells, skipped)
             self.errors += [(line, column, reasons[column], cells["name"]) for column in cells if column in reasons]
         self.refuse_taken_names()
-        order = {line: place for place, (line, _cells) in enumerate(found)}
-        self.errors.sort(key=lambda error: order[error[0]])
+        position = {line: index for index, (line, _cells) in enumerate(member_rows)}
+        self.errors.sort(key=lambda error: position[error[0]])
 
     @property
     def added(self) -> list[Member]:
+        """Return the new members that the import creates."""
         return [effect.member for effect in self.effects if effect.is_new]
 
     @property
     def updated(self) -> list[Member]:
+        """Return the existing members that the import changes."""
         return [effect.member for effect in self.effects if not effect.is_new]
 
     @property
     def inactive(self) -> list[Member]:
-        """Those in the file that are suspended or former members, which no import changes."""
+        """Return the suspended and former members that appear in the file. An import never changes their status."""
         return [member for member in self.members if id(member) in self.lines and member.status != Member.Status.ACTIVE]
 
     def is_known(self, cells: dict[str, str]) -> bool:
+        """Return whether the row has the name or company code of an existing member."""
         return cells["name"].casefold() in self.by_name or clean_code(cells.get("company_code", "")) in self.by_code
 
-    def take(self, line: Line, cells: dict[str, str], skipped: Collection[str]) -> dict[str, str]:
-        """Add or update the member of one row, apart from the `skipped` columns. Returns why it is refused,
-        by column.
+    def apply_row(self, line: Line, cells: dict[str, str], skipped: Collection[str]) -> dict[str, str]:
+        """Apply one row to a new or existing member in memory, ignoring the `skipped` columns.
+
+        Return the row's error messages by column. If there are any, no member is changed.
         """
-        values: dict[str, Any] = {}
-        unread: dict[str, str] = {}
-        for column, cell in cells.items():
-            try:
-                values[column] = self.cells.read(column, cell)
-            except ValidationError as error:
-                unread[column] = " ".join(error.messages)
+        values, errors = self.parse_row(cells)
         areas = values.pop("areas", None)
-        if unread:
-            return unread | faults(Member(**values), values)  # all that is wrong is told at once
+        if errors:
+            # Validate the other cells too, so that the user sees all of the row's errors at once.
+            return errors | field_errors(Member(**values), values)
+
         legal_name = ""
         if "legal_name" not in values and values["name"].casefold() not in self.by_name:
             values["name"], legal_name = short_and_legal(values["name"])
-        same = self.named(values)
-        if legal_name and not same:
-            values["legal_name"] = legal_name
-        if len(same) > 1:
-            said = ngettext(
+        matches = self.matching_members(values)
+        if len(matches) > 1:
+            message = ngettext(
                 "%(count)d member has this name: enter the company code.",
                 "%(count)d members have this name: enter the company code.",
-                len(same),
+                len(matches),
             )
-            return {"name": said % {"count": len(same)}}
-        member = same[0] if same else Member()
+            return {"name": message % {"count": len(matches)}}
+        is_new = not matches
+        if is_new:
+            member = Member()
+            if legal_name:
+                values["legal_name"] = legal_name
+        else:
+            member = matches[0]
         if id(member) in self.lines:
             column = "company_code" if values.get("company_code") else "name"
             return {column: _("The same organisation as in line %(line)s.") % {"line": self.lines[id(member)]}}
+
         values = {column: value for column, value in values.items() if column not in skipped}
         if "areas" in skipped:
             areas = None
-        before = {column: getattr(member, column) for column in values}
-        for column, value in values.items():
-            setattr(member, column, value)
-        if refused := faults(member, values) or (refused_day(member, before) if same else {}):
-            for column, value in before.items():
-                setattr(member, column, value)
-            return refused
-        changes = {column: (old, new) for column, old in before.items() if (new := getattr(member, column)) != old}
-        has = list(member.areas.all()) if same else []
-        if areas is not None and set(areas) != set(has):
-            changes["areas"] = (has, areas)
-        if changes or not same:
-            self.effects.append(RowEffect(line, member, not same, changes))
+        old_values = {column: getattr(member, column) for column in values}
+        set_fields(member, values)
+        errors = field_errors(member, values)
+        if not errors and not is_new:
+            errors = joining_date_errors(member, old_values)
+        if errors:
+            set_fields(member, old_values)
+            return errors
+
+        changes = changed_fields(member, old_values, areas, is_new=is_new)
+        if changes or is_new:
+            self.effects.append(RowEffect(line=line, member=member, is_new=is_new, changes=changes))
         else:
             self.unchanged += 1
-        # Later rows with the same code or name are about this one.
+        self.index_member(member, line)
+        return {}
+
+    def parse_row(self, cells: dict[str, str]) -> tuple[dict[str, Any], dict[str, str]]:
+        """Convert a row's cells to field values. Return the values and the error messages, both by column."""
+        values = {}
+        errors = {}
+        for column, cell in cells.items():
+            try:
+                values[column] = self.parser.read(column, cell)
+            except ValidationError as error:
+                errors[column] = " ".join(error.messages)
+        return values, errors
+
+    def index_member(self, member: Member, line: Line) -> None:
+        """Record the member's line, name and company code, so that later rows about the same member are detected."""
         self.lines[id(member)] = line
         self.by_name[member.name.casefold()].append(member)
         if member.company_code:
             self.by_code[member.company_code] = member
-        return {}
 
-    def named(self, values: dict[str, Any]) -> list[Member]:
-        """The members that a row may be about: the one with its company code, else those with its name."""
+    def matching_members(self, values: dict[str, Any]) -> list[Member]:
+        """Return the member with the row's company code, or else the members with its name."""
         code = values.get("company_code", "")
         if code in self.by_code:
             return [self.by_code[code]]
-        # The same name under another code is another organisation.
-        named = self.by_name.get(values["name"].casefold(), [])
-        return list({id(member): member for member in named if not (code and member.company_code)}.values())
+        matches = {}
+        for member in self.by_name.get(values["name"].casefold(), []):
+            # A member with the same name but a different code is a different organisation.
+            if not (code and member.company_code):
+                matches[id(member)] = member
+        return list(matches.values())
 
     def refuse_taken_names(self) -> None:
-        """After the last row: a member gets no name that another one has then, as at the desk; two may change theirs
-        over.
+        """Reject the rows that rename a member to a name that another member will have after the import.
+
+        This runs after the last row, so that two members can swap their names.
         """
         names: dict[str, list[Member]] = defaultdict(list)
         for member in (*self.members, *self.added):
@@ -173,70 +203,129 @@ class Importer:
             self.effects.remove(effect)
             effect.member.name = effect.changes["name"][0]
         if refused:
-            self.refuse_taken_names()  # one of these names may have been promised to another member
+            # These members keep their old names, which other rows may have been about to take.
+            self.refuse_taken_names()
 
-    def alike(self) -> dict[Line, str]:
-        """By the line of a new member one that it may be: called so too, or once, but for legal form, quotation marks
-        and diacritics.
+    def possible_duplicates(self) -> dict[Line, str]:
+        """Map the line of each new member that may be a duplicate to the name of the member it resembles.
+
+        Current, legal and former names are compared, ignoring legal form, quotation marks, diacritics and word order.
+        Two members that both have a company code are never reported.
         """
-        new = [(effect.line, effect.member) for effect in self.effects if effect.is_new]
-        names = [
-            (line, member, [member.name, member.legal_name, *member.former_names.splitlines()])
-            for line, member in (*((0, member) for member in self.members if new), *new)
-        ]
-        words = key_words({name for _line, _member, called in names for name in called})
-        first: dict[frozenset[str], Member] = {}
-        found: dict[Line, str] = {}
-        for line, member, called in names:
-            for key in filter(None, (words[name] for name in called)):
-                other = first.setdefault(key, member)
-                if line and other is not member and not (other.company_code and member.company_code):
-                    found.setdefault(line, other.name)
-        return found
+        new_effects = [effect for effect in self.effects if effect.is_new]
+        if not new_effects:
+            return {}
+        names = set()
+        for member in (*self.members, *self.added):
+            names.update(all_names(member))
+        words_of_name = key_words(names)
+
+        first_with_words: dict[frozenset[str], Member] = {}
+        for member in self.members:
+            for name in all_names(member):
+                first_with_words.setdefault(words_of_name[name], member)
+
+        duplicates: dict[Line, str] = {}
+        for effect in new_effects:
+            for name in all_names(effect.member):
+                words = words_of_name[name]
+                if not words:
+                    continue
+                other = first_with_words.setdefault(words, effect.member)
+                if other is not effect.member and not (other.company_code and effect.member.company_code):
+                    duplicates.setdefault(effect.line, other.name)
+        return duplicates
 
     def write(self) -> None:
-        """Write what the rows asked for, in few statements: the register is locked meanwhile."""
-        links = Member.areas.through.objects
-        added, updated = self.added, self.updated
+        """Save the new and changed members. Bulk queries are used because the member table is locked meanwhile."""
+        self._create_members()
+        self._replace_areas()
+        self._update_members()
+        for effect in self.effects:
+            old_values = {column: old for column, (old, _new) in effect.changes.items()}
+            old_name = old_values.get("contact_name", effect.member.contact_name)
+            contact_replaced(effect.member, old_values.get("contact_email", ""), old_name)
+
+    def _create_members(self) -> None:
+        """Give each new member a number and a slug, and insert them all."""
+        added = self.added
         slugs = set(MemberAddress.objects.values_list("slug", flat=True))
         for number, member in enumerate(added, number_after_the_last(Member)):
-            member.number, member.slug = number, Member.free_slug(member.name, slugs)
-        Member.objects.bulk_create(added, batch_size=BATCH)
-        chosen = [(effect.member, effect.changes["areas"][1]) for effect in self.effects if "areas" in effect.changes]
-        links.filter(member__in=[member.pk for member, _areas in chosen]).delete()
-        links.bulk_create(
-            [links.model(member_id=member.pk, area=area) for member, areas in chosen for area in areas],
-            batch_size=BATCH,
-        )
-        columns = {column for effect in self.effects if not effect.is_new for column in effect.changes} - {"areas"}
+            member.number = number
+            member.slug = Member.free_slug(member.name, slugs)
+        Member.objects.bulk_create(added, batch_size=BATCH_SIZE)
+
+    def _replace_areas(self) -> None:
+        """Rewrite the many-to-many rows of the members whose areas of activity change."""
+        through = Member.areas.through
+        effects = [effect for effect in self.effects if "areas" in effect.changes]
+        through.objects.filter(member__in=[effect.member.pk for effect in effects]).delete()
+        links = []
+        for effect in effects:
+            _old_areas, new_areas = effect.changes["areas"]
+            links += [through(member_id=effect.member.pk, area=area) for area in new_areas]
+        through.objects.bulk_create(links, batch_size=BATCH_SIZE)
+
+    def _update_members(self) -> None:
+        """Save the changed fields of the existing members."""
+        columns: set[str] = set()
         now = timezone.now()
-        for member in updated:
-            member.updated_at = now
-        Member.objects.bulk_update(updated, [*columns, "updated_at"], batch_size=BATCH)
         for effect in self.effects:
-            before = {column: old for column, (old, _new) in effect.changes.items()}
-            name = before.get("contact_name", effect.member.contact_name)
-            contact_replaced(effect.member, before.get("contact_email", ""), name)
+            if not effect.is_new:
+                columns.update(effect.changes)
+                effect.member.updated_at = now
+        columns.discard("areas")
+        Member.objects.bulk_update(self.updated, [*columns, "updated_at"], batch_size=BATCH_SIZE)
 
 
-def refused_day(member: Member, before: dict[str, Any]) -> dict[str, str]:
-    """Why the member cannot have joined on its new day."""
-    if member.joined_on != before.get("joined_on", member.joined_on):
-        try:
-            refuse_joining_too_late(member.joined_on, member, before["joined_on"])
-        except ValidationError as error:
-            return {"joined_on": " ".join(error.messages)}
+def all_names(member: Member) -> list[str]:
+    """Return the member's name, legal name and former names."""
+    return [member.name, member.legal_name, *member.former_names.splitlines()]
+
+
+def set_fields(member: Member, values: dict[str, Any]) -> None:
+    """Assign the values to the member's fields without saving."""
+    for column, value in values.items():
+        setattr(member, column, value)
+
+
+def changed_fields(
+    member: Member, old_values: dict[str, Any], new_areas: list[Area] | None, *, is_new: bool
+) -> dict[str, tuple[Any, Any]]:
+    """Return (old value, new value) for each of the member's fields that differs from `old_values`.
+
+    The areas are included if `new_areas` is given and differs from the stored ones.
+    """
+    changes = {}
+    for column, old in old_values.items():
+        new = getattr(member, column)
+        if new != old:
+            changes[column] = (old, new)
+    old_areas = [] if is_new else list(member.areas.all())
+    if new_areas is not None and set(new_areas) != set(old_areas):
+        changes["areas"] = (old_areas, new_areas)
+    return changes
+
+
+def joining_date_errors(member: Member, old_values: dict[str, Any]) -> dict[str, str]:
+    """Return an error for `joined_on` if it was changed to a date that is too late for the member's history."""
+    if "joined_on" not in old_values or member.joined_on == old_values["joined_on"]:
+        return {}
+    try:
+        refuse_joining_too_late(member.joined_on, member, old_values["joined_on"])
+    except ValidationError as error:
+        return {"joined_on": " ".join(error.messages)}
     return {}
 
 
-def faults(member: Member, columns: Collection[str]) -> dict[str, str]:
-    """Why the model refuses the member's values in these columns, by column; a municipality is one of those that there
-    are.
+def field_errors(member: Member, columns: Collection[str]) -> dict[str, str]:
+    """Run the model's validation of these fields, and return the error messages by field.
+
+    The municipality is not validated again, because it was chosen from the existing ones.
     """
+    other_fields = {field.name for field in member._meta.fields}.difference(columns)
     try:
-        member.clean_fields(
-            exclude={field.name for field in member._meta.fields}.difference(columns) | {"municipality"}
-        )
+        member.clean_fields(exclude=other_fields | {"municipality"})
     except ValidationError as error:
         return {column: " ".join(reasons) for column, reasons in error.message_dict.items()}
     return {}

@@ -1,4 +1,4 @@
-"""Uploads that version 1.0.0 left for a worker. The desk now checks and imports a file while its page waits."""
+"""Finishing the uploads that version 1.0.0 queued for a worker. Later versions import within the request."""
 
 import pghistory
 from django.core.exceptions import PermissionDenied
@@ -11,7 +11,7 @@ from members.models import Upload
 
 
 def take_up() -> int:
-    """Check or import each waiting upload in a transaction of its own, and return how many there were."""
+    """Check or import each waiting upload in its own transaction, and return how many there were."""
     count = 0
     while _take_up_next():
         count += 1
@@ -20,20 +20,24 @@ def take_up() -> int:
 
 @transaction.atomic
 def _take_up_next() -> bool:
+    """Process the oldest waiting upload, and return False if there is none."""
     waiting = Upload.objects.filter(state__in=[Upload.State.CHECKING, Upload.State.IMPORTING]).order_by("changed_at")
     upload = waiting.select_for_update(skip_locked=True).first()
     if upload is None:
         return False
     try:
-        _work_through(upload)
+        _process(upload)
     except PermissionDenied:
         upload.delete()
     return True
 
 
 @transaction.atomic
-def _work_through(upload: Upload) -> None:
-    """Do what the person asked for, in their name. Nothing is written if they have lost the right to import."""
+def _process(upload: Upload) -> None:
+    """Check or import the upload on behalf of the user who submitted it.
+
+    Raise PermissionDenied, which rolls everything back, if that user may no longer import.
+    """
     person = upload.person
     with translation.override(person.language), pghistory.context(user=person.pk):
         if upload.state == Upload.State.IMPORTING:

@@ -1,4 +1,8 @@
-"""Files of members as people have them: workbooks and CSV in whatever encoding, wherever the table begins."""
+"""Reading the table of members from an uploaded workbook or CSV file.
+
+The files are lists that people keep by hand. The encoding, the separator and the position of the table therefore have
+to be guessed.
+"""
 
 import csv
 import io
@@ -18,27 +22,28 @@ from cluster_portal.base.text.cleaning import clean_line, clean_text
 from cluster_portal.base.uploads.confined import read_by
 from members.directory.export import unguarded
 from members.files import sheet
-from members.files.rows import LEGAL_FORM, OTHERS
-from members.files.titles import COLUMNS, column_called, title_key
+from members.files.rows import LEGAL_FORM, NON_MEMBERS, Line
+from members.files.titles import COLUMNS, column_for_title, title_key
 
 ROWS_MAX = 10_000
 COLUMNS_MAX = 100
-TITLES_WITHIN = 20  # rows
-LETTERS_MAX = 20_000_000  # of a workbook: packed, they may take few bytes
-# Every Windows of the region writes CSV in this one, unless it is told otherwise.
-WINDOWS = "windows-1257"
-WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")  # XLSX, XLSB and ODS; XLS, and XLSX with a password
-# Excel's own line: which sign stands between the cells.
+# The header row is searched for in this many rows at the top of a sheet.
+HEADER_SEARCH_ROWS = 20
+# The most characters in a workbook. The upload limit is not enough, because workbooks are compressed.
+CHARACTERS_MAX = 20_000_000
+# Windows saves CSV files in this encoding by default in the Baltic countries.
+WINDOWS_ENCODING = "windows-1257"
+# A workbook is a ZIP file (XLSX, XLSB, ODS) or an OLE file (XLS, and XLSX with a password).
+WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
+# Excel's optional first line in a CSV file, which names the separator, as in "sep=;".
 SEPARATOR_LINE = re.compile(r"sep=(.)\r?(?:\n|\Z)", re.IGNORECASE)
-# What people write where there is nothing: "-", "nėra", "n/a".
-NOTHING = re.compile(
-    r"[-–—?]+|nėra( duomenų| pvm"
-    r" mokėtoj\w+)?|netur(i|ime)|nežinom[aio]s?|netaikoma|nenurody(ta|tas)|nieko|neieško(me)?|ne pvm mokėtoj\w+|n\."
-    r" ?d\.?|n/[ad]|nan|null|none"
-    r"|unknown|not (applicable|available|known)",
+# Texts that people write in place of an empty cell, such as "-", "nėra" or "n/a".
+NO_VALUE = re.compile(
+    r"[-–—?]+|nėra( duomenų| pvm mokėtoj\w+)?|netur(i|ime)|nežinom[aio]s?|netaikoma|nenurody(ta|tas)|nieko"
+    r"|neieško(me)?|ne pvm mokėtoj\w+|n\. ?d\.?|n/[ad]|nan|null|none|unknown|not (applicable|available|known)",
     re.IGNORECASE,
 )
-# What a spreadsheet shows in place of a value, in the language of the program.
+# The errors that a spreadsheet program shows in place of a formula's value, in several languages.
 FORMULA_ERROR = re.compile(
     r"""
     \#+  # The column is too narrow.
@@ -50,237 +55,375 @@ FORMULA_ERROR = re.compile(
     re.IGNORECASE | re.VERBOSE,
 )
 YEAR = re.compile(r"(?<![0-9])20[0-9]{2}(?![0-9])")
-# What the values of a column without a title are, by what all of them look like; the first that fits counts.
-LOOKS = {
+# Patterns that identify a column without a title. The first one that matches all of its values is used.
+COLUMN_PATTERNS = {
     "contact_email": re.compile(r"\S+@\S+"),
     "company_code": re.compile(r"[0-9]{9}"),
     "nr": re.compile(r"[0-9]{1,4}\.?"),
     "contact_phone": re.compile(r"[+(]?[0-9][0-9 ()-]{6,}"),
     "name": re.compile(r".*[^\W\d].*"),
 }
-DATA = [LOOKS[name] for name in ("contact_email", "company_code", "contact_phone")]  # which no title looks like
+# A row with a cell that matches one of these patterns is data, not a header.
+DATA_PATTERNS = [COLUMN_PATTERNS[name] for name in ("contact_email", "company_code", "contact_phone")]
 
 TOO_LONG = gettext_lazy("The file is too long: at most %(max)d rows. Split it in two.")
 TOO_WIDE = gettext_lazy("The file has more than %(max)d columns.")
 NO_ROWS = gettext_lazy("The file has no rows below the titles of its columns.")
 
-Row = tuple[int | str, list[str]]
+Row = tuple[Line, list[str]]
+# A column's identity: its member field or normalised title, and how many earlier columns have the same one.
+ColumnKey = tuple[str, int]
+NAME_KEY = ("name", 0)
 
 
 class _FailedCell(str):
-    """A cell with a formula error. It is an empty text, so that it is never taken for a title or a member."""
+    """A cell with a formula error. It equals the empty string, so it is never mistaken for a title or a member."""
 
     __slots__ = ()
 
 
 @dataclass(frozen=True)
 class MemberTable:
-    """What a file has: the titles of its columns, and its rows with their numbers there (and their sheet, where there
-    are several).
+    """The table read from a file: its column titles, and its rows with their line numbers.
+
+    If the rows come from several tables in a workbook with several sheets, each line number includes the sheet's name.
     """
 
     titles: list[str]
     rows: list[Row]
-    encoding: str = ""  # where it was guessed
-    unread: list[str] = field(default_factory=list)  # sheets that are hidden, and tables of something else
+    encoding: str = ""  # Set only if the encoding had to be guessed.
+    unread: list[str] = field(default_factory=list)  # Names of hidden sheets and of unrelated tables.
 
     @property
-    def failed_cells(self) -> list[tuple[int | str, int]]:
-        """The line and the column's index of each cell that is empty in `rows` because it has a formula error."""
-        return [
-            (line, place)
-            for line, cells in self.rows
-            for place, cell in enumerate(cells)
-            if isinstance(cell, _FailedCell)
-        ]
-
-
-def read_table(content: bytes, by_line: bool = False) -> MemberTable:
-    """The table of members in a workbook or a CSV file, whose rows are numbered `by_line` of the text where an editor
-    has to find them. Raises ValidationError, in words for the person.
-    """
-    encoding = ""
-    sheets: dict[str, list[Row] | None]
-    if content.startswith(WORKBOOKS):
-        sheets = workbook_sheets(content)
-    else:
-        text, encoding = decoded(content)
-        sheets = {"": csv_rows(text, by_line)}
-    tables = [table for name, rows in sheets.items() if rows for table in tables_in(name, rows)]
-    if not tables:
-        raise ValidationError(NO_ROWS)
-    present = [table for table in tables if not OTHERS.search(table.sheet)] or tables
-    best = max(present, key=lambda table: (titles_in(table.titles), len(table.rows) > 1))
-    same = [best, *(table for table in present if table.continues(best))]
-    best = max(same, key=lambda table: (len(table.rows) > 1, YEAR.findall(table.sheet)[-1:]))
-    chosen = [table for table in present if table is best or (table.continues(best) and not table.repeats(best))]
-    unread = [name for name, rows in sheets.items() if rows is None]
-    for table in tables:
-        is_part = any(one.sheet == table.sheet for one in chosen)
-        if table not in chosen and (table.rows or not is_part):
-            since = _("from row %(row)s on") % {"row": table.rows[0][0]} if is_part else ""
-            unread.append(f"{table.sheet} {since}".strip())
-    return MemberTable(*together(chosen, len(sheets) > 1), encoding, unread)
+    def failed_cells(self) -> list[tuple[Line, int]]:
+        """Return the line and column index of each cell that is empty in `rows` because of a formula error."""
+        failed = []
+        for line, cells in self.rows:
+            failed += [(line, index) for index, cell in enumerate(cells) if isinstance(cell, _FailedCell)]
+        return failed
 
 
 @dataclass(frozen=True, eq=False)
 class SheetTable:
-    """One of the tables in a file, with the name of its sheet."""
+    """One table found in a file, with the name of its sheet. A sheet may contain several tables."""
 
     sheet: str
     titles: list[str]
     rows: list[Row]
 
     @cached_property
-    def keys(self) -> list[tuple[str, int]]:
-        """What tells the columns apart, whatever they are called and in whatever order they come."""
-        keys = [column_called(title) or title_key(title) for title in self.titles]
-        return [(key, keys[:place].count(key)) for place, key in enumerate(keys)]
+    def keys(self) -> list[ColumnKey]:
+        """Return a key for each column, by which columns of different tables are matched whatever their order."""
+        names = [column_for_title(title) or title_key(title) for title in self.titles]
+        return [(name, names[:index].count(name)) for index, name in enumerate(names)]
+
+    @property
+    def known_keys(self) -> set[ColumnKey]:
+        """Return the keys of the columns that correspond to a member field."""
+        return {(name, number) for name, number in self.keys if name in COLUMNS}
 
     @cached_property
-    def members(self) -> set[str]:
-        """Their names."""
-        place = self.keys.index(("name", 0)) if ("name", 0) in self.keys else 0
-        return {cells[place].casefold() for _number, cells in self.rows if len(cells) > place}
+    def member_names(self) -> set[str]:
+        """Return the case-folded values of the name column, or of the first column if there is no name column."""
+        index = 0
+        if NAME_KEY in self.keys:
+            index = self.keys.index(NAME_KEY)
+        return {cells[index].casefold() for _line, cells in self.rows if len(cells) > index}
 
-    def continues(self, best: "SheetTable") -> bool:
-        """Whether it may go on with the best one's list: of the columns that the portal knows one of the two may have
-        more.
+    def continues(self, main: "SheetTable") -> bool:
+        """Return whether this table's columns fit the main table, so that it may be a further part of the same list.
+
+        They fit if they are the same. They also fit if both tables have a name column, the known columns of one
+        include those of the other, and every column of this table has a title.
         """
-        known, others = ({key for key in one.keys if key[0] in COLUMNS} for one in (self, best))
-        return set(self.keys) == set(best.keys) or (
-            ("name", 0) in known & others and (known <= others or known >= others) and "" not in self.titles
-        )
+        if set(self.keys) == set(main.keys):
+            return True
+        known = self.known_keys
+        main_known = main.known_keys
+        if NAME_KEY not in known or NAME_KEY not in main_known or "" in self.titles:
+            return False
+        return known <= main_known or known >= main_known
 
-    def repeats(self, best: "SheetTable") -> bool:
-        """Whether it lists the same members, as last year's list does."""
-        repeated = self.members & best.members
-        return bool(repeated) and 2 * len(repeated) >= min(len(self.members), len(best.members))
+    def repeats(self, main: "SheetTable") -> bool:
+        """Return whether this table and the main one list mostly the same members, as last year's list would."""
+        common = self.member_names & main.member_names
+        smaller_size = min(len(self.member_names), len(main.member_names))
+        return bool(common) and 2 * len(common) >= smaller_size
 
 
-def together(tables: list[SheetTable], has_sheets: bool) -> tuple[list[str], list[Row]]:
-    """The titles and the rows of the tables as one, without empty columns. Raises ValidationError for no rows, or too
-    many.
+def read_table(content: bytes, by_line: bool = False) -> MemberTable:
+    """Find and read the table of members in a workbook or CSV file.
+
+    If `by_line` is true, the rows of a CSV file are numbered as in a text editor rather than as in a spreadsheet.
+    Raise ValidationError with a message for the user if the file cannot be read.
     """
-    titles = {key: title for table in reversed(tables) for key, title in zip(table.keys, table.titles, strict=True)}
-    rows = []
+    encoding = ""
+    sheets: dict[str, list[Row] | None]
+    if content.startswith(WORKBOOK_SIGNATURES):
+        sheets = workbook_sheets(content)
+    else:
+        text, encoding = decode_csv(content)
+        sheets = {"": csv_rows(text, by_line)}
+
+    tables: list[SheetTable] = []
+    hidden_sheets = []
+    for name, rows in sheets.items():
+        if rows is None:
+            hidden_sheets.append(name)
+        else:
+            tables += tables_in(name, rows)
+    if not tables:
+        raise ValidationError(NO_ROWS)
+
+    chosen = choose_tables(tables)
+    titles, member_rows = combine_tables(chosen, has_several_sheets=len(sheets) > 1)
+    return MemberTable(titles, member_rows, encoding, unread=hidden_sheets + describe_unread_tables(tables, chosen))
+
+
+def choose_tables(tables: list[SheetTable]) -> list[SheetTable]:
+    """Return the tables that together make up the current list of members.
+
+    The table with the most known columns decides which columns the list has. Of the tables that fit it, the one with
+    the latest year in its sheet's name is the main one. The others are included unless they repeat its members.
+    """
+    # Ignore sheets with names such as "Former members", unless there are no others.
+    current = [table for table in tables if not NON_MEMBERS.search(table.sheet)] or tables
+    best = max(current, key=lambda table: (count_known_titles(table.titles), len(table.rows) > 1))
+    fitting = [best] + [table for table in current if table.continues(best)]
+    main = max(fitting, key=lambda table: (len(table.rows) > 1, last_year_in(table.sheet)))
+    return [table for table in current if table is main or (table.continues(main) and not table.repeats(main))]
+
+
+def last_year_in(text: str) -> int:
+    """Return the last year that the text mentions, or 0 if it mentions none."""
+    years = YEAR.findall(text)
+    if not years:
+        return 0
+    return int(years[-1])
+
+
+def describe_unread_tables(tables: list[SheetTable], chosen: list[SheetTable]) -> list[str]:
+    """Name each table that was not chosen by its sheet, and by its first row if another part of the sheet was read."""
+    read_sheets = {table.sheet for table in chosen}
+    names = []
     for table in tables:
-        for number, cells in table.rows:
-            line = f"{number} ({table.sheet})" if has_sheets and len(tables) > 1 else number
-            beside = (("", -place) for place in count(1))  # cells may stand beside the titles
-            rows.append((line, dict(zip(chain(table.keys, beside), cells, strict=False))))
-    order = dict.fromkeys(chain(*(table.keys for table in tables), *(cells for _line, cells in rows)))
-    used = [key for key in order if titles.get(key) or any(cells.get(key) for _line, cells in rows)]
+        if table in chosen:
+            continue
+        if table.sheet not in read_sheets:
+            names.append(table.sheet.strip())
+        elif table.rows:
+            first_line, _cells = table.rows[0]
+            position = _("from row %(row)s on") % {"row": first_line}
+            names.append(f"{table.sheet} {position}".strip())
+    return names
+
+
+def combine_tables(tables: list[SheetTable], *, has_several_sheets: bool) -> tuple[list[str], list[Row]]:
+    """Combine the tables into one list of titles and one list of rows, leaving out empty columns.
+
+    Raise ValidationError if there are no rows, too many rows or too many columns.
+    """
+    titles: dict[ColumnKey, str] = {}
+    rows: list[tuple[Line, dict[ColumnKey, str]]] = []
+    for table in tables:
+        for key, title in zip(table.keys, table.titles, strict=True):
+            titles.setdefault(key, title)
+        for line, cells in table.rows:
+            if has_several_sheets and len(tables) > 1:
+                line = f"{line} ({table.sheet})"
+            # A row may have more cells than the table has titles. Those cells get keys with negative numbers.
+            extra_keys = (("", -number) for number in count(1))
+            rows.append((line, dict(zip(chain(table.keys, extra_keys), cells, strict=False))))
     if not rows:
         raise ValidationError(NO_ROWS)
     if len(rows) > ROWS_MAX:
         raise ValidationError(TOO_LONG % {"max": ROWS_MAX})
-    if max(len(used), *(len(cells) for _line, cells in rows)) > COLUMNS_MAX:
+
+    for _line, cells_by_key in rows:
+        for key in cells_by_key:
+            titles.setdefault(key, "")
+    used_keys = [key for key, title in titles.items() if title or any(row.get(key) for _line, row in rows)]
+    widest_row = max(len(row) for _line, row in rows)
+    if max(len(used_keys), widest_row) > COLUMNS_MAX:
         raise ValidationError(TOO_WIDE % {"max": COLUMNS_MAX})
-    return [titles.get(key, "") for key in used], [(line, [cells.get(key, "") for key in used]) for line, cells in rows]
+
+    combined_rows = []
+    for line, cells_by_key in rows:
+        combined_rows.append((line, [cells_by_key.get(key, "") for key in used_keys]))
+    return [titles[key] for key in used_keys], combined_rows
 
 
 def tables_in(sheet: str, rows: list[Row]) -> Iterator[SheetTable]:
-    """The tables of a sheet: where other titles come, another one begins. Printed lists repeat theirs on each page, or
-    in another language; some number the columns.
-    """
+    """Split a sheet into tables. A new table starts at each header row that has different columns."""
     while rows:
-        titles, last, rows = titles_and_rows(rows)
-        meant = [column_called(title) if title else "" for title in titles]
-        numbers = [str(number) for number in range(1, len(titles) + 1)]
-        listed = []
-        for place, (line, cells) in enumerate(rows):
-            named = [column_called(cell) if cell else "" for cell in cells]
-            is_data = None in named
-            if not is_data and named != meant and len({*named} - {""}) > 1:
-                rows = rows[place:]
-                break
-            if (is_data or named != meant) and cells not in (last, numbers):
-                listed.append((line, cells))
-        else:
-            rows = []
-        if not titles[0] and all(LOOKS["nr"].fullmatch(cells[0]) for _line, cells in listed if len(cells) > 1):
+        titles, last_header_row, rows_below = split_header(rows)
+        data_rows, rows = split_at_next_header(rows_below, titles, last_header_row)
+        if not titles[0] and first_column_is_numbering(data_rows):
             titles[0] = "Nr."
-        yield SheetTable(sheet, titles, listed)
+        yield SheetTable(sheet, titles, data_rows)
 
 
-def titles_and_rows(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
-    """The titles of a sheet's columns, the last row that has them, and the rows below it.
+def split_at_next_header(rows: list[Row], titles: list[str], last_header_row: list[str]) -> tuple[list[Row], list[Row]]:
+    """Return the current table's data rows, and the remaining rows from the next table's header on.
 
-    People put the list's own title, its date or its author above them, write them in two rows, or leave them out.
+    Printed lists repeat their header on each page or in another language, and some number their columns. Such rows
+    are dropped.
     """
-    first_rows = [cells for _number, cells in rows[:TITLES_WITHIN]]
-    heads = [(place, [cells]) for place, cells in enumerate(first_rows)]
-    heads += [(place, [*pair]) for place, pair in enumerate(pairwise(first_rows))]
-    # Two rows where none has them by itself
-    first = next((place for place, head in heads if titles_in(joined(*head)) > 1), None)
-    if first is None:  # a single word may stand among the data, as “Įmonė” does
-        place, head = heads[0]
-        if LEGAL_FORM.search(" ".join(head[0])) or any(look.fullmatch(cell) for look in DATA for cell in head[0]):
-            return guessed_titles([cells for _number, cells in rows]), [], rows
+    columns = columns_named_by(titles)
+    column_numbers = [str(number) for number in range(1, len(titles) + 1)]
+    data_rows: list[Row] = []
+    for index, (line, cells) in enumerate(rows):
+        named_columns = columns_named_by(cells)
+        has_only_titles = None not in named_columns
+        if has_only_titles and named_columns == columns:
+            continue
+        if has_only_titles and len(set(named_columns) - {""}) > 1:
+            return data_rows, rows[index:]
+        if cells not in (last_header_row, column_numbers):
+            data_rows.append((line, cells))
+    return data_rows, []
+
+
+def columns_named_by(cells: list[str]) -> list[str | None]:
+    """Read each cell as a column title. The result is "" for an empty cell, and None for a text that is no title."""
+    return [column_for_title(cell) if cell else "" for cell in cells]
+
+
+def first_column_is_numbering(rows: list[Row]) -> bool:
+    """Return whether every row with several cells starts with a running number such as "12."."""
+    return all(COLUMN_PATTERNS["nr"].fullmatch(cells[0]) for _line, cells in rows if len(cells) > 1)
+
+
+def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
+    """Find the header, and return the column titles, the cells of the header's last row, and the rows below it.
+
+    People put a heading, a date or an author above the header. They may also spread it over two rows or omit it.
+    """
+    top_rows = [cells for _line, cells in rows[:HEADER_SEARCH_ROWS]]
+    # Each candidate is a starting index and one or two rows. Single rows come first, so they are preferred.
+    candidates = [(index, [cells]) for index, cells in enumerate(top_rows)]
+    candidates += [(index, list(pair)) for index, pair in enumerate(pairwise(top_rows))]
+
+    def known_title_count(candidate: tuple[int, list[list[str]]]) -> int:
+        _index, header = candidate
+        return count_known_titles(join_header_rows(*header))
+
+    # One known title is not enough, because a word such as "Įmonė" (company) can also be a value.
+    found = next((candidate for candidate in candidates if known_title_count(candidate) > 1), None)
+    if found:
+        # The header may turn out to include the row above or below.
+        found_index, _header = found
+        overlapping = [
+            (index, header)
+            for index, header in candidates
+            if index == found_index or (index == found_index - 1 and len(header) == 2)
+        ]
+        start, header = max(overlapping, key=known_title_count)
+    elif looks_like_data(top_rows[0]):
+        return guess_titles([cells for _line, cells in rows]), [], rows
     else:
-        near = [(place, head) for place, head in heads if place == first or (place == first - 1 and len(head) == 2)]
-        place, head = max(near, key=lambda head: titles_in(joined(*head[1])))
-    return joined(*head), head[-1], rows[place + len(head) :]
+        start, header = candidates[0]
+    return join_header_rows(*header), header[-1], rows[start + len(header) :]
 
 
-def guessed_titles(rows: list[list[str]]) -> list[str]:
-    """The names of the columns by what is in them, each once."""
+def looks_like_data(cells: list[str]) -> bool:
+    """Return whether the row contains a legal form, an email address, a company code or a phone number."""
+    if LEGAL_FORM.search(" ".join(cells)):
+        return True
+    return any(pattern.fullmatch(cell) for pattern in DATA_PATTERNS for cell in cells)
+
+
+def guess_titles(rows: list[list[str]]) -> list[str]:
+    """Guess the titles of a table without a header from the values in its columns. Each title is used at most once."""
     titles: list[str] = []
     for column in zip_longest(*rows, fillvalue=""):
-        values = list(filter(None, column))
-        looks = (name for name, look in LOOKS.items() if name not in titles and all(map(look.fullmatch, values)))
-        titles.append(next(looks, "") if values else "")
+        values = [cell for cell in column if cell]
+        title = ""
+        for name, pattern in COLUMN_PATTERNS.items():
+            if values and name not in titles and all(pattern.fullmatch(value) for value in values):
+                title = name
+                break
+        titles.append(title)
     return titles
 
 
-def joined(upper: list[str], lower: Iterable[str] = ()) -> list[str]:
-    """The titles in one or two rows; none where the second has data below a title."""
+def join_header_rows(upper: list[str], lower: Iterable[str] = ()) -> list[str]:
+    """Return the titles of a header of one or two rows. A cell of the lower row overrides the one above it.
+
+    Return an empty list if the lower row has data below a known title, because it is then not part of the header.
+    """
     pairs = list(zip_longest(upper, lower, fillvalue=""))
-    if any(column_called(above) and below and not column_called(below) for above, below in pairs):
+    if any(column_for_title(above) and below and not column_for_title(below) for above, below in pairs):
         return []
     return [clean_line(below or above) for above, below in pairs]
 
 
-def titles_in(cells: list[str]) -> int:
-    """How many columns the texts are titles of."""
-    return len({column_called(cell) for cell in cells} - {None})
+def count_known_titles(cells: list[str]) -> int:
+    """Return how many different known column titles are among the cells."""
+    return len({column_for_title(cell) for cell in cells} - {None})
 
 
 def workbook_sheets(content: bytes) -> dict[str, list[Row] | None]:
-    """The rows of a workbook's sheets by their names; None for hidden ones."""
-    ended = read_by(sheet.__file__, content, ROWS_MAX + TITLES_WITHIN, COLUMNS_MAX, LETTERS_MAX)
-    if ended.returncode == sheet.TOO_MUCH:
+    """Read a workbook in a confined subprocess, and return its rows by sheet name. Hidden sheets map to None."""
+    process = read_by(sheet.__file__, content, ROWS_MAX + HEADER_SEARCH_ROWS, COLUMNS_MAX, CHARACTERS_MAX)
+    if process.returncode == sheet.EXIT_TOO_MUCH_TEXT:
         raise ValidationError(TOO_LONG % {"max": ROWS_MAX})
-    if ended.returncode == sheet.PROTECTED:
+    if process.returncode == sheet.EXIT_HAS_PASSWORD:
         raise ValidationError(_("The workbook has a password. Save it without one, and choose it again."))
-    if ended.returncode:
+    if process.returncode:
         raise ValidationError(
             _("The workbook cannot be read. Open it in Excel, save it again as XLSX and try once more.")
         )
-    return {name: None if rows is None else cleaned(rows) for name, rows in json.loads(ended.stdout).items()}
+    sheets = json.loads(process.stdout)
+    for name, rows in sheets.items():
+        if rows is not None:
+            sheets[name] = clean_rows(rows)
+    return sheets
 
 
-def cleaned(rows: Iterable[Row]) -> list[Row]:
-    """The rows with something in them, each cell as it is kept."""
-    return [(number, cells) for number, row in rows if any(cells := [clean_cell(cell) for cell in row])]
+def clean_rows(rows: Iterable[Row]) -> list[Row]:
+    """Clean every cell, and drop the rows that are empty afterwards."""
+    cleaned = []
+    for line, raw_cells in rows:
+        cells = [clean_cell(cell) for cell in raw_cells]
+        if any(cells):
+            cleaned.append((line, cells))
+    return cleaned
 
 
 def clean_cell(text: str) -> str:
-    """The text of a cell as it is kept, without the mark that the export puts before formulas."""
-    text = (clean_text if "\n" in text else clean_line)(unguarded(text)).strip()
+    """Normalise a cell's text. Formula errors and placeholders such as "n/a" become empty.
+
+    The apostrophe that the portal's export puts before text that looks like a formula is removed.
+    """
+    if "\n" in text:
+        text = clean_text(unguarded(text)).strip()
+    else:
+        text = clean_line(unguarded(text)).strip()
     if FORMULA_ERROR.fullmatch(text):
         return _FailedCell()
-    return "" if NOTHING.fullmatch(text) else text
+    if NO_VALUE.fullmatch(text):
+        return ""
+    return text
 
 
-def decoded(content: bytes) -> tuple[str, str]:
-    """A CSV file's text, and its encoding where that was guessed."""
-    encodings = ["utf-8-sig", WINDOWS]
-    if content.startswith((b"\xff\xfe", b"\xfe\xff")) or content[1:400:2].count(0) > len(content[:400]) // 4:
-        encodings = ["utf-16" if content[:1] >= b"\xfe" else "utf-16-le"]  # "Unicode text", as Excel calls it
+def likely_encodings(content: bytes) -> list[str]:
+    """Return the encodings to try for a CSV file, in order. Excel's "Unicode text" format is UTF-16."""
+    has_utf16_mark = content.startswith((b"\xff\xfe", b"\xfe\xff"))
+    # In UTF-16 without a byte order mark, every second byte of Latin text is zero.
+    sample = content[:400]
+    has_many_zeros = sample[1::2].count(0) > len(sample) // 4
+    if not has_utf16_mark and not has_many_zeros:
+        return ["utf-8-sig", WINDOWS_ENCODING]
+    if content.startswith((b"\xfe", b"\xff")):
+        return ["utf-16"]
+    return ["utf-16-le"]
+
+
+def decode_csv(content: bytes) -> tuple[str, str]:
+    """Decode a CSV file. Return its text, and its encoding if that is only a guess (otherwise an empty string)."""
     text = None
-    for encoding in encodings:
+    for encoding in likely_encodings(content):
         with suppress(UnicodeDecodeError):
             text = content.decode(encoding)
             break
@@ -291,43 +434,59 @@ def decoded(content: bytes) -> tuple[str, str]:
                 " again."
             )
         )
-    # Some programs call a page of the web XLS; of letters that nobody sees a text may have a few.
+    # Some programs save HTML with the extension .xls. A text file may contain a few NUL characters, but not many.
     if text is None or text.lstrip().startswith("<") or text.count("\0") > len(text) // 10:
         raise ValidationError(
             _("This is neither a workbook nor a CSV file. Open it in Excel, save it as XLSX, and choose it again.")
         )
-    return text, encoding if encoding == WINDOWS else ""
+    if encoding == WINDOWS_ENCODING:
+        return text, encoding
+    return text, ""
+
+
+def guess_separator(text: str) -> str:
+    """Return the CSV separator (semicolon, tab or comma) that splits the header line into the most known titles."""
+    top_lines = text.split("\n", HEADER_SEARCH_ROWS)[:HEADER_SEARCH_ROWS]
+    header = max(top_lines, key=lambda line: count_known_titles(re.split(r"[,;\t]", line)))
+    return max(";\t,", key=lambda separator: (count_known_titles(header.split(separator)), header.count(separator)))
 
 
 def csv_rows(text: str, by_line: bool) -> list[Row]:
-    """The rows with something in them, numbered as a spreadsheet numbers them, where a cell of several lines is in one
-    row, or by the line on which they begin. The sign between the cells is seen in the line with the titles.
+    """Parse CSV text into its non-empty rows.
 
-    Spreadsheets may leave a million empty rows and columns behind: they take neither memory nor time.
+    Rows are numbered as in a spreadsheet or, if `by_line` is true, by the text line on which they start. The two differ
+    if a cell contains line breaks. Empty rows and trailing cells are dropped at once, because spreadsheet programs may
+    write a million of them.
     """
-    first_line = 1
-    if separator := SEPARATOR_LINE.match(text):
-        text, first_line = text[separator.end() :], 2
-    beginning = text.split("\n", TITLES_WITHIN)[:TITLES_WITHIN]
-    header = max(beginning, key=lambda line: titles_in(re.split(r"[,;\t]", line)))
-    usual = max(";\t,", key=lambda sign: (titles_in(header.split(sign)), header.count(sign)))
-    reader = csv.reader(io.StringIO(text, newline=""), delimiter=separator[1] if separator else usual)
+    separator_line = SEPARATOR_LINE.match(text)
+    if separator_line:
+        separator = separator_line[1]
+        text = text[separator_line.end() :]
+        first_line = 2
+    else:
+        separator = guess_separator(text)
+        first_line = 1
+
+    reader = csv.reader(io.StringIO(text, newline=""), delimiter=separator)
     rows: list[Row] = []
-    number, line = 0, first_line
+    # The number of the row that is being read.
+    number = first_line if by_line else 1
     try:
-        for number, cells in enumerate(reader, 1):
+        for cells in reader:
             if "".join(cells).strip():
                 while not cells[-1].strip():
                     cells.pop()
-                rows.append((line if by_line else number, cells))
-                if len(cells) > COLUMNS_MAX:  # a text that is no table may be one line of a million cells
+                rows.append((number, cells))
+                # A file that is not a table may be a single line with a million cells.
+                if len(cells) > COLUMNS_MAX:
                     raise ValidationError(TOO_WIDE % {"max": COLUMNS_MAX})
-            line = first_line + reader.line_num
-            if len(rows) > ROWS_MAX + TITLES_WITHIN:
+            if len(rows) > ROWS_MAX + HEADER_SEARCH_ROWS:
                 raise ValidationError(TOO_LONG % {"max": ROWS_MAX})
+            if by_line:
+                number = first_line + reader.line_num
+            else:
+                number += 1
     except csv.Error as error:
-        raise ValidationError(
-            _("Row %(row)d cannot be read: perhaps a quotation mark is not closed.")
-            % {"row": line if by_line else number + 1}
-        ) from error
-    return cleaned(rows)
+        message = _("Row %(row)d cannot be read: perhaps a quotation mark is not closed.")
+        raise ValidationError(message % {"row": number}) from error
+    return clean_rows(rows)

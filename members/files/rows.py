@@ -1,6 +1,7 @@
-"""What the rows of a list of members say: which are about members, and what their cells mean.
+"""Deciding which rows of an imported list are members, and converting their cells to field values.
 
-Offices write headings, totals, signatures and notes among and below them.
+Lists that people keep by hand also contain headings, totals, signatures and notes. The patterns here recognise those in
+Lithuanian and English.
 """
 
 import re
@@ -23,138 +24,197 @@ from members.models import Area, Kind, Municipality
 from members.models.places import municipality_named
 from members.organisation.forms import TagsField
 
-LETTERS = 300  # of a text: no name, address or number has more
+# No name, address or number is longer than this. It also limits the text that the patterns have to search.
+TEXT_LENGTH_MAX = 300
 LEGAL_FORM = re.compile(r"\b(?i:UAB|AB|MB|VšĮ|VĮ|IĮ|Ltd|GmbH|SIA|OÜ)\b")
-# A name with its legal form before or after it, in quotation marks, or with the word for what the organisation is.
+# A name that starts or ends with a legal form, is in quotation marks, or contains a word such as "university".
 ORGANISATION = re.compile(
     rf"^[\W\d]*{LEGAL_FORM.pattern}\W+\w|\w\W+{LEGAL_FORM.pattern}\W*$|^[„“\"«][^„“”\"»]+[“”\"»]$"
     r"|(?i:\b(bendrov|bendrij|įstaig|įmon|kolegij|universitet|akademij|institut|asociacij|draugij|mokykl|gimnazij|savivaldyb|kooperatyv)"
     r"(ė|a|as)\b|\b(centras|parkas|klasteris|rūmai|fondas|college|university|association|institute|school|foundation|chamber)\b)"
 )
-CODE = re.compile("[0-9]{7}|[0-9]{9}")
+COMPANY_CODE = re.compile("[0-9]{7}|[0-9]{9}")
+# "Iš viso" (in total), which always marks a total.
 SUM = re.compile(r"((narių )?iš )?viso\b", re.IGNORECASE)
-# Beside numbers alone
+# Words such as "total" or "average". They only mark a total if the rest of the row consists of numbers.
 TOTAL = re.compile(
     r"bendr\w+ (suma|skaičius|kiekis)|sum[ao]s?\b|vidurk\w+|vidutin\w+|((narių|įmonių|darbuotojų) )?(skaičius|kiekis)\b"
     r"|(grand |sub)?total\b|average\b|number of\b",
     re.IGNORECASE,
 )
-COUNT = re.compile(r"[0-9][0-9 .,%+]*(E\+[0-9]+)?( ?[^\W\d]+\.?)?")  # "1 250", "9,5", "38 darbuotojai"
-MEMBERS = re.compile(r"[0-9]+ (nar|member|įmon)\w+")  # so many in a part of the list
-# Who answers for the list, and when; no name of an organisation begins so.
+# A number with an optional unit, such as "1 250", "9,5" or "38 darbuotojai".
+COUNT = re.compile(r"[0-9][0-9 .,%+]*(E\+[0-9]+)?( ?[^\W\d]+\.?)?")
+# A subtotal such as "12 members".
+MEMBER_COUNT = re.compile(r"[0-9]+ (nar|member|įmon)\w+")
+# The start of a note, such as "prepared by". No organisation's name starts like this.
 NOTE = re.compile(
     r"(sąraš(as|ą)|parengė|sudarė|tvirtinu|(pa)?tvirtinta|suderinta|pritarta|parašas|atnaujinta|pastab(a|os)|prepared"
     r" by)\b|\*|a\. ?v\.?$",
     re.IGNORECASE,
 )
-# The same where there is little beside it.
+# Words such as "approved" or "director". They only mark a signature in a row with at most two filled cells.
 SIGNATURE = re.compile(
     r"^(approved|signature|updated|notes?)\b|\bvaldybos nar(ys|ė)\b"
     r"|\b(direktor|pirminink|koordinator|vadov|buhalter|administrator|sekretor|vadybinink|specialist)(ius|as|is|ė)\b",
     re.IGNORECASE,
 )
+# A heading that starts a section of the list, such as "Founders".
 HEADING = re.compile(
     r".*(\b(nariai|steigėjai|partneriai|įmonės|įstaigos|institucijos|members|founders|partners|apskritis)|:)$|.*\bpriimti\b",
     re.IGNORECASE,
 )
-GONE = re.compile(r"(?<![^\W_])(išstoj|pasitrauk|pašalint)", re.IGNORECASE)
-# Of a heading, a sheet or a member's status: an import would make active members of them.
-OTHERS = re.compile(
-    rf"{GONE.pattern}|(?<![^\W_])(išstoję|buvę|buvus|archyv|kandidat|potencial|rėmėj|sen(as|i)"
+# Lithuanian words for a member that has left or was expelled.
+HAS_LEFT = re.compile(r"(?<![^\W_])(išstoj|pasitrauk|pašalint)", re.IGNORECASE)
+# Words such as "former" or "candidate" in a heading, a sheet's name or a status. Such organisations are not imported,
+# because they would become active members.
+NON_MEMBERS = re.compile(
+    rf"{HAS_LEFT.pattern}|(?<![^\W_])(išstoję|buvę|buvus|archyv|kandidat|potencial|rėmėj|sen(as|i)"
     r" (sąraš|nari)|former|archive|candidate)",
     re.IGNORECASE,
 )
-# Columns that say whether somebody is a member still, or until when.
-STANDING = re.compile(r"\b(išstoj|narystės pabaiga|būsena|statusas|status|left|until)", re.IGNORECASE)
+# The title of a column that says whether an organisation is still a member, or until when.
+STATUS_TITLE = re.compile(r"\b(išstoj|narystės pabaiga|būsena|statusas|status|left|until)", re.IGNORECASE)
 LETTER = re.compile(r"[^\W\d_]")
 
-Line = int | str
-Texts = dict[str, str]
+Line = int | str  # A row's number, or its number and sheet name as in "12 (Members)".
+Texts = dict[str, str]  # A row's cells by member field.
 
 
-def members_among(
+def split_member_rows(
     titles: Sequence[str],
     columns: Sequence[str | None],
     rows: list[tuple[Line, list[str]]],
     is_known: Callable[[Texts], bool],
 ) -> tuple[list[tuple[Line, Texts]], list[tuple[Line, str]]]:
-    """The rows about members, by column but for those that are left out; and the other rows, each with its text."""
-    chosen = [{column: cell for column, cell in zip(columns, cells, strict=True) if column} for _line, cells in rows]
-    certain = [is_known(cells) or is_organisation(cells) for cells in chosen]
-    needed = usually_filled(chosen, certain) // 2 + 1
-    standings = [place for place, title in enumerate(titles) if STANDING.search(title)]
+    """Separate the rows about members from headings, totals, notes and organisations that have left.
+
+    Return the member rows with their cells by field name, and the other rows with their main text. `is_known` says
+    whether a row matches an existing member.
+    """
+    rows_by_field = []
+    for _line, whole_row in rows:
+        rows_by_field.append({column: cell for column, cell in zip(columns, whole_row, strict=True) if column})
+    certain = [is_known(cells) or is_organisation(cells) for cells in rows_by_field]
+    # A doubtful row only counts as a member if it has more than half the usual number of filled cells.
+    cells_needed = usual_filled_count(rows_by_field, certain) // 2 + 1
+    status_indexes = [index for index, title in enumerate(titles) if STATUS_TITLE.search(title)]
+
     members: list[tuple[Line, Texts]] = []
     others: list[tuple[Line, str]] = []
-    is_over = is_of_others = False  # below a total or a signature; below a heading like "Išstoję nariai"
-    for (line, whole_row), cells, is_certain in zip(rows, chosen, certain, strict=True):
-        texts = [cell[:LETTERS] for cell in whole_row if cell]
-        words = cells["name"][:LETTERS] or next(filter(LETTER.search, texts), texts[0])
-        has_left = is_of_others or GONE.search(words) or any(says_left(whole_row[place]) for place in standings)
+    after_total = False  # True between a total or signature and the next member.
+    in_non_member_section = False  # True below a heading such as "Former members".
+    for (line, whole_row), cells, is_certain in zip(rows, rows_by_field, certain, strict=True):
+        texts = [cell[:TEXT_LENGTH_MAX] for cell in whole_row if cell]
+        main_text = main_text_of(cells["name"], texts)
+        has_left = (
+            in_non_member_section
+            or HAS_LEFT.search(main_text)
+            or any(status_says_left(whole_row[index]) for index in status_indexes)
+        )
+        # A merged cell repeats its text, so distinct texts are counted.
+        is_heading = len(set(texts)) == 1 and (
+            cells_needed > 1 or after_total or HEADING.match(main_text) or NON_MEMBERS.search(main_text)
+        )
+
         is_member = False
         if is_certain:
             is_member = not has_left or is_known(cells)
-        elif is_total_or_signature(words, texts):
-            is_over = True
-        elif len(set(texts)) == 1 and (needed > 1 or is_over or HEADING.match(words) or OTHERS.search(words)):
-            is_of_others = bool(OTHERS.search(words)) or (is_of_others and not HEADING.match(words))
-        elif cells["name"] or not is_over:
-            is_member = not has_left and filled(cells) + (not cells["name"]) >= needed
+        elif is_total_or_signature(main_text, texts):
+            after_total = True
+        elif is_heading:
+            if NON_MEMBERS.search(main_text):
+                in_non_member_section = True
+            elif HEADING.match(main_text):
+                in_non_member_section = False
+        elif cells["name"]:
+            is_member = not has_left and filled_count(cells) >= cells_needed
+        elif not after_total:
+            # The missing name counts as filled, so that the row is reported as an error instead of being ignored.
+            is_member = not has_left and filled_count(cells) + 1 >= cells_needed
+
         if is_member:
             members.append((line, cells))
-            is_over = False
+            after_total = False
         else:
-            others.append((line, words))
+            others.append((line, main_text))
     return members, others
 
 
+def main_text_of(name: str, texts: list[str]) -> str:
+    """Return the text that identifies a row: its name, or else its first text with a letter, or else its first text."""
+    if name:
+        return name[:TEXT_LENGTH_MAX]
+    for text in texts:
+        if LETTER.search(text):
+            return text
+    return texts[0]
+
+
 def is_organisation(cells: Texts) -> bool:
-    """Whether the row has a company code, or a name that only an organisation has. The sum of the codes may look like
-    one.
+    """Return whether the row has a company code or a name that only an organisation would have.
+
+    Notes and totals are ruled out first, because the sum of a column of codes can look like a code.
     """
-    name, others = cells["name"][:LETTERS], [cell for column, cell in cells.items() if cell and column != "name"]
+    name = cells["name"][:TEXT_LENGTH_MAX]
     if NOTE.match(name):
         return False
-    if (SUM.match(name) or (TOTAL.match(name) and len(others) > 1)) and all(map(is_count, others)):
+    other_cells = [cell for column, cell in cells.items() if cell and column != "name"]
+    is_named_like_total = SUM.match(name) or (TOTAL.match(name) and len(other_cells) > 1)
+    if is_named_like_total and all(is_count(cell) for cell in other_cells):
         return False
-    return bool(CODE.fullmatch(clean_code(whole(cells.get("company_code", "")))) or ORGANISATION.search(name))
+    code = clean_code(plain_integer(cells.get("company_code", "")))
+    return bool(COMPANY_CODE.fullmatch(code) or ORGANISATION.search(name))
 
 
-def is_total_or_signature(words: str, texts: list[str]) -> bool:
-    """Whether a row of these texts is a total beside numbers alone, or has who answers for the list, and when."""
-    if SUM.match(words) or NOTE.match(words) or any(map(MEMBERS.fullmatch, texts)):
+def is_total_or_signature(main_text: str, texts: list[str]) -> bool:
+    """Return whether a row with these non-empty cells is a total, a note, a date or a signature."""
+    if SUM.match(main_text) or NOTE.match(main_text) or any(MEMBER_COUNT.fullmatch(text) for text in texts):
         return True
-    rest = [text for text in texts if not (TOTAL.match(text) or SUM.fullmatch(text.rstrip(": ")))]
-    is_total = len(rest) < len(texts) and all(map(is_count, rest))
-    return is_total or (len(texts) < 3 and bool(SIGNATURE.search(words) or not LETTER.search(words)))
+    other_texts = [text for text in texts if not (TOTAL.match(text) or SUM.fullmatch(text.rstrip(": ")))]
+    has_total_label = len(other_texts) < len(texts)
+    if has_total_label and all(is_count(text) for text in other_texts):
+        return True
+    if len(texts) > 2:
+        return False
+    return bool(SIGNATURE.search(main_text)) or not LETTER.search(main_text)
 
 
 def is_count(text: str) -> bool:
+    """Return whether the text is a number with an optional unit, such as "38 employees"."""
     return len(text) < 50 and COUNT.fullmatch(text) is not None
 
 
-def says_left(text: str) -> bool:
-    """Whether a standing means that somebody is no member: "išstojęs", or a day or year that has come."""
+def status_says_left(text: str) -> bool:
+    """Return whether a status cell marks a non-member, by a word like "former" or by a date or year that has come."""
     today = timezone.localdate()
-    if days := possible_days(text):
+    days = possible_days(text)
+    if days:
         return days[0] <= today
     year = re.match(r"20[0-9]{2}\b", text)
-    return int(year[0]) <= today.year if year else bool(OTHERS.search(text[:LETTERS]))
+    if year:
+        return int(year[0]) <= today.year
+    return bool(NON_MEMBERS.search(text[:TEXT_LENGTH_MAX]))
 
 
-def filled(cells: Texts) -> int:
-    return sum(map(bool, cells.values()))
+def filled_count(cells: Texts) -> int:
+    """Return the number of non-empty cells in the row."""
+    return sum(1 for cell in cells.values() if cell)
 
 
-def usually_filled(rows: list[Texts], certain: list[bool]) -> int:
-    """How many cells most members have: what has half as many at most, and is not certain to be one, is none."""
-    counts = sorted(filled(cells) for cells, is_certain in zip(rows, certain, strict=True) if is_certain)
+def usual_filled_count(rows: list[Texts], certain: list[bool]) -> int:
+    """Return the number of filled cells that three quarters of the member rows reach.
+
+    `certain` marks the rows that are definitely organisations. If there are too few of those, all rows are used and
+    the result is at most 2.
+    """
+    counts = sorted(filled_count(cells) for cells, is_certain in zip(rows, certain, strict=True) if is_certain)
     if len(counts) > max(1, len(rows) // 3):
         return counts[len(counts) // 4]
-    counts = sorted(map(filled, rows))  # of names that say nothing themselves
+    counts = sorted(filled_count(cells) for cells in rows)
     return min(counts[len(counts) // 4], 2)
 
 
-# What offices write for them.
+# The words that lists use for each kind of member, separated by commas.
 KINDS = {
     Kind.COMPANY: "uab, ab, mb, iį, bendrovė, verslas, verslo įmonė, gamintojas, business",
     Kind.INSTITUTION: (
@@ -164,74 +224,94 @@ KINDS = {
 }
 
 
-def whole(cell: str) -> str:
-    """A whole number as spreadsheets write it ("1 250", "1999,0", "3.01844044E+08") by its digits alone; another text
-    as it is.
+def plain_integer(cell: str) -> str:
+    """Reduce a whole number such as "1 250", "1999,0" or "3.01844044E+08" to its digits. Leave other text unchanged.
 
-    "1,250" may be either number, and an exponent of fewer digits has lost some: they stay, and are refused.
+    "1,250" is ambiguous, and scientific notation with too few digits has lost some. Both are left unchanged, so that
+    they are rejected later.
     """
     if re.fullmatch(r"[0-9]{1,3}(( [0-9]{3})+|([,.][0-9]{3}){2,})", cell):
         return re.sub("[ ,.]", "", cell)
-    if plain := re.fullmatch(r"([0-9]+)[.,]00?", cell):
-        return plain[1]
-    power = re.fullmatch(r"([0-9])(?:[.,]([0-9]+))?E\+([0-9]+)", cell)
-    rest = (power and power[2]) or ""
-    return power[1] + rest if power and len(rest) == int(power[3]) else cell
+    with_zero_decimals = re.fullmatch(r"([0-9]+)[.,]00?", cell)
+    if with_zero_decimals:
+        return with_zero_decimals[1]
+    scientific = re.fullmatch(r"([0-9])(?:[.,]([0-9]+))?E\+([0-9]+)", cell)
+    if scientific:
+        first_digit, decimals, exponent = scientific.groups(default="")
+        if len(decimals) == int(exponent):
+            return first_digit + decimals
+    return cell
 
 
-def tags(cell: str) -> list[str]:
-    """The tags of a cell, also where they are a list with bullets or numbers."""
-    return TagsField(required=False).clean(re.sub(r"(?:^|(?<=[;,\n])) ?(?:[•·▪]|[0-9]{1,2}\)) ?", "", cell))
+def parse_tags(cell: str) -> list[str]:
+    """Split a cell into tags, removing any bullets or list numbers."""
+    without_bullets = re.sub(r"(?:^|(?<=[;,\n])) ?(?:[•·▪]|[0-9]{1,2}\)) ?", "", cell)
+    return TagsField(required=False).clean(without_bullets)
 
 
 class Cells:
-    """What the text of a cell means in its column: as the export writes it, or in people's words of either language."""
+    """A parser that converts cell text to member field values.
+
+    It accepts the format of the portal's own export, and what people write by hand in Lithuanian or English.
+    """
 
     def __init__(self, months_first: bool | None) -> None:
-        """`months_first` tells how days like 03/04/2020 are meant (see `months_come_first`)."""
+        """Load the areas, kinds and municipalities that cells may name.
+
+        `months_first` says whether a date like 03/04/2020 starts with the month. If it is None, such a date is an
+        error.
+        """
         self.months_first = months_first
         self.areas = list(Area.objects.all())
-        self.area_names = {
-            name.casefold(): area for area in self.areas for name in (area.slug, area.name_lt, area.name_en)
-        }
-        self.kinds = {word: kind.value for kind, words in KINDS.items() for word in [kind.value, *words.split(", ")]}
+        self.area_names = {}
+        for area in self.areas:
+            for name in (area.slug, area.name_lt, area.name_en):
+                self.area_names[name.casefold()] = area
+        self.kinds = {}
+        for kind, synonyms in KINDS.items():
+            for word in [kind.value, *synonyms.split(", ")]:
+                self.kinds[word] = kind.value
         for language, _name in settings.LANGUAGES:
             with override(language):
                 self.kinds |= {str(label).casefold(): value for value, label in Kind.choices}
         self.readers: dict[str, Callable[[str], Any]] = {
-            "name": self.name,
-            "kind": self.kind,
-            "company_code": self.company_code,
+            "name": self.parse_name,
+            "kind": self.parse_kind,
+            "company_code": self.parse_company_code,
             "vat_code": clean_vat_code,
             "municipality": partial(municipality_named, places=Places(Municipality.objects.all())),
-            "website": self.website,
-            "email": self.email,
-            "contact_email": self.email,
-            "phone": self.phone,
-            "contact_phone": self.phone,
-            "areas": self.area_list,
-            "offers": tags,
-            "seeks": tags,
-            "founded": self.year,
-            "employees": self.whole_number,
-            "joined_on": self.day,
+            "website": self.parse_website,
+            "email": self.parse_email,
+            "contact_email": self.parse_email,
+            "phone": self.parse_phone,
+            "contact_phone": self.parse_phone,
+            "areas": self.parse_areas,
+            "offers": parse_tags,
+            "seeks": parse_tags,
+            "founded": self.parse_year,
+            "employees": self.parse_integer,
+            "joined_on": self.parse_date,
         }
 
     def read(self, column: str, cell: str) -> Any:
-        """The value of a cell. Raises ValidationError; what the model refuses is left to it."""
+        """Convert a cell to a value for the member field `column`, or raise ValidationError.
+
+        The model's own validation is not run here.
+        """
         if column not in self.readers:
             return cell
-        if len(cell) > LETTERS and column not in ("name", "areas", "offers", "seeks"):
-            raise one_is_enough(f"{cell[:50]}…")
+        if len(cell) > TEXT_LENGTH_MAX and column not in ("name", "areas", "offers", "seeks"):
+            raise several_values_error(f"{cell[:50]}…")
         return self.readers[column](cell)
 
-    def name(self, cell: str) -> str:
-        """Without its number in the list, and the mark of a footnote."""
+    def parse_name(self, cell: str) -> str:
+        """Return the name without a leading list number or trailing footnote asterisks."""
         if not cell:
             raise ValidationError(_("The name is missing."))
         return re.sub(r"^[0-9]{1,3}[.)]( +|(?=(UAB|AB|MB|VšĮ|IĮ)\b))|(?<=[^* ]) ?\*{1,3}$", "", cell)
 
-    def kind(self, cell: str) -> str:
+    def parse_kind(self, cell: str) -> str:
+        """Return the kind of member that the cell names. An empty cell means a company."""
         if not cell:
             return Kind.COMPANY.value
         if cell.casefold() not in self.kinds:
@@ -239,36 +319,51 @@ class Cells:
             raise ValidationError(_("“%(cell)s” is not one of: %(known)s.") % {"cell": cell, "known": known})
         return self.kinds[cell.casefold()]
 
-    def company_code(self, cell: str) -> str:
-        """Also of "į. k. 301844044"."""
-        code = clean_code(whole(cell))
-        found = re.fullmatch(r"[^0-9]*([0-9]{7}|[0-9]{9})[^0-9]*", code)
-        return found[1] if found else code
+    def parse_company_code(self, cell: str) -> str:
+        """Return the company code, also from a text such as "į. k. 301844044"."""
+        code = clean_code(plain_integer(cell))
+        match = re.fullmatch(r"[^0-9]*([0-9]{7}|[0-9]{9})[^0-9]*", code)
+        if match:
+            return match[1]
+        return code
 
-    def website(self, cell: str) -> str:
-        address = only_one(r"(?:https?:/+ *)?[^\s,;()/]+\.[^\s,;()/]+(?:/\S*)?", cell)
-        return re.sub(r"^(?:(https?):/+ *)?", lambda scheme: f"{scheme[1] or 'https'}://", address) if address else ""
+    def parse_website(self, cell: str) -> str:
+        """Return the URL in the cell. A mistyped scheme is repaired, and a missing one becomes "https://"."""
+        url = single_match(r"(?:https?:/+ *)?[^\s,;()/]+\.[^\s,;()/]+(?:/\S*)?", cell)
+        if not url:
+            return ""
+        scheme = re.match(r"(https?):/+ *", url)
+        if scheme:
+            return f"{scheme[1]}://{url[scheme.end() :]}"
+        return f"https://{url}"
 
-    def email(self, cell: str) -> str:
-        """Also of "Ona <ona@example.org>"."""
-        address = only_one(r"[^\s<>(),;:]+@[^\s<>(),;]*[^\s<>(),;.]", cell)
+    def parse_email(self, cell: str) -> str:
+        """Return the email address in the cell, also from a text such as "Ona <ona@example.org>"."""
+        address = single_match(r"[^\s<>(),;:]+@[^\s<>(),;]*[^\s<>(),;.]", cell)
+        if not address:
+            return ""
         try:
-            return address and AddressField().clean(address, None)
+            return AddressField().clean(address, None)
         except ValidationError as error:
             raise ValidationError(_("“%(cell)s” is not an email address.") % {"cell": cell}) from error
 
-    def phone(self, cell: str) -> str:
-        """With the word for an extension that phone numbers are read with."""
+    def parse_phone(self, cell: str) -> str:
+        """Return the phone number without labels or remarks. A cell with several numbers is an error."""
         parts = re.split(r"[,;/\n]|\b(?:ir|arba|and|or)\b", cell)
-        if sum(len(re.findall("[0-9]", part)) > 5 for part in parts) > 1:
-            raise one_is_enough(cell)
+        numbers = [part for part in parts if len(re.findall("[0-9]", part)) > 5]
+        if len(numbers) > 1:
+            raise several_values_error(cell)
+        # "Vid." is Lithuanian for an extension, but the phone number library only knows "ext.".
         cell = re.sub(r"(?i)[(,]? *\bvid(inis)?\b\.? *((tel|nr)\b\.?)?(?= *[0-9])", " ext.", cell)
         return re.sub(r"\([^0-9()]+\)|^[^0-9+(]+(?=[0-9+(])", "", cell).strip()
 
-    def area_list(self, cell: str) -> list[Area]:
-        names = [name for part in re.split(r"[|;\n]", cell) if (name := part.strip())]
-        if any(name.casefold() not in self.area_names for name in names):  # a name may have a comma itself
-            names = [name.strip() for part in names for name in part.split(",")]
+    def parse_areas(self, cell: str) -> list[Area]:
+        """Return the areas of activity that the cell lists by name or slug."""
+        parts = [part.strip() for part in re.split(r"[|;\n]", cell)]
+        names = [part for part in parts if part]
+        # Split at commas only as a fallback, because an area's name may contain one.
+        if any(name.casefold() not in self.area_names for name in names):
+            names = [name.strip() for name in ",".join(names).split(",")]
         for name in names:
             if name.casefold() not in self.area_names:
                 known = "; ".join(area.name for area in self.areas)
@@ -277,43 +372,54 @@ class Cells:
                 )
         return list(dict.fromkeys(self.area_names[name.casefold()] for name in names))
 
-    def whole_number(self, cell: str) -> int | None:
-        """Also of "~15", "apie 50" and "12 žm. (2 nuotoliu)"."""
+    def parse_integer(self, cell: str) -> int | None:
+        """Return the whole number in the cell, also from a text such as "~15" or "about 12 people (2 remote)"."""
         cell = re.sub(
             r"(?i)^([~≈]|apie|maždaug|about) *| *((darb|žm|vnt|asm|emp|people|staff)\w*\.?)? *(\(.*\))?$", "", cell
         )
-        if cell and not re.fullmatch(r"[0-9]{1,9}", whole(cell)):
+        if not cell:
+            return None
+        digits = plain_integer(cell)
+        if not re.fullmatch(r"[0-9]{1,9}", digits):
             raise ValidationError(_("“%(cell)s” is not a whole number.") % {"cell": cell})
-        return int(whole(cell)) if cell else None
+        return int(digits)
 
-    def year(self, cell: str) -> int | None:
-        """The only one that the cell has, as in a day."""
+    def parse_year(self, cell: str) -> int | None:
+        """Return the year in the cell, which may also be a full date."""
         years = re.findall(r"(?<![0-9])(?:1[0-9]|20)[0-9]{2}(?![0-9])", cell)
-        return int(years[0]) if len(years) == 1 else self.whole_number(cell)
+        if len(years) == 1:
+            return int(years[0])
+        return self.parse_integer(cell)
 
-    def day(self, cell: str) -> date | None:
+    def parse_date(self, cell: str) -> date | None:
+        """Return the date in the cell. An ambiguous date is an error unless the order of day and month is known."""
         if not cell:
             return None
         days = possible_days(cell)
         if not days:
             raise ValidationError(_("“%(cell)s” is not a date like 2026-01-31.") % {"cell": cell})
         if len(days) > 1 and self.months_first is None:
-            raise ValidationError(
-                _("“%(cell)s” may be %(one)s or %(other)s: write one of the two.")
-                % {"cell": cell, "one": days[0], "other": days[1]}
-            )
-        return days[-1 if self.months_first else 0]
+            message = _("“%(cell)s” may be %(one)s or %(other)s: write one of the two.")
+            raise ValidationError(message % {"cell": cell, "one": days[0], "other": days[1]})
+        # If there are two readings, the first has the day first and the last has the month first.
+        if self.months_first:
+            return days[-1]
+        return days[0]
 
 
-def only_one(pattern: str, cell: str) -> str:
-    """What the cell has of the kind, whatever stands around it; the cell itself where there is none. Raises
-    ValidationError for more.
+def single_match(pattern: str, cell: str) -> str:
+    """Return the part of the cell that matches the pattern, or the whole cell if no part does.
+
+    Raise ValidationError if several parts match.
     """
-    found = re.findall(pattern, cell)
-    if len(found) > 1:
-        raise one_is_enough(cell)
-    return found[0] if found else cell
+    matches = re.findall(pattern, cell)
+    if len(matches) > 1:
+        raise several_values_error(cell)
+    if matches:
+        return matches[0]
+    return cell
 
 
-def one_is_enough(cell: str) -> ValidationError:
+def several_values_error(cell: str) -> ValidationError:
+    """Return the error for a cell that contains several values where only one is allowed."""
     return ValidationError(_("Several values in one cell: “%(cell)s”. Keep one.") % {"cell": cell})

@@ -1,6 +1,9 @@
-"""The rows of an uploaded workbook as texts: `sheet.py ROWS_MAX COLUMNS_MAX LETTERS_MAX < upload > sheets`, in JSON.
+"""A script that converts an uploaded workbook to JSON with the text of its cells.
 
-Run by `confined.py` as a program of its own: such a file is packed, and a small one can unpack to any size.
+Usage: `sheet.py ROWS_MAX COLUMNS_MAX CHARACTERS_MAX < workbook > sheets.json`
+
+`confined.py` runs it in a separate process with resource limits, because a small compressed workbook can expand to any
+size.
 """
 
 import io
@@ -11,12 +14,17 @@ import sys
 import zipfile
 from collections.abc import Iterator
 from datetime import datetime, time, timedelta
-from typing import Any
+from typing import TYPE_CHECKING
 
-TOO_MUCH, PROTECTED = 3, 4
+if TYPE_CHECKING:
+    from python_calamine import CalamineSheet
 
-# The library reads a formula error as an empty cell, and an empty cell erases a stored value. So the errors are found
-# here, and each is reported as this text. So is a formula that was saved without its result.
+EXIT_TOO_MUCH_TEXT = 3
+EXIT_HAS_PASSWORD = 4
+
+# python-calamine reads a formula error as an empty cell, and importing an empty cell erases the stored value. This
+# script therefore finds the errors itself and reports each as this text. It does the same for a formula that was saved
+# without its result.
 ERROR = "#N/A"
 XLSX_FAILED_CELL = re.compile(
     rb"""<(?P<prefix>(?:\w+:)?)c\b(?:
@@ -33,87 +41,110 @@ ODS_FORMULA_CELL = re.compile(
     re.VERBOSE | re.DOTALL,
 )
 ODS_ERROR = re.compile(rb'value-type="error"|<text:p>(?:#N/A|#[^<\s]+[!?]|Err:[0-9]+)</text:p>')
-# The records BoolErr and Formula where their value is an error. Both begin with the row and the column.
+# Matches the XLS records BoolErr and Formula if their value is an error. Both start with the row and column.
 XLS_FAILED_CELL = re.compile(
     rb"(?=\x05\x02\x08\x00(.{4})..[\x00-\x2b]\x01|\x06\x00..(.{4})..\x02.[\x00-\x2b]...\xff\xff)", re.DOTALL
 )
-# The kinds of record BrtRowHdr, and BrtCellError and BrtFmlaError.
+# The XLSB record types for a row header (BrtRowHdr) and for errors (BrtCellError and BrtFmlaError).
 XLSB_ROW = 0
 XLSB_ERRORS = (3, 11)
-# In an XLS workbook with a password, the record FilePass follows the first record, or WriteProtect after that.
+# An XLS workbook with a password has a FilePass record after its first record, or after a WriteProtect record.
 XLS_PASSWORD = re.compile(rb"\x09\x08[\x08\x10]\x00..\x05\x00.{4}(.{8})?(\x86\x00\x00\x00)?\x2f\x00", re.DOTALL)
 
 Position = tuple[int, int]  # The row and the column of a cell, counted from 0.
 
 
 def read_book(
-    content: bytes, rows_max: int, columns_max: int, letters_max: int
+    content: bytes, rows_max: int, columns_max: int, characters_max: int
 ) -> dict[str, list[tuple[int, list[str]]] | None]:
-    """The sheets by name with their rows (None where hidden), one too many where a sheet is too long. Exits with
-    TOO_MUCH text.
-    """
-    from python_calamine import SheetTypeEnum, SheetVisibleEnum, load_workbook  # only here: few need it
+    """Return the numbered rows of each sheet by sheet name. Hidden sheets map to None.
 
-    refuse_merged_cells_of_open_document(content)
+    Exit the process with EXIT_TOO_MUCH_TEXT if the sheets contain more than `characters_max` characters.
+    """
+    # The web process imports this module only for its constants, so the library is loaded here.
+    from python_calamine import SheetTypeEnum, SheetVisibleEnum, load_workbook
+
+    refuse_merged_cells_in_ods(content)
     book = load_workbook(io.BytesIO(_with_errors_as_text(content)))
     errors = _binary_errors(content)
     sheets: dict[str, list[tuple[int, list[str]]] | None] = {}
-    letters = 0
-    for about in book.sheets_metadata:
-        if about.typ != SheetTypeEnum.WorkSheet or about.visible == SheetVisibleEnum.VeryHidden:
+    characters = 0
+    for metadata in book.sheets_metadata:
+        if metadata.typ != SheetTypeEnum.WorkSheet or metadata.visible == SheetVisibleEnum.VeryHidden:
             continue
-        sheets[about.name] = None
-        if about.visible == SheetVisibleEnum.Visible:
-            rows = read_sheet(book.get_sheet_by_name(about.name), errors, rows_max, columns_max)
-            letters += sum(len(cell) + 1 for cells in rows.values() for cell in cells)
-            if letters > letters_max:
-                sys.exit(TOO_MUCH)
-            sheets[about.name] = list(rows.items())
+        sheets[metadata.name] = None
+        if metadata.visible == SheetVisibleEnum.Visible:
+            rows = read_sheet(book.get_sheet_by_name(metadata.name), errors, rows_max, columns_max)
+            characters += sum(len(cell) + 1 for cells in rows.values() for cell in cells)
+            if characters > characters_max:
+                sys.exit(EXIT_TOO_MUCH_TEXT)
+            sheets[metadata.name] = list(rows.items())
     return sheets
 
 
-def read_sheet(sheet: Any, errors: set[Position], rows_max: int, columns_max: int) -> dict[int, list[str]]:
-    """The rows with something in them, by number; a merged cell counts for all its rows, though only the first has its
-    text.
+def read_sheet(sheet: "CalamineSheet", errors: set[Position], rows_max: int, columns_max: int) -> dict[int, list[str]]:
+    """Return the sheet's non-empty rows by row number, with ERROR in the empty cells at the positions in `errors`.
+
+    A sheet that exceeds a limit is cut off one row or column beyond it, so that the caller can detect the excess.
     """
     rows: dict[int, list[str]] = {}
-    first_column = sheet.start[1] if sheet.start else 0
+    first_column = 0
+    if sheet.start:
+        _first_row, first_column = sheet.start
     for number, values in enumerate(sheet.iter_rows(), 1):
         cells = [text_of(value) for value in values]
         if errors:
-            for place, cell in enumerate(cells):
-                if not cell and (number - 1, first_column + place) in errors:
-                    cells[place] = ERROR
+            for index, cell in enumerate(cells):
+                if not cell and (number - 1, first_column + index) in errors:
+                    cells[index] = ERROR
         while cells and not cells[-1]:
             cells.pop()
-        if set(cells) - {"", ERROR}:  # People copy formulas far below their list.
-            rows[number] = cells[:columns_max] + cells[columns_max:][-1:]  # one too many where it is too wide
+        # Rows with nothing but errors are skipped, because people copy formulas far below their list.
+        if set(cells) - {"", ERROR}:
+            if len(cells) > columns_max:
+                cells = [*cells[:columns_max], cells[-1]]
+            rows[number] = cells
         if len(rows) > rows_max:
             break
-    for (top, left), (bottom, _right) in sheet.merged_cell_ranges or []:
-        column = left - first_column
-        text = "".join(rows.get(top + 1, [])[column : column + 1])
-        for number in range(top + 2, min(bottom + 1, max(rows, default=0)) + 1) if text else ():
-            if cells := rows.get(number, []):
-                cells += [""] * (column + 1 - len(cells))
-                cells[column] = text
+    _fill_merged_cells(sheet, rows, first_column)
     return rows
 
 
-def refuse_merged_cells_of_open_document(content: bytes) -> None:
-    """The library does not say which they are there, so that a value would be missing in the other rows. Raises
-    ValueError.
+def _fill_merged_cells(sheet: "CalamineSheet", rows: dict[int, list[str]], first_column: int) -> None:
+    """Copy the text of each merged cell into all the rows that it spans. A workbook stores it only in the first."""
+    last_number = max(rows, default=0)
+    # The ranges count rows from 0, while `rows` counts them from 1.
+    for (top, left), (bottom, _right) in sheet.merged_cell_ranges or []:
+        column = left - first_column
+        text = "".join(rows.get(top + 1, [])[column : column + 1])
+        if not text:
+            continue
+        for number in range(top + 2, min(bottom + 1, last_number) + 1):
+            cells = rows.get(number)
+            if cells:
+                cells += [""] * (column + 1 - len(cells))
+                cells[column] = text
+
+
+def refuse_merged_cells_in_ods(content: bytes) -> None:
+    """Raise ValueError for an ODS workbook with cells that are merged across rows.
+
+    The library does not report merged cells for this format, so their value would be missing from all rows but one.
     """
-    if content.startswith(b"PK"):
-        with zipfile.ZipFile(io.BytesIO(content)) as book:
-            if "content.xml" in book.namelist() and re.search(
-                rb'rows-spanned="0*([2-9]|1[0-9])', book.read("content.xml")
-            ):
-                raise ValueError("merged cells")
+    if not content.startswith(b"PK"):
+        return
+    with zipfile.ZipFile(io.BytesIO(content)) as book:
+        if "content.xml" not in book.namelist():
+            return
+        if re.search(rb'rows-spanned="0*([2-9]|1[0-9])', book.read("content.xml")):
+            raise ValueError("merged cells")
 
 
 def _with_errors_as_text(content: bytes) -> bytes:
-    """Return an XLSX or ODS workbook with ERROR in each cell whose formula failed. Other formats stay as they are."""
+    """Return a copy of an XLSX or ODS workbook with the text ERROR in each cell whose formula failed.
+
+    Workbooks in other formats keep their cells unchanged.
+    """
     if not content.startswith(b"PK"):
         return content
     copy = io.BytesIO()
@@ -132,6 +163,7 @@ def _with_errors_as_text(content: bytes) -> bytes:
 
 
 def _xlsx_cell(cell: re.Match[bytes]) -> bytes:
+    """Return the XML of a text cell with ERROR for a matched XLSX cell, unless its formula has a result."""
     attributes = cell["of_error"] or cell["of_formula"]
     if cell["empty_value"] and re.search(rb"""\st=["']str["']""", attributes):
         return cell[0]  # The formula has a result, which is the empty text.
@@ -141,6 +173,7 @@ def _xlsx_cell(cell: re.Match[bytes]) -> bytes:
 
 
 def _ods_cell(cell: re.Match[bytes]) -> bytes:
+    """Return the XML of a text cell with ERROR for a matched ODS cell, unless its formula has a valid result."""
     has_result = cell["content"] or b"value-type=" in cell["attributes"]
     if has_result and not ODS_ERROR.search(cell[0]):
         return cell[0]
@@ -149,9 +182,10 @@ def _ods_cell(cell: re.Match[bytes]) -> bytes:
 
 
 def _binary_errors(content: bytes) -> set[Position]:
-    """Return where an XLS or XLSB workbook has errors, on whichever sheet.
+    """Return the positions of formula errors in an XLS or XLSB workbook, for all sheets together.
 
-    An empty cell at the same position on another sheet is therefore taken for an error too, which erases nothing.
+    An empty cell at the same position on another sheet is thus treated as an error too. That is harmless, because an
+    error leaves the stored value unchanged.
     """
     if not content.startswith(b"PK"):
         return {struct.unpack("<HH", cell[1] or cell[2]) for cell in XLS_FAILED_CELL.finditer(content)}
@@ -161,6 +195,7 @@ def _binary_errors(content: bytes) -> set[Position]:
 
 
 def _xlsb_errors(sheet: bytes) -> Iterator[Position]:
+    """Yield the position of each cell with a formula error in one XLSB sheet."""
     records = io.BytesIO(sheet)
     row = 0
     while records.tell() < len(sheet):
@@ -173,7 +208,7 @@ def _xlsb_errors(sheet: bytes) -> Iterator[Position]:
 
 
 def _xlsb_number(records: io.BytesIO) -> int:
-    """Read a number of which each byte holds seven bits. The highest bit says that another byte follows."""
+    """Read a variable-length integer. Each byte carries seven bits, and its highest bit means that another follows."""
     byte = records.read(1)[0]
     if byte < 128:
         return byte
@@ -181,7 +216,10 @@ def _xlsb_number(records: io.BytesIO) -> int:
 
 
 def _has_password(content: bytes) -> bool:
-    """The library tells this only of a file on disk, and this process may write none."""
+    """Return whether the workbook is protected by a password.
+
+    The library only reports this for a file on disk, and this process is not allowed to write files.
+    """
     if not content.startswith(b"PK"):
         return "EncryptedPackage".encode("utf-16-le") in content or XLS_PASSWORD.search(content) is not None
     with zipfile.ZipFile(io.BytesIO(content)) as book:
@@ -189,13 +227,15 @@ def _has_password(content: bytes) -> bool:
         return manifest in book.namelist() and b"encryption-data" in book.read(manifest)
 
 
-def text_of(value: Any) -> str:
-    """A cell's value as a person would type it: numbers without ".0", dates like 2026-01-31."""
+def text_of(value: object) -> str:
+    """Format a cell's value as a person would type it: whole numbers without ".0", and dates like 2026-01-31."""
     if isinstance(value, time | timedelta):
         return ""
     if isinstance(value, datetime):
-        value = value.date()
-    return str(int(value)) if isinstance(value, float) and value.is_integer() else str(value)
+        return str(value.date())
+    if isinstance(value, float) and value.is_integer():
+        return str(int(value))
+    return str(value)
 
 
 if __name__ == "__main__":
@@ -203,9 +243,9 @@ if __name__ == "__main__":
 
     upload = sys.stdin.buffer.read()
     try:
-        found = read_book(upload, *map(int, sys.argv[1:]))
+        result = read_book(upload, *map(int, sys.argv[1:]))
     except CalamineError:
         if _has_password(upload):
-            sys.exit(PROTECTED)
+            sys.exit(EXIT_HAS_PASSWORD)
         raise
-    print(json.dumps(found))
+    print(json.dumps(result))

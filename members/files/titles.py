@@ -1,4 +1,4 @@
-"""What people call the columns of their lists of members."""
+"""Recognising the column titles that people use in their lists of members."""
 
 import re
 from functools import cache
@@ -10,15 +10,15 @@ from cluster_portal.base.forms.changes import own_field
 from cluster_portal.base.text.cleaning import bare_words
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.files.downloads import PORTAL_COLUMNS
-from members.files.rows import LETTERS
+from members.files.rows import TEXT_LENGTH_MAX
 from members.models import Member
 
 COLUMNS = (*CSV_COLUMNS, *PRIVATE_COLUMNS)
-# Beside a title in brackets or after a comma these make it another one: "Aprašymas (EN)", "Kodas (pašto)"; and a name
-# is none.
-DISTINCT = re.compile(r"\b(en|eng|angl\w*|pašt\w*|el|buv\w*|uab|ab|mb|vši|iį)\b", re.IGNORECASE)
-# What words of titles are short for, or another form of.
-WORDS = {
+# A remark in brackets or after a comma is normally ignored, but not if the title contains one of these words. They
+# either change its meaning, as in "Aprašymas (EN)" and "Kodas (pašto)", or show that the text is a company's name.
+SIGNIFICANT_WORD = re.compile(r"\b(en|eng|angl\w*|pašt\w*|el|buv\w*|uab|ab|mb|vši|iį)\b", re.IGNORECASE)
+# Abbreviations and variant spellings in titles, each with its standard form.
+STANDARD_WORDS = {
     "im": "imones",
     "pav": "pavadinimas",
     "org": "organizacijos",
@@ -53,7 +53,8 @@ WORDS = {
     "no": "nr",
     "m": "",
 }
-# Titles in the shape of `title_key`, beside the portal's own.
+# Common titles for each member field, separated by commas and normalised like the result of `title_key`. The portal's
+# own field names and labels are recognised as well. The last entry lists columns that are ignored.
 TITLES = {
     "name": (
         "organizacija, organizacijos pavadinimas, imones pavadinimas, imone, imones, klasterio nariai, nariu sarasas,"
@@ -97,7 +98,8 @@ TITLES = {
         " istojimo data, istojimas, priimta, priemimo data, prisijungimo data, prisijunge, narystes pradzia, member"
         " since, joined, date joined, join date, joining date"
     ),
-    # Whose address or number it is, a list seldom says: only the portal's own names and titles make one public.
+    # Lists rarely say whose email address or phone number they give. These titles therefore map to the private contact
+    # fields. Only the portal's own field names and labels map to the public ones.
     "contact_name": (
         "kontaktas, kontaktinio asmens vardas, kontaktinio asmens vardas ir pavarde, vardas ir pavarde, vardas pavarde,"
         " atsakingas asmuo, atstovas, contact, contact name, representative"
@@ -114,50 +116,82 @@ TITLES = {
 
 
 def title_key(title: str) -> str:
-    """The shape in which titles are compared: "Įm. kodas" is "imones kodas"."""
-    return " ".join(
-        filter(None, (WORDS.get(word, word) for word in bare_words(title.replace("#", "nr")) if not word.isdigit()))
-    )
+    """Normalise a column title for comparison. For example, "Įm. kodas" becomes "imones kodas"."""
+    words = []
+    for word in bare_words(title.replace("#", "nr")):
+        standard_word = STANDARD_WORDS.get(word, word)
+        if standard_word and not word.isdigit():
+            words.append(standard_word)
+    return " ".join(words)
 
 
 @cache
 def known_titles() -> dict[str, str]:
-    """What columns are called, in both languages → the column; those that only the portal writes have none."""
+    """Map each known normalised title to its member field, or to an empty string if that column is not imported."""
     titles = {title_key(column): column for column in COLUMNS}
-    titles |= {title: column for column, usual in TITLES.items() for title in usual.split(", ")}
+    for column, common_titles in TITLES.items():
+        for title in common_titles.split(", "):
+            titles[title] = column
     for language, _name in settings.LANGUAGES:
         with override(language):
-            titles |= {
-                title_key(str(own_field(Member, column).verbose_name)): column if column in COLUMNS else ""
-                for column in (*COLUMNS, *PORTAL_COLUMNS)
-            }
+            for column in COLUMNS:
+                titles[_label_key(column)] = column
+            for column in PORTAL_COLUMNS:
+                titles[_label_key(column)] = ""
     return titles
 
 
-def column_called(title: str) -> str | None:
-    """The column that the title means, an empty text for one that is left out, or None."""
-    if title in COLUMNS:  # so exactly, as “Email” may be anybody's
+def _label_key(column: str) -> str:
+    """Return the normalised verbose name of a member field in the active language."""
+    return title_key(str(own_field(Member, column).verbose_name))
+
+
+def column_for_title(title: str) -> str | None:
+    """Return the member field that a column title stands for.
+
+    Return an empty string for a known column that is not imported, and None for an unknown title.
+    """
+    # Only the exact field name counts here: "email" is the public field, but "Email" could be anybody's.
+    if title in COLUMNS:
         return title
     titles = known_titles()
-    if len(title) > LETTERS:
+    if len(title) > TEXT_LENGTH_MAX:
         return None
-    # "Adresas (gatvė, namas)", "Darbuotojų sk., vnt."
-    short = "" if DISTINCT.search(title) else re.sub(r"\(.*\)|,.*", "", title)
-    for text in filter(None, (title, short)):
-        key = title_key(text)
-        if key in titles or (key := key.removesuffix(" nr").removeprefix("nr ")) in titles:
+
+    variants = [title]
+    if not SIGNIFICANT_WORD.search(title):
+        # Also try without a remark, as in "Adresas (gatvė, namas)" or "Darbuotojų sk., vnt.".
+        variants.append(re.sub(r"\(.*\)|,.*", "", title))
+    for variant in variants:
+        if not variant:
+            continue
+        key = title_key(variant)
+        if key in titles:
             return titles[key]
-    parts = {column_called(part) for part in title.split("/")} if "/" in title else set()  # in two languages
-    return parts.pop() if len(parts) == 1 else None
+        key_without_nr = key.removesuffix(" nr").removeprefix("nr ")
+        if key_without_nr in titles:
+            return titles[key_without_nr]
+
+    # A title may be given in two languages, as in "Pavadinimas / Name".
+    if "/" in title:
+        columns = {column_for_title(part) for part in title.split("/")}
+        if len(columns) == 1:
+            return columns.pop()
+    return None
 
 
 def recognised(titles: list[str]) -> list[str | None]:
-    """For each title the column that it means, each once, or an empty text where it is left out; None where it is
-    unknown.
+    """Return the member field for each column title, or an empty string for a column that is not imported.
+
+    The entry is None if the title is unknown, or if an earlier column already has that field.
     """
-    found: list[str | None] = []
-    for column in map(column_called, titles):
-        found.append(None if column and column in found else column)
-    if "name" not in found and "legal_name" in found:  # the only name that the list has
-        found[found.index("legal_name")] = "name"
-    return found
+    columns: list[str | None] = []
+    for title in titles:
+        column = column_for_title(title)
+        if column and column in columns:
+            column = None
+        columns.append(column)
+    # If the legal name is the only name in the list, it is used as the member's name.
+    if "name" not in columns and "legal_name" in columns:
+        columns[columns.index("legal_name")] = "name"
+    return columns

@@ -1,4 +1,4 @@
-"""`{{ member.name|highlight:words }}`: the text, escaped, with the words that the search matched marked."""
+"""The filter `{{ member.name|highlight:words }}`, which escapes a text and marks the search words in it."""
 
 from django import template
 

@@ -1,4 +1,4 @@
-"""`{{ application.offers|tags }}`: what an organisation offers or seeks, as the page's language calls it."""
+"""The filter `{{ application.offers|tags }}`, which shows what an organisation offers or looks for."""
 
 from django import template
 from django.utils.html import format_html_join
@@ -11,4 +11,5 @@ register = template.Library()
 
 @register.filter
 def tags(names: list[str]) -> SafeString:
+    """Render the tags in the active language, separated by commas."""
     return format_html_join(", ", "{}", ((tag.html,) for tag in shown_tags(names)))

@@ -1,4 +1,4 @@
-"""Lets somebody in to the coordinator's desk, without an email."""
+"""A command that gives a person desk access and prints a one-time log-in link, without sending an email."""
 
 from argparse import ArgumentParser
 from datetime import timedelta
@@ -40,35 +40,41 @@ class Command(ServerCommand):
             validate_email(address)
         except ValidationError as error:
             raise CommandError(f"“{address}” is no email address: write it as in ona@example.org.") from error
-        person, rights = let_in(address, administrator)
+        person, description = grant_desk_access(address, as_administrator=administrator)
         link = new_link(person)
         until = timezone.localtime(timezone.now() + timedelta(seconds=SECONDS))
-        self.stdout.write(f"{person.email} {rights}")
+        self.stdout.write(f"{person.email} {description}")
         self.stdout.write(f"This link lets them in once, until {until:%Y-%m-%d %H:%M}; earlier ones no longer work:")
         self.stdout.write(link)
 
 
 @transaction.atomic
-def let_in(address: str, as_administrator: bool) -> tuple[User, str]:
-    """The account of this address, with the right to the desk, and what it may do there. Raises CommandError."""
-    lock_table(Representative)  # before any account, as whoever changes rights does
+def grant_desk_access(address: str, *, as_administrator: bool) -> tuple[User, str]:
+    """Find or create the account with this email address, and give it desk access.
+
+    It also becomes a superuser if there is no active one yet. Return the account and a sentence that describes its
+    permissions. Raise CommandError if the account is closed.
+    """
+    # All code that changes permissions locks the table of roles before any account, to avoid deadlocks.
+    lock_table(Representative)
     release(address)
-    person = User.objects.select_for_update().get(pk=(owner(address) or account_of(address)).pk)
+    account = owner(address) or account_of(address)
+    person = User.objects.select_for_update().get(pk=account.pk)
     if not person.is_active:
         raise CommandError(f"The account of {address} is closed: open it at the desk, or choose another address.")
     EmailAddress.objects.filter(user=person, email=address).update(verified=True)
     if as_administrator or not User.objects.filter(is_superuser=True, is_active=True).exists():
         person.is_superuser = True
     if person.is_superuser or not is_coordinator(person):
-        person.is_staff, person.desk_areas, person.desk_until = True, DeskArea.values, None
+        person.is_staff = True
+        person.desk_areas = DeskArea.values
+        person.desk_until = None
     person.save(update_fields=["is_superuser", "is_staff", "desk_areas", "desk_until"])
     if person.is_superuser:
         return person, "is an administrator of the portal: they may do everything, and let others in."
     areas = ", ".join(person.desk_areas) or "nothing yet"
-    return (
-        person,
-        (
-            f"works at the coordinator’s desk, on: {areas}. The lead coordinator changes that at the desk, under"
-            " Settings, Colleagues."
-        ),
+    description = (
+        f"works at the coordinator’s desk, on: {areas}. The lead coordinator changes that at the desk, under"
+        " Settings, Colleagues."
     )
+    return person, description

@@ -1,4 +1,4 @@
-"""Adds or updates members from a file: all of it, or nothing."""
+"""A command that adds or updates members from a file. If any row has an error, nothing is imported."""
 
 from argparse import ArgumentParser
 from pathlib import Path
@@ -12,10 +12,12 @@ from django.urls import reverse
 from django.utils import translation
 
 from cluster_portal.base.database import lock_table
-from members.files.importing import Importer
+from members.files.importing import Importer, RowEffect
 from members.files.reading import MemberTable, read_table
 from members.files.titles import recognised
 from members.models import Member, Tag
+
+QUOTED_LENGTH_MAX = 60
 
 
 class Command(BaseCommand):
@@ -26,7 +28,7 @@ class Command(BaseCommand):
         parser.add_argument("--dry-run", action="store_true", help="show what would change, and change nothing")
 
     def handle(self, *args: Any, file: Path, dry_run: bool, **options: Any) -> None:
-        """Exit status 1 with every bad row named by line, column and reason; nothing is imported then."""
+        """Import the file, or list each error by line and column and exit with status 1."""
         with translation.override("en"), transaction.atomic():
             try:
                 table = read_table(file.read_bytes(), by_line=True)
@@ -35,49 +37,79 @@ class Command(BaseCommand):
             except ValidationError as error:
                 raise CommandError(f"{file}: {' '.join(error.messages)}") from error
             columns = recognised(table.titles)
-            self.tell_what_is_left_out(file, table, columns)
+            self.check_header(file, table, columns)
             if not dry_run:
                 lock_table(Member)
             importer = Importer(table.titles, columns, table.rows, table.failed_cells)
-            for line, text in importer.left_out:
-                self.stderr.write(f"line {line}: left out, as it is not about a member: {in_words(text)}")
-            for line, column in importer.skipped_cells:
-                self.stderr.write(f"line {line}, column {column}: a formula error was skipped; a stored value stays.")
-            for line, column, reason, _name in importer.errors:
-                self.stderr.write(f"line {line}, column {column}: {reason}")
+            self.report_problems(importer)
             if importer.errors:
                 raise CommandError(f"Nothing was imported: {len(importer.errors)} error(s) in {file}.")
             for effect in importer.effects:
-                changes = (f"{name} {in_words(old)} → {in_words(new)}" for name, (old, new) in effect.changes.items())
-                self.stdout.write(
-                    f"+ {effect.member.name}" if effect.is_new else f"~ {effect.member.name}: {', '.join(changes)}"
-                )
+                self.stdout.write(describe_effect(effect))
             if not dry_run:
                 importer.write()
-            if nameless := Tag.objects.filter(name_en="").count():
-                page = settings.SITE_URL + reverse("admin:members_tag_changelist") + "?name_en__isempty=1"
-                self.stdout.write(f"Offers and needs without an English name: {nameless}. To give them names: {page}")
+            self.report_untranslated_tags()
         counts = f"{len(importer.added)} added, {len(importer.updated)} updated, {importer.unchanged} unchanged"
-        self.stdout.write(f"{'Dry run, nothing was changed: ' if dry_run else ''}{counts}.")
+        if dry_run:
+            self.stdout.write(f"Dry run, nothing was changed: {counts}.")
+        else:
+            self.stdout.write(f"{counts}.")
 
-    def tell_what_is_left_out(self, file: Path, table: MemberTable, columns: list[str | None]) -> None:
-        """Raises CommandError where names or a title are missing."""
+    def check_header(self, file: Path, table: MemberTable, columns: list[str | None]) -> None:
+        """Raise CommandError if the name column or a column's title is missing, and print what will not be read."""
         if "name" not in columns:
             raise CommandError(f"{file}: the header with the column “name” is missing.")
-        for place, title in enumerate(table.titles):
-            line = next((line for line, cells in table.rows if cells[place]), "")
-            if not title and line:  # perhaps a comma in a text without quotation marks, which moves all that follows
-                raise CommandError(f"{file}, line {line}, column {place + 1}: the column has no name in the header.")
-        if left_out := [title for title, column in zip(table.titles, columns, strict=True) if column is None]:
+        for index, title in enumerate(table.titles):
+            if title:
+                continue
+            # A value without a title often comes from an unquoted comma, which shifts the rest of its row.
+            for line, cells in table.rows:
+                if cells[index]:
+                    raise CommandError(
+                        f"{file}, line {line}, column {index + 1}: the column has no name in the header."
+                    )
+        left_out = [title for title, column in zip(table.titles, columns, strict=True) if column is None]
+        if left_out:
             self.stderr.write(f"Columns left out, as they are unknown or repeated: {', '.join(left_out)}")
         if table.unread:
             self.stderr.write(f"Not read: {', '.join(table.unread)}")
         if table.encoding:
             self.stderr.write(f"The file is not in UTF-8; it was read as {table.encoding}.")
 
+    def report_problems(self, importer: Importer) -> None:
+        """Print the ignored rows, the skipped formula errors and the validation errors to stderr."""
+        for line, text in importer.left_out:
+            self.stderr.write(f"line {line}: left out, as it is not about a member: {quoted(text)}")
+        for line, column in importer.skipped_cells:
+            self.stderr.write(f"line {line}, column {column}: a formula error was skipped; a stored value stays.")
+        for line, column, reason, _name in importer.errors:
+            self.stderr.write(f"line {line}, column {column}: {reason}")
 
-def in_words(value: Any) -> str:
-    """A value for the report, on one line and not too long."""
-    text = "|".join(map(str, value)) if isinstance(value, list) else str("" if value is None else value)
+    def report_untranslated_tags(self) -> None:
+        """Print how many tags have no English name, with the URL of the desk page where they can be named."""
+        count = Tag.objects.filter(name_en="").count()
+        if count:
+            url = settings.SITE_URL + reverse("admin:members_tag_changelist") + "?name_en__isempty=1"
+            self.stdout.write(f"Offers and needs without an English name: {count}. To give them names: {url}")
+
+
+def describe_effect(effect: RowEffect) -> str:
+    """Return one line of output: "+ name" for a new member, or "~ name" and the changes for an updated one."""
+    if effect.is_new:
+        return f"+ {effect.member.name}"
+    changes = [f"{column} {quoted(old)} → {quoted(new)}" for column, (old, new) in effect.changes.items()]
+    return f"~ {effect.member.name}: {', '.join(changes)}"
+
+
+def quoted(value: object) -> str:
+    """Format a value for the command's output: in quotation marks, on one line, and shortened if it is long."""
+    if value is None:
+        text = ""
+    elif isinstance(value, list):
+        text = "|".join(str(item) for item in value)
+    else:
+        text = str(value)
     text = " ".join(text.split())
-    return f"“{text[:60]}…”" if len(text) > 60 else f"“{text}”"
+    if len(text) > QUOTED_LENGTH_MAX:
+        text = text[:QUOTED_LENGTH_MAX] + "…"
+    return f"“{text}”"

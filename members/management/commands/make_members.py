@@ -1,4 +1,4 @@
-"""Makes plausible Lithuanian organisations for benchmarks; each is marked as an example."""
+"""A command that generates plausible Lithuanian members for benchmarks. Each is marked as an example."""
 
 from argparse import ArgumentParser
 from datetime import date, timedelta
@@ -45,7 +45,7 @@ ROOTS = [
     "Ėriukas",
     "Granitas",
 ]
-# A word of the name, and what such organisations offer and look for, in both languages
+# Each trade is a word for the organisation's name, and a tag in Lithuanian and in English.
 TRADES = [
     ("metalas", "metalo apdirbimas", "metalworking"),
     ("plastikas", "plastiko liejimas", "plastic moulding"),
@@ -63,7 +63,9 @@ TRADES = [
     ("baldai", "baldų gamyba", "furniture production"),
     ("matavimai", "matavimo paslaugos", "measurement services"),
 ]
-BATCH = 1000  # rows that one statement writes
+LEGAL_FORMS = {Kind.COMPANY: "UAB", Kind.INSTITUTION: "VšĮ", Kind.OTHER: "Asociacija"}
+NAMES_WITHOUT_NUMBER = 500  # Later names get their index appended, because the word lists run out of combinations.
+BATCH_SIZE = 1000
 
 
 class Command(BaseCommand):
@@ -75,37 +77,46 @@ class Command(BaseCommand):
 
     @transaction.atomic
     def handle(self, *args: Any, count: int, seed: int, **options: Any) -> None:
-        """Those that are there already (by company code) are left as they are."""
+        """Create the members, skipping those whose company code already exists."""
         if not 0 <= count <= 1_000_000:
             raise CommandError("N must be from 0 to 1,000,000.")
         Tag.introduce({work: work_en for _word, work, work_en in TRADES})
         random = Random(seed)
-        places, areas = list(Municipality.objects.order_by("code")), list(Area.objects.order_by("slug"))
-        first = 80_000_000 + seed % 19 * 1_000_000
-        made = [organisation(random, f"{first + index:08}", index, places) for index in range(count)]
-        codes = set(Member.objects.values_list("company_code", flat=True))
-        made = [member for member in made if member.company_code not in codes]
+        places = list(Municipality.objects.order_by("code"))
+        areas = list(Area.objects.order_by("slug"))
+        first_code = 80_000_000 + seed % 19 * 1_000_000
+        members = [make_member(random, f"{first_code + index:08}", index, places) for index in range(count)]
+        existing_codes = set(Member.objects.values_list("company_code", flat=True))
+        members = [member for member in members if member.company_code not in existing_codes]
+
         slugs = set(MemberAddress.objects.values_list("slug", flat=True))
-        for number, member in enumerate(made, next_number(Member)):
-            member.number, member.slug = number, Member.free_slug(member.name, slugs)
-        Member.objects.bulk_create(made, BATCH)
-        link = Member.areas.through
-        chosen = ((member, random.sample(areas, min(len(areas), random.randint(1, 3)))) for member in made)
-        link.objects.bulk_create([link(member=member, area=area) for member, some in chosen for area in some], BATCH)
-        self.stdout.write(f"{len(made)} made, {count - len(made)} were there already.")
+        for number, member in enumerate(members, next_number(Member)):
+            member.number = number
+            member.slug = Member.free_slug(member.name, slugs)
+        Member.objects.bulk_create(members, batch_size=BATCH_SIZE)
+
+        through = Member.areas.through
+        links = []
+        for member in members:
+            area_count = min(len(areas), random.randint(1, 3))
+            links += [through(member=member, area=area) for area in random.sample(areas, area_count)]
+        through.objects.bulk_create(links, batch_size=BATCH_SIZE)
+        self.stdout.write(f"{len(members)} made, {count - len(members)} were there already.")
 
 
-def organisation(random: Random, eight: str, index: int, places: list[Municipality]) -> Member:
-    """One organisation, not saved; `eight` are the first digits of its company code."""
-    (trade, work, _work_en), (_trade, other, _other_en) = random.choice(TRADES), random.choice(TRADES)
-    name = f"{random.choice(PLACES)} {random.choice(ROOTS).lower()} ir {trade}{f' {index}' if index >= 500 else ''}"
-    forms = {Kind.COMPANY: "UAB", Kind.INSTITUTION: "VšĮ", Kind.OTHER: "Asociacija"}
-    kind = random.choices([*forms], [90, 5, 5])[0]
+def make_member(random: Random, code_prefix: str, index: int, places: list[Municipality]) -> Member:
+    """Return a random, unsaved member. `code_prefix` is its company code without the check digit."""
+    trade, work, _work_en = random.choice(TRADES)
+    _trade, other, _other_en = random.choice(TRADES)
+    name = f"{random.choice(PLACES)} {random.choice(ROOTS).lower()} ir {trade}"
+    if index >= NAMES_WITHOUT_NUMBER:
+        name += f" {index}"
+    kind = random.choices(list(LEGAL_FORMS), weights=[90, 5, 5])[0]
     return Member(
         name=name,
-        legal_name=f"{forms[kind]} „{name}“",
+        legal_name=f"{LEGAL_FORMS[kind]} „{name}“",
         kind=kind,
-        company_code=eight + check_digit(eight),
+        company_code=code_prefix + check_digit(code_prefix),
         municipality=random.choice(places),
         address=f"Pramonės g. {random.randint(1, 120)}",
         website=f"https://{slugify(trade)}-{index}.example.org/",
