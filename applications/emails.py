@@ -1,11 +1,12 @@
-"""Who gets the emails about an application; what each says is in `mail_kinds.py` and `templates/applications/emails/`.
-They are queued in the transaction that causes them, mostly by a verb of `workflow/`.
+"""Chooses the recipients of the emails about an application, and queues these emails.
+
+Their texts are in `templates/applications/emails/` and their placeholders in `mail_kinds.py`. An email is queued in the
+transaction that causes it, usually by a verb of `workflow/`.
 """
 
 from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Any
-from uuid import uuid4
 
 from django.conf import settings
 from django.db.models import Q, QuerySet
@@ -18,14 +19,20 @@ from applications.vote_links import VoteLink
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.permissions import staff as people_of_the_desk
 from cluster_portal.mail.models import Announcement, OutgoingMail
-from cluster_portal.mail.outbox import Recipient, deliverable_recipients, queue_mails, without_repeats
+from cluster_portal.mail.outbox import (
+    Recipient,
+    deliverable_recipients,
+    queue_mails,
+    queue_notification,
+    without_repeats,
+)
 from cluster_portal.mail.words import Words
 from members.models import Member, Representative, User
 from members.people.invitations import owner_of
 from members.people.represented import listed_addresses
 from news.models import Post
 
-# What must not go out any more once the ballot, the question or the decision that it is about is another
+# Unsent emails of these kinds are cancelled when the ballot, question or result that they describe changes.
 CALLS_TO_VOTE = ("please_vote", "ballot_reminder", "voting_extended", "voting_reopened", "vote_recorded")
 QUESTIONS = ("information_requested", "answer_reminder")
 RESULTS = ("voting_closed", "ballot_result")
@@ -37,16 +44,16 @@ def queue(
     recipients: Iterable[Recipient],
     about: Mapping[str, Any] | None = None,
     *,
-    key: str = "",
     series: str = "",
-    put: Callable[..., None] = queue_mails,
     **options: Any,
 ) -> None:
-    """Queue the email named `mail`; `options` are those of `queue_mails`."""
-    put(
-        key=key or f"{application.topic}:{mail}:{uuid4().hex}",
-        recipients=recipients,
-        template=f"applications/emails/{mail}",
+    """Queue the email `applications/emails/<mail>` about an application.
+
+    `about` is added to the email's context. `options` are passed on to `queue_notification`.
+    """
+    queue_notification(
+        f"applications/emails/{mail}",
+        recipients,
         context={"application": application, **(about or {})},
         topic=application.topic,
         series=series or application.topic,
@@ -55,25 +62,34 @@ def queue(
 
 
 def discard(application: Application, *mails: str) -> None:
-    """Recall the unsent emails of these names about the application."""
+    """Cancel the application's unsent emails of the kinds named in `mails`."""
     OutgoingMail.objects.filter(series=application.topic, kind__in=mails).recall()
 
 
 def tell_staff(application: Application, mail: str, **about: Any) -> None:
+    """Queue the email named `mail` to the staff who work on applications, with `about` as extra context."""
     queue(application, mail, staff(), about)
 
 
 def tell_applicant(application: Application, mail: str) -> None:
-    """To the applicant and the contact person; who cannot open the application’s page gets no links to it."""
-    person, *contact = applicant(application)
-    owner = owner_of(application.contact_email) if contact else None
-    if owner is None or not Application.objects.shown_to(owner).filter(pk=application.pk).exists():
+    """Queue the email named `mail` to the applicant and the contact person.
+
+    A contact person who cannot open the application's page gets a version without links to it.
+    """
+    person, *contacts = applicant(application)
+    if contacts and not _contact_can_open(application):
         because = _(
             "You received this email as the application’s contact person. {person} can open its page in the portal."
         )
         outside = {"is_outside": True, "got_because": format_lazy(because, person=application.applicant)}
-        contact = [to._replace(alone=outside) for to in contact]
-    queue(application, mail, [person, *contact])
+        contacts = [contact._replace(alone=outside) for contact in contacts]
+    queue(application, mail, [person, *contacts])
+
+
+def _contact_can_open(application: Application) -> bool:
+    """Return whether the contact person has an account that may see the application."""
+    account = owner_of(application.contact_email)
+    return account is not None and Application.objects.shown_to(account).filter(pk=application.pk).exists()
 
 
 def call_to_vote(
@@ -85,19 +101,22 @@ def call_to_vote(
     after: datetime | None = None,
     **about: Any,
 ) -> None:
-    """To those voters of the founders (`among` them) who may vote by now, each with a link of their own that votes
-    without a password: nobody else reads it, the coordinator's staff included. `after`: see `VoteLink.make`.
+    """Queue the email named `mail` to the founders' voters, each with a personal link for voting without a log-in.
+
+    `among` is a further filter on the voters. New voters who may not vote yet are left out. An action taken at the time
+    `after` does not invalidate the links. The email is confidential, so that not even the staff can read a link.
     """
-    ballot, roles = application.ballot, voters(founders).filter(among or Q()).exclude(votes_from__gt=timezone.now())
-    called = [
-        recipient(role.user, founder=role.member, vote_link=VoteLink.make(ballot, role.member, role.user, after=after))
-        for role in roles
-    ]
+    ballot = application.ballot
+    roles = voters(founders).filter(among or Q()).exclude(votes_from__gt=timezone.now())
+    called = []
+    for role in roles:
+        vote_link = VoteLink.make(ballot, role.member, role.user, after=after)
+        called.append(recipient(role.user, founder=role.member, vote_link=vote_link))
     queue(application, mail, called, {"ballot": ballot, **about}, confidential=True)
 
 
 def rule_changed(rule: DecisionRule, by: User) -> None:
-    """To the voters of all founders: how they decide from now on, and who changed it."""
+    """Email all founders' voters that the decision rule has changed, and who changed it."""
     queue_mails(
         key=f"rule:{rule.pk}",
         recipients=people_of(Member.objects.founders()),
@@ -114,11 +133,11 @@ def member_admitted(
     words: Mapping[str, Words] | None = None,
     put: Callable[..., None] = queue_mails,
 ) -> None:
-    """A welcome to the applicant; the announcement to the contact person and every representative, in `words` (by
-    language) where the coordinator wrote some for this admission.
+    """Email a welcome to the applicant, and announce the new member to the contact person and all representatives.
 
-    The key is the post's: whoever hears of it here gets no second email as a subscriber of the news. `put` takes the
-    emails: the outbox, or a `MailPreview`, for which neither `member` nor `post` need be saved.
+    `words` is the coordinator's own text of this announcement, by language. Both emails use the post's key, so a
+    recipient who also subscribes to the news does not get the post again. Pass a `MailPreview` as `put` to render the
+    emails without queuing them. `member` and `post` may then be unsaved.
     """
     welcomed, *others = admission_recipients(application)
     about = {"post": post, "member": member}
@@ -127,7 +146,7 @@ def member_admitted(
 
 
 def admission_recipients(application: Application) -> list[Recipient]:
-    """Everyone whom `member_admitted` emails, once each, the applicant first."""
+    """Return everyone whom `member_admitted` emails, without duplicates and with the applicant first."""
     editors = Colleague.objects.editors_of(application)
     representatives = (
         User.objects.filter(
@@ -148,30 +167,35 @@ def admission_recipients(application: Application) -> list[Recipient]:
 
 
 def recipient(user: User, **alone: Any) -> Recipient:
+    """Return a `Recipient` for the user. Keyword arguments become context for this recipient only."""
     return Recipient(user.email, user.language, str(user), alone or None)
 
 
 def applicant(application: Application) -> list[Recipient]:
-    """The applicant, and the contact person, who is told only once the coordinator has dealt with the application: it
-    may be a stranger.
+    """Return the applicant and then, if there is a different one, the contact person, as recipients.
+
+    The contact person may be a stranger, so callers email them only after the coordinator has handled the application.
     """
     person = recipient(application.applicant)
-    contact = Recipient(application.contact_email, person.language, application.contact_name)
-    return without_repeats([person, *([contact] if contact.email else [])])
+    recipients = [person]
+    if application.contact_email:
+        recipients.append(Recipient(application.contact_email, person.language, application.contact_name))
+    return without_repeats(recipients)
 
 
 def staff() -> list[Recipient]:
-    """The coordinator's people who work on applications."""
+    """Return the coordinator's staff who work on applications, as recipients."""
     return [recipient(user) for user in people_of_the_desk(DeskArea.APPLICATIONS)]
 
 
 def voters(founders: Iterable[Member]) -> QuerySet[Representative]:
-    """Who votes for these founders, or will once the wait of a new voter is over."""
+    """Return the voter roles of these founders, including new voters who may not vote yet."""
     return (
         Representative.objects.filter(
             role=Representative.Role.VOTER,
             member__in=founders,
-            member__status=Member.Status.ACTIVE,  # one suspended since the opening has no say
+            # A founder that was suspended after the ballot opened has no vote.
+            member__status=Member.Status.ACTIVE,
             user__is_active=True,
         )
         .select_related("user", "member")
@@ -180,5 +204,5 @@ def voters(founders: Iterable[Member]) -> QuerySet[Representative]:
 
 
 def people_of(founders: Iterable[Member]) -> list[Recipient]:
-    """The voters of these founders."""
+    """Return the voters of these founders as recipients."""
     return [recipient(role.user) for role in voters(founders)]

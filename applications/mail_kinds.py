@@ -1,15 +1,12 @@
-"""The emails about applications: what each is called at the desk, and what its words may name."""
+"""The kinds of email about applications, with their titles at the desk and their placeholders."""
 
-from collections.abc import Callable
 from datetime import datetime
-from functools import partial
 from typing import Any
 
-from django.conf import settings
 from django.template import Variable
 from django.urls import reverse
 from django.utils import formats, timezone
-from django.utils.functional import lazy
+from django.utils.functional import Promise, lazy
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
@@ -19,48 +16,36 @@ from applications.models.rule import voting_time
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
+from cluster_portal.mail.placeholders import context_value, link_placeholder, text_placeholder, view_path
 from cluster_portal.mail.topics import Topics
-from members.mail_kinds import INVITATION, PEOPLE_CHANGED, named
+from members.mail_kinds import INVITATION, PEOPLE_CHANGED, name_and_email
 from members.models import Member
 
 
-def given(name: str, meaning, example, path: str, *, required: bool = False) -> Placeholder:
-    """What the context of the email holds at `path`, as a template would name it."""
-    return Placeholder(name, meaning, example, Variable(path).resolve, required=required)
+def date_placeholder(name: str, meaning: str | Promise, lookup: str) -> Placeholder:
+    """Return a placeholder that shows the date at `lookup` in the context. Of a datetime it shows the local date."""
+
+    def formatted_date(context: Context) -> str:
+        value = Variable(lookup).resolve(context)
+        if isinstance(value, datetime):
+            value = timezone.localtime(value)
+        return formats.date_format(value, "DATE_FORMAT")
+
+    return Placeholder(name, meaning, _("14 May 2027"), formatted_date)
 
 
-needed = partial(given, required=True)
+def application_path(context: Context) -> str:
+    """Return the path of the application's page, or an empty string for a contact person who cannot open it."""
+    if context.get("is_outside"):
+        return ""
+    return context["application"].get_absolute_url()
 
 
-def day(name: str, meaning, path: str) -> Placeholder:
-    """The day that the context holds at `path`, or that of the moment there."""
+def ballot_path(context: Context) -> str:
+    """Return the path of the ballot's page, or an empty string if the founders cannot open it.
 
-    def in_words(context: Context) -> str:
-        found = Variable(path).resolve(context)
-        return formats.date_format(timezone.localtime(found) if isinstance(found, datetime) else found, "DATE_FORMAT")
-
-    return Placeholder(name, meaning, _("14 May 2027"), in_words)
-
-
-def link(name: str, meaning, address: Callable[[Context], str], *, required: bool = False) -> Placeholder:
-    """The page at the address; none where that is empty. It is asked for as the email is written, and so in its
-    language.
+    Of a withdrawn application, founders can see only the minutes.
     """
-
-    def absolute(context: Context) -> str:
-        path = address(context)
-        return path and settings.SITE_URL + path
-
-    return Placeholder(name, meaning, "https://example.org/", absolute, is_link=True, required=required)
-
-
-def applicants_page(context: Context) -> str:
-    """Closed to a contact person who is neither the applicant nor a colleague."""
-    return "" if context.get("is_outside") else context["application"].get_absolute_url()
-
-
-def ballots_page(context: Context) -> str:
-    """Of a withdrawn application founders see no more than its minutes."""
     application = context["application"]
     if application.status == Status.WITHDRAWN and not application.minutes.exists():
         return ""
@@ -68,20 +53,22 @@ def ballots_page(context: Context) -> str:
 
 
 def section_asked_about(section: str) -> str:
-    """A sentence; none where the question is about the whole application."""
-    return (
-        gettext("The question is about the section “%(name)s”.") % {"name": Section(section).label} if section else ""
-    )
+    """Return a sentence naming the form section that a question is about, or an empty string if there is none."""
+    if not section:
+        return ""
+    return gettext("The question is about the section “%(name)s”.") % {"name": Section(section).label}
 
 
 def stance(context: Context) -> str:
-    """What is recorded in a founder's name now."""
+    """Return the founder's current vote, or "recused itself", as display text."""
     stand = context["stand"]
-    return pgettext("founder", "recused itself") if stand.recusal else str(stand.vote.get_choice_display())
+    if stand.recusal:
+        return pgettext("founder", "recused itself")
+    return str(stand.vote.get_choice_display())
 
 
 def _voters_action(context: Context) -> str:
-    """What the voter has just done, as the verb of the receipt's first sentence."""
+    """Describe what the voter has just done, as the verb phrase for the first sentence of the receipt."""
     stand = context["stand"]
     current = {"stance": stance(context)}
     if context["said"]:
@@ -93,39 +80,58 @@ def _voters_action(context: Context) -> str:
     return gettext("voted “%(stance)s”") % current
 
 
-def what_was_taken_back(context: Context) -> str:
-    """A vote or a recusal, as the object of the sentence."""
-    said = context["said"]
-    if isinstance(said, Vote):
-        return gettext("the vote “%(choice)s”") % {"choice": said.get_choice_display()}
+def what_was_withdrawn(context: Context) -> str:
+    """Name the vote or recusal that a founder has withdrawn, in a form that fits as the object of a sentence."""
+    withdrawn = context["said"]
+    if isinstance(withdrawn, Vote):
+        return gettext("the vote “%(choice)s”") % {"choice": withdrawn.get_choice_display()}
     return gettext("the recusal")
 
 
-def ends(context: Context) -> str:
-    moment = timezone.localtime(context["ballot"].ends_at)
-    return formats.date_format(moment, pgettext("date format", "j F Y, H:i"))
+def ballot_end_time(context: Context) -> str:
+    """Return the local date and time at which the ballot ends, formatted for an email."""
+    ends_at = timezone.localtime(context["ballot"].ends_at)
+    return formats.date_format(ends_at, pgettext("date format", "j F Y, H:i"))
 
 
-ORGANISATION = given("organisation", _("the organisation that applies"), _("Example"), "application")
-REFERENCE = given(
+def summary_and_website(context: Context) -> str:
+    """Return the applying organisation's summary and website on separate lines, leaving out an empty one."""
+    application = context["application"]
+    return "\n".join(line for line in (application.summary, application.website) if line)
+
+
+ORGANISATION = text_placeholder("organisation", _("the organisation that applies"), _("Example"), "application")
+REFERENCE = text_placeholder(
     "application_number", _("the application’s number; a draft has none"), "P-2027-14", "application.reference"
 )
 QUESTION = (
-    needed("question", _("what the coordinator asks"), _("What do you produce?"), "application.information_request"),
+    text_placeholder(
+        "question",
+        _("what the coordinator asks"),
+        _("What do you produce?"),
+        "application.information_request",
+        required=True,
+    ),
     Placeholder(
         "section",
         _("which section the question is about, in a sentence; may be empty"),
         lazy(section_asked_about, str)(Section.CONTACT),
         lambda context: section_asked_about(context["application"].question_section),
     ),
-    day("deadline", _("the last day for the answer"), "application.answer_by"),
+    date_placeholder("deadline", _("the last day for the answer"), "application.answer_by"),
 )
-ANSWER = needed("answer", _("what the applicant answered"), _("Precision metal parts."), "application.answer")
+ANSWER = text_placeholder(
+    "answer", _("what the applicant answered"), _("Precision metal parts."), "application.answer", required=True
+)
 GIVEN_REASON = _("the reason that the coordinator gave")
-REASON = needed(
-    "reason", GIVEN_REASON, _("The organisation does not yet produce anything."), "application.rejection_reason"
+REASON = text_placeholder(
+    "reason",
+    GIVEN_REASON,
+    _("The organisation does not yet produce anything."),
+    "application.rejection_reason",
+    required=True,
 )
-WHY = needed("reason", GIVEN_REASON, _("A founder asked for more time."), "ballot.reason")
+WHY = text_placeholder("reason", GIVEN_REASON, _("A founder asked for more time."), "ballot.reason", required=True)
 CLOSED_WHY = (
     Placeholder(
         "reason",
@@ -134,11 +140,12 @@ CLOSED_WHY = (
         lambda context: FOR_APPLICANT[context["application"].closing_reason],
         required=True,
     ),
-    needed(
+    text_placeholder(
         "explanation",
         _("the coordinator’s own words; may be empty"),
         _("You can apply again at any time."),
         "application.closing_words",
+        required=True,
     ),
 )
 WITHDRAWAL = Placeholder(
@@ -153,49 +160,49 @@ VOTING_TIME = Placeholder(
     lazy(voting_time, str)(14),
     lambda context: voting_time(context["rule"].voting_days),
 )
-NUMBER = given("number", _("the member’s number"), "12", "member.number")
-TITLE = given("title", _("the news post’s title"), _("Example joins the cluster"), "post.title")
-SUMMARY = given(
+NUMBER = text_placeholder("number", _("the member’s number"), "12", "member.number")
+TITLE = text_placeholder("title", _("the news post’s title"), _("Example joins the cluster"), "post.title")
+SUMMARY = text_placeholder(
     "summary", _("the news post’s summary; may be empty"), _("Makes precision metal parts."), "post.summary"
 )
-FOUNDER = given("founder", _("the founder in whose name the vote is cast"), _("Founder"), "founder.name")
+FOUNDER = text_placeholder("founder", _("the founder in whose name the vote is cast"), _("Founder"), "founder.name")
 ABOUT = Placeholder(
     "about",
     _("what the organisation does, and its website"),
     _("Makes precision metal parts."),
-    lambda context: "\n".join(filter(None, [context["application"].summary, context["application"].website])),
+    summary_and_website,
 )
-ENDS = Placeholder("ends", _("when the vote ends"), _("15 May 2027, 14:05"), ends, required=True)
-DONE_BY = given("person", _("who did it"), _("The founder’s voter"), "by")
+ENDS = Placeholder("ends", _("when the vote ends"), _("15 May 2027, 14:05"), ballot_end_time, required=True)
+DONE_BY = text_placeholder("person", _("who did it"), _("The founder’s voter"), "by")
 STANCE = Placeholder("stance", _("what is recorded now: a vote or a recusal"), _("for"), stance)
 ACTION = Placeholder("action", _("what the voter did"), _("voted “for”"), _voters_action)
 TAKEN_BACK = (
-    given("founder", _("who withdraws it"), _("Founder"), "said.founder.name"),
-    Placeholder("what", _("the vote or the recusal"), _("the recusal"), what_was_taken_back),
+    text_placeholder("founder", _("who withdraws it"), _("Founder"), "said.founder.name"),
+    Placeholder("what", _("the vote or the recusal"), _("the recusal"), what_was_withdrawn),
     DONE_BY,
 )
-MINUTES = given("minutes", _("the number of the minutes"), "2027-3", "minutes.number")
+MINUTES = text_placeholder("minutes", _("the number of the minutes"), "2027-3", "minutes.number")
 OUTCOME = (
-    given("for", _("how many voted for"), "3", "tally.for_"),
-    given("against", _("how many voted against"), "1", "tally.against"),
-    given("abstain", _("how many abstained"), "0", "tally.abstain"),
-    given("voted", _("how many voted"), "4", "tally.voted"),
-    given("entitled", _("how many might have voted"), "5", "tally.entitled"),
+    text_placeholder("for", _("how many voted for"), "3", "tally.for_"),
+    text_placeholder("against", _("how many voted against"), "1", "tally.against"),
+    text_placeholder("abstain", _("how many abstained"), "0", "tally.abstain"),
+    text_placeholder("voted", _("how many voted"), "4", "tally.voted"),
+    text_placeholder("entitled", _("how many might have voted"), "5", "tally.entitled"),
     MINUTES,
 )
 RECUSED = (
-    given("founder", _("who recuses itself"), _("Founder"), "recusal.founder.name"),
-    given("interest", _("the reason for recusal"), _("competitor"), "recusal.get_interest_display"),
-    given("note", _("its own words; may be empty"), "", "recusal.word"),
+    text_placeholder("founder", _("who recuses itself"), _("Founder"), "recusal.founder.name"),
+    text_placeholder("interest", _("the reason for recusal"), _("competitor"), "recusal.get_interest_display"),
+    text_placeholder("note", _("its own words; may be empty"), "", "recusal.word"),
 )
 OBJECTED = (
-    given("founder", _("who objects"), _("Founder"), "vote.founder.name"),
-    needed("objection", _("its comment"), _("We voted against."), "vote.objection"),
+    text_placeholder("founder", _("who objects"), _("Founder"), "vote.founder.name"),
+    text_placeholder("objection", _("its comment"), _("We voted against."), "vote.objection", required=True),
 )
 RECORDED = (
-    needed("choice", _("the vote"), _("for"), "vote.get_choice_display"),
-    day("day", _("when it was given"), "vote.decided_on"),
-    given("reference", _("where it is written down"), _("minutes of the meeting"), "vote.reference"),
+    text_placeholder("choice", _("the vote"), _("for"), "vote.get_choice_display", required=True),
+    date_placeholder("day", _("when it was given"), "vote.decided_on"),
+    text_placeholder("reference", _("where it is written down"), _("minutes of the meeting"), "vote.reference"),
 )
 RULE = Placeholder(
     "rule",
@@ -204,40 +211,43 @@ RULE = Placeholder(
     lambda context: "\n".join(context["rule"].in_words(Member.objects.founders().count())),
     required=True,
 )
-CHANGED_BY = given("person", _("who did it"), _("The coordinator"), "by")
+CHANGED_BY = text_placeholder("person", _("who did it"), _("The coordinator"), "by")
 ASKED = (
     Placeholder(
         "person",
         _("who asks, with the address"),
         _("Vardenis Pavardenis (vardas@example.org)"),
-        lambda context: named(context["person"]),
+        lambda context: name_and_email(context["person"]),
     ),
-    needed("question", _("what is asked"), _("May a university apply?"), "question"),
+    text_placeholder("question", _("what is asked"), _("May a university apply?"), "question", required=True),
 )
-APPLICATION = link("application", _("link: the application, for the applicant"), applicants_page)
-BALLOT = link("ballot", _("link: the ballot, for founders"), ballots_page)
-VOTE = link(
+APPLICATION = link_placeholder("application", _("link: the application, for the applicant"), application_path)
+BALLOT = link_placeholder("ballot", _("link: the ballot, for founders"), ballot_path)
+VOTE = link_placeholder(
     "vote",
     _("link: the recipient’s own ballot paper, without a password"),
-    Variable("vote_link.path").resolve,
+    context_value("vote_link.path"),
     required=True,
 )
-DESK = link(
+DESK = link_placeholder(
     "desk",
     _("link: the application at the coordinator’s desk"),
-    lambda context: reverse("admin:applications_application_change", args=[context["application"].pk]),
+    view_path("admin:applications_application_change", "application.pk"),
 )
-MEMBER = link("member", _("link: the member’s page in the directory"), Variable("member.get_absolute_url").resolve)
-MY_ORGANISATION = link(
+MEMBER = link_placeholder(
+    "member", _("link: the member’s page in the directory"), context_value("member.get_absolute_url")
+)
+MY_ORGANISATION = link_placeholder(
     "my_organisation",
     _("link: the page on which a representative edits the member"),
-    lambda context: reverse("edit-organisation", args=[context["member"].slug]),
+    view_path("edit-organisation", "member.slug"),
 )
-POST = link("post", _("link: the news post"), Variable("post.get_absolute_url").resolve)
-CALL = (FOUNDER, day("deadline", _("the last day of the vote"), "ballot.ends_at"), ABOUT, VOTE, BALLOT)
+POST = link_placeholder("post", _("link: the news post"), context_value("post.get_absolute_url"))
+CALL = (FOUNDER, date_placeholder("deadline", _("the last day of the vote"), "ballot.ends_at"), ABOUT, VOTE, BALLOT)
 
 
-def kind(name: str, title, *placeholders: Placeholder, **fields: Any) -> EmailKind:
+def kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
+    """Declare a kind of email about an application. It also gets {organisation} and {application_number}."""
     return EmailKind(f"applications/emails/{name}", title, (ORGANISATION, REFERENCE, *placeholders), **fields)
 
 

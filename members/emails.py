@@ -1,4 +1,4 @@
-"""What is said to whom about members and accounts: one function and one set of templates per email."""
+"""The emails about members and accounts. Each function chooses the recipients of one email and queues it."""
 
 from collections.abc import Callable, Iterable
 from typing import Any
@@ -13,7 +13,7 @@ from django.utils.translation import get_language
 from cluster_portal.base.forms.changes import Change
 from cluster_portal.base.history import user_key
 from cluster_portal.desk.permissions import DeskArea, staff
-from cluster_portal.mail.outbox import Recipient, queue_mails
+from cluster_portal.mail.outbox import Recipient, queue_mails, queue_notification
 from members.models import (
     Access,
     AccessRequest,
@@ -29,63 +29,58 @@ from members.models import (
     YearlyConfirmation,
 )
 
-ERASED = "erased"  # the kind of the email that says so
+# This is the `OutgoingMail.kind` of the email that confirms an erasure.
+ERASED = "erased"
 
 
-def tell(
+def notify(
     kind: str, people: Iterable[User], about: Organisation | None = None, *, confidential: bool = False, **context: Any
 ) -> None:
-    """Email people in words of ours, about an organisation or else their account. Each call is an occasion of its own:
-    what a scheduled task must send only once needs `queue_mails` with a fixed key.
+    """Queue the email `members/emails/<kind>` to users, about an organisation or else about their account.
+
+    Every call sends a new email.
     """
-    topic = topic_of(about) if about else "account"
-    queue_mails(
-        key=f"{topic}:{kind}:{uuid4()}",
-        recipients=to_people(people),
-        template=f"members/emails/{kind}",
+    queue_notification(
+        f"members/emails/{kind}",
+        to_people(people),
         context={"member": about, **context},
-        topic=topic,
+        topic=topic_of(about) if about else "account",
         confidential=confidential,
     )
 
 
 def member_edited(member: Member, by: User, edits: list[Change]) -> None:
-    """To those of the coordinator's staff who work on members, but for the one who did it: what a member's people have
-    changed, old → new.
-    """
-    tell("member_edited", staff(DeskArea.MEMBERS).exclude(pk=by.pk), member, by=by, edits=edits)
+    """Email the old and new values of an edited member to the staff who work on members, except the editor."""
+    notify("member_edited", staff(DeskArea.MEMBERS).exclude(pk=by.pk), member, by=by, edits=edits)
 
 
 def record_change_asked(change: RecordChange) -> None:
-    """To those of the coordinator's staff who work on members: what a member's people ask to be changed in
-    its record.
-    """
-    tell("record_change_asked", staff(DeskArea.MEMBERS), change.member, by=change.asked_by, edits=change.changes)
+    """Email the staff who work on members that a representative has requested a change to a member's record."""
+    notify("record_change_asked", staff(DeskArea.MEMBERS), change.member, by=change.asked_by, edits=change.changes)
 
 
 def record_change_decided(change: RecordChange) -> None:
-    """To who asked for the change, if still at work there, and the member's owners: that it was accepted or refused,
-    with the coordinator's word.
+    """Email the coordinator's decision on a requested change to the member's main representatives and the requester.
+
+    The requester is left out if they can no longer edit the member.
     """
     people, _voters = people_acting_for(change.member)
     people = people.filter(Q(pk=change.asked_by_id) | Q(pk__in=change.member.owners()))
-    tell(f"record_change_{change.outcome}", people, change.member, edits=change.changes, answer=change.answer)
+    notify(f"record_change_{change.outcome}", people, change.member, edits=change.changes, answer=change.answer)
 
 
 def confirmation_asked(asked: YearlyConfirmation, owner: User, path: str) -> None:
-    """To an owner of a member: whether its data and people still hold; `path` leads to the page that confirms it."""
+    """Ask or remind a main representative to confirm the member's data, on the page at `path`."""
     kind = "confirmation_asked" if asked.times_asked == 1 else "confirmation_reminder"
-    tell(kind, [owner], asked.member, link=translate_url(settings.SITE_URL + path, owner.language))
+    notify(kind, [owner], asked.member, link=translate_url(settings.SITE_URL + path, owner.language))
 
 
 def departure(announced: Departure) -> None:
-    """To all who act for the member, and the coordinator's staff: that its people say that it leaves, or have taken
-    that back.
-    """
+    """Email a member's representatives and the staff that it has announced its departure, or withdrawn that."""
     editors, voters = people_acting_for(announced.member)
     others = staff(DeskArea.MEMBERS).exclude(pk__in=editors).exclude(pk__in=voters)
     for people in (editors, voters, others):
-        tell(
+        notify(
             f"departure_{announced.outcome.replace('-', '_')}",
             people,
             announced.member,
@@ -98,40 +93,50 @@ def departure(announced: Departure) -> None:
 
 
 def voters_changed(founder: Member, changes: list[Any]) -> None:
-    """Who votes for the founder from now on. `changes` are rows of the voters' history, of one transaction."""
+    """Email a founder's new voters about their appointment, and the others concerned about the change.
+
+    `changes` are the `VoterEvent` rows of one transaction.
+    """
     for change in changes:
         if change.pgh_label == "appointed" and change.user.is_active:
-            tell("voter_appointed", [change.user], founder, votes_from=change.votes_from)
-    by = user_key(changes[0])
-    tell_of_vote(founder, User.objects.filter(pk=by).first() if by else None, changes)
+            notify("voter_appointed", [change.user], founder, votes_from=change.votes_from)
+    user_pk = user_key(changes[0])
+    by = User.objects.filter(pk=user_pk).first() if user_pk else None
+    _announce_voter_changes(founder, by, changes)
 
 
 def founder_status_changed(founder: Member, by: User | None) -> None:
-    """That the founder's voters cannot vote, or can again, for its status is another one."""
-    tell_of_vote(founder, by, [])
+    """Announce that a founder has lost or regained its vote because its status changed."""
+    _announce_voter_changes(founder, by, changes=[])
 
 
-def tell_of_vote(founder: Member, by: User | None, changes: list[Any]) -> None:
-    """To all who act for the founder, to who no longer votes for it, and to all other founders' voters; but not to new
-    voters, who get an email of their own.
+def _announce_voter_changes(founder: Member, by: User | None, changes: list[Any]) -> None:
+    """Email the founder's representatives, its removed voters and all other founders' voters about a change.
+
+    New voters are left out, because they get a separate email.
     """
     voters = Q(member__in=Member.objects.founders(), role=Representative.Role.VOTER)
     roles = Representative.objects.filter(Q(member=founder) | voters)
     concerned = Q(pk__in=roles.values("user")) | Q(pk__in=[change.user_id for change in changes])
     appointed = [change.user_id for change in changes if change.pgh_label == "appointed"]
     people = User.objects.filter(concerned, is_active=True).exclude(pk__in=appointed).order_by("email")
-    tell("voters_changed", people, founder, changes=changes, by=by)
+    notify("voters_changed", people, founder, changes=changes, by=by)
 
 
 def membership_step(step: MembershipStep, put: Callable[..., None] = queue_mails) -> None:
-    """To all who act for the member: that it is suspended, has left, will leave or is back, from which day and why."""
+    """Email a member's representatives that its membership is suspended, ended or restored, from when and why.
+
+    Pass a `MailPreview` as `put` to render the emails without queuing them.
+    """
     editors, voters = people_acting_for(step.member)
-    lies_ahead = step.kind == MembershipStep.Kind.END and step.day > timezone.localdate()
+    template = f"members/emails/membership_{step.kind}"
+    if step.kind == MembershipStep.Kind.END and step.day > timezone.localdate():
+        template = "members/emails/membership_ending"
     for people in (editors, voters):
         put(
             key=f"member:{step.member_id}:step:{step.made_at.isoformat()}",
             recipients=to_people(people),
-            template=f"members/emails/membership_{'ending' if lies_ahead else step.kind}",
+            template=template,
             context={"member": step.member, "day": step.day, "reason": step.reason, "is_closed": people is voters},
             topic=topic_of(step.member),
             series=topic_of(step.member),
@@ -140,32 +145,31 @@ def membership_step(step: MembershipStep, put: Callable[..., None] = queue_mails
 
 
 def account_made(user: User) -> None:
-    """To a person for whom the coordinator has made an account: how to get in."""
-    tell("account_made", [user], user=user)
+    """Email log-in instructions to a user whose account the coordinator has created."""
+    notify("account_made", [user], user=user)
 
 
 def colleague(person: User, by: User) -> None:
-    """To the person: who asks them to work at the desk, and until when; to all others there: whom one of them has let
-    in.
-    """
-    tell("desk_invitation", [person], person=person, by=by)
-    tell("colleague", staff().exclude(pk=person.pk), person=person, by=by)
+    """Email a new staff member their invitation to the desk, and notify the other staff of who added them."""
+    notify("desk_invitation", [person], person=person, by=by)
+    notify("colleague", staff().exclude(pk=person.pk), person=person, by=by)
 
 
 def erasure_asked(request: ErasureRequest) -> None:
-    """To who asks for their data to be erased: by when it will be done, and where to take it back."""
-    tell("erasure_asked", [request.user], request=request)
+    """Email a user who asked for their data to be erased, with the due date and a link for cancelling the request."""
+    notify("erasure_asked", [request.user], request=request)
 
 
 def reset_second_factor(person: User, by: User, path: str) -> None:
-    """To a person whose second factor a superuser wants to reset: the link that confirms it."""
+    """Email a user the link to `path`, where they confirm that a superuser may reset their second factor."""
     link = translate_url(settings.SITE_URL + path, person.language)
-    tell("reset_second_factor", [person], confidential=True, by=by, reset_url=link)
+    notify("reset_second_factor", [person], confidential=True, by=by, reset_url=link)
 
 
 def erased(number: int, address: str, language: str) -> None:
-    """To who asked for it: that the data of the account with this number are gone; this email is forgotten as well,
-    once it is sent.
+    """Email a former user that the data of their account, whose primary key was `number`, has been erased.
+
+    This email is itself erased from the outbox once it is sent.
     """
     queue_mails(
         key=f"{ERASED}:{number}",
@@ -180,8 +184,11 @@ def erased(number: int, address: str, language: str) -> None:
 def message(
     member: Member, to: list[Recipient], by: User, sender: Member | None, subject: str, text: str, key: str
 ) -> None:
-    """To a member's people, or else the coordinator's staff: what somebody has written to it, on behalf of the member
-    `sender` or of nobody. Who wrote gets the answers, and a copy whose row in the outbox does not tell of whom.
+    """Forward a message that `by` wrote to a member, and send the writer a copy.
+
+    It goes to the recipients `to`, or to the staff if there are none. `sender` is the member on whose behalf it was
+    written, if any. Replies go to the writer. The copy has no topic, so that its row in the outbox does not reveal the
+    member. `key` prevents sending the same message twice.
     """
     queue_mails(
         key=f"message:{key}",
@@ -204,8 +211,9 @@ def message(
 
 
 def message_code(address: str, code: str) -> None:
-    """To who writes to a member without a log-in: the code that confirms the address. Nothing of it is the writer's
-    words.
+    """Email a confirmation code to an anonymous visitor who is writing to a member.
+
+    The email contains nothing that the visitor wrote.
     """
     queue_mails(
         key=f"message-code:{uuid4()}",
@@ -217,19 +225,23 @@ def message_code(address: str, code: str) -> None:
 
 
 def topic_of(organisation: Organisation) -> str:
-    """Under which the emails about a member or an application are filed."""
+    """Return the topic of the emails about a member or an application, such as "member:12"."""
     return f"{organisation._meta.model_name}:{organisation.pk}"
 
 
 def invitation_key(invitation: Invitation) -> str:
-    """The series of an invitation's emails, with which their keys begin too."""
+    """Return the `OutgoingMail.series` of an invitation's emails, such as "memberinvitation:12"."""
     return f"{invitation._meta.model_name}:{invitation.pk}"
 
 
 def invited(invitation: Invitation, person: User | None, token: str) -> None:
-    """To the address that is invited, in the language of its account, or else of whoever invites: the link."""
+    """Email the link for accepting an invitation. `person` is the invitee's account, if they have one.
+
+    The email is in the language of that account, or else in the inviter's current language.
+    """
     queue_mails(
-        key=f"{invitation_key(invitation)}:{invitation.invited_at.isoformat()}",  # it may be sent again
+        # The key includes the time, because an invitation may be sent again.
+        key=f"{invitation_key(invitation)}:{invitation.invited_at.isoformat()}",
         recipients=[Recipient(invitation.email, person.language if person else get_language())],
         template=f"{invitation._meta.app_label}/emails/invitation",
         context={"invitation": invitation, "page": ("invitation", token)},
@@ -240,12 +252,18 @@ def invited(invitation: Invitation, person: User | None, token: str) -> None:
 
 
 def people_changed(access: Access, changes: list[tuple[User, list[Any]]], by: User | None) -> None:
-    """To those who decide who acts for the organisation, and those whom it concerns: who has which roles
-    from now on.
+    """Email the changed roles in an organisation to the people affected and to those who manage its access.
+
+    `changes` pairs each person with the labels of their new roles. A person who has no role left gets no link to the
+    organisation's page.
     """
-    concerned = {person.pk: person for person in (*access.hosts(), *(person for person, _roles in changes))}
-    gone = [concerned.pop(person.pk) for person, roles in changes if not roles]
-    for people, page in ((concerned.values(), access.people_page), (gone, None)):
+    remaining = {host.pk: host for host in access.hosts()}
+    remaining.update({person.pk: person for person, _roles in changes})
+    removed = []
+    for person, roles in changes:
+        if not roles:
+            removed.append(remaining.pop(person.pk))
+    for people, page in ((remaining.values(), access.people_page), (removed, None)):
         queue_mails(
             key=f"{topic_of(access.organisation)}:people:{timezone.now().isoformat()}",
             recipients=to_people(people),
@@ -256,24 +274,27 @@ def people_changed(access: Access, changes: list[tuple[User, list[Any]]], by: Us
 
 
 def access_asked(request: AccessRequest) -> None:
-    """To those who decide who acts for the organisation. Where there are none it waits at the desk."""
-    tell("access_asked", request.hosts(), request.organisation, request=request)
+    """Email a request for access to the people who manage the organisation's access.
+
+    If there are none, nobody is emailed and the request is handled at the desk.
+    """
+    notify("access_asked", request.hosts(), request.organisation, request=request)
 
 
 def access_declined(request: AccessRequest) -> None:
-    """To who asked: it says nothing of the organisation that the person has not said."""
-    tell("access_declined", [request.person], request.organisation, request=request)
+    """Email the requester that access was declined, without revealing anything new about the organisation."""
+    notify("access_declined", [request.person], request.organisation, request=request)
 
 
 def people_acting_for(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:
-    """Who acts for the member: those who may open the page on which its data are kept, and its other voters, who may
-    not.
-    """
+    """Return the member's active representatives in two groups: those who may edit it, and those who only vote."""
     people = User.objects.filter(is_active=True).order_by("email")
-    roles, voter = member.representatives.all(), Representative.Role.VOTER
-    editors = people.filter(pk__in=roles.exclude(role=voter).values("user"))
-    return editors, people.filter(pk__in=roles.filter(role=voter).values("user")).exclude(pk__in=editors)
+    roles = member.representatives.all()
+    editors = people.filter(pk__in=roles.exclude(role=Representative.Role.VOTER).values("user"))
+    voters = people.filter(pk__in=roles.filter(role=Representative.Role.VOTER).values("user"))
+    return editors, voters.exclude(pk__in=editors)
 
 
 def to_people(people: Iterable[User]) -> list[Recipient]:
+    """Return a `Recipient` for each user."""
     return [Recipient(user.email, user.language, str(user)) for user in people]

@@ -1,14 +1,10 @@
-"""The emails about accounts and members' pages: what each is called at the desk, and what its words may name."""
+"""The kinds of email about accounts and members, with their titles at the desk and their placeholders."""
 
-from collections.abc import Callable
-from datetime import date, datetime
-from operator import attrgetter
 from typing import Any
 
-from django.conf import settings
 from django.urls import reverse
 from django.utils.formats import date_format
-from django.utils.functional import lazy
+from django.utils.functional import Promise, lazy
 from django.utils.text import Truncator
 from django.utils.translation import gettext_lazy as _
 
@@ -16,176 +12,173 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
+from cluster_portal.mail.placeholders import context_value, link_placeholder, main_link, text_placeholder, view_path
 from cluster_portal.mail.topics import Topics
 from members.accounts.log_ins import browser
 from members.models import Mailing, Member, Representative, User
 
-SHOWN = 600  # characters of a changed text
-Value = Callable[[Context], object]
-# The examples that the desk shows for placeholders.
+# An email shows at most this many characters of an old or new field value.
+MAX_VALUE_LENGTH = 600
+# The desk shows these as the example values of placeholders.
 _MOMENT = _("14 May 2027, 10:30")
 _LATER_MOMENT = _("17 May 2027, 10:30")
 
 
-def value_of(source: str) -> Value:
-    """What the email's context has there, as in "invitation.invited_by"; days and moments as emails write them."""
-    key, _dot, path = source.partition(".")
-
-    def value(context: Context) -> object:
-        found = attrgetter(path)(context[key]) if path else context[key]
-        if isinstance(found, datetime):
-            return short_date(found)
-        return date_format(found, "DATE_FORMAT") if isinstance(found, date) else found
-
-    return value
-
-
-def page_of(name: str, source: str = "") -> Value:
-    """The address of the page of this name; the context has its argument at `source`."""
-    return lambda context: settings.SITE_URL + reverse(name, args=[value_of(source)(context)] if source else [])
-
-
-def given(name: str, meaning, example, source: str, *, required: bool = False) -> Placeholder:
-    return Placeholder(name, meaning, example, value_of(source), required=required)
-
-
-def link(meaning, value: Value) -> Placeholder:
-    return Placeholder("link", meaning, "https://example.org/", value, is_link=True, required=True)
-
-
-def kind(template: str, title, *placeholders: Placeholder, **fields: Any) -> EmailKind:
+def kind(template: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
+    """Declare a kind of email, with its placeholders as separate arguments."""
     return EmailKind(template, title, placeholders, **fields)
 
 
-def changes(before, after) -> Placeholder:
-    """A change of a member's data, field by field; `before` and `after` are the words before the two values."""
+def changes_placeholder(old_label: str | Promise, new_label: str | Promise) -> Placeholder:
+    """Return the placeholder {changes}, which lists each edited field of a member with its old and new value."""
 
-    def in_words(context: Context) -> str:
+    def describe_edits(context: Context) -> str:
         blocks = []
         for edit in context["edits"]:
             if edit.is_picture:
                 blocks.append(edit.logo_notice)
                 continue
-            old, new = (Truncator(words).chars(SHOWN) or "–" for words in (edit.old, edit.new))
-            blocks.append(f"{edit.label}\n{before} {old}\n{after} {new}")
+            old = Truncator(edit.old).chars(MAX_VALUE_LENGTH) or "–"
+            new = Truncator(edit.new).chars(MAX_VALUE_LENGTH) or "–"
+            blocks.append(f"{edit.label}\n{old_label} {old}\n{new_label} {new}")
         return "\n\n".join(blocks)
 
-    return Placeholder("changes", _("what is changed"), _("Website: example.org"), in_words, required=True)
+    return Placeholder("changes", _("what is changed"), _("Website: example.org"), describe_edits, required=True)
 
 
-def named(person: User) -> str:
-    """A person by name and address: a name proves nothing."""
+def name_and_email(person: User) -> str:
+    """Return "Name (email address)" for a user. The name alone is not enough, because anybody can enter any name."""
     name = person.get_full_name()
-    return f"{name} ({person.email})" if name else person.email
+    if not name:
+        return person.email
+    return f"{name} ({person.email})"
 
 
 def changed_by(context: Context) -> str:
-    by = context["by"]
-    return _("Changed by: %(person)s.") % {"person": by} if by else str(_("Changed on the server, not in the portal."))
+    """Return a sentence that names the user who made the change, or says that it was made on the server."""
+    if not context["by"]:
+        return str(_("Changed on the server, not in the portal."))
+    return _("Changed by: %(person)s.") % {"person": context["by"]}
 
 
 def voter_changes(context: Context) -> str:
-    """Who votes for a founder from now on and who no longer does, with their addresses: a name proves nothing; and who
-    did it.
+    """List a founder's new and removed voters, and say who made the change.
+
+    If no voter changed, the founder's status did. The text then says whether its voters can vote.
     """
     lines = []
     if not context["changes"]:
-        votes = _("Its voters may vote again: the membership is active.")
-        none = _("Nobody can vote for it: the membership is suspended or has ended.")
-        lines.append(str(votes if context["member"].is_active_founder else none))
-    for change in context["changes"]:
-        about = {"person": named(change.user)}
-        if change.pgh_label == "removed":
-            lines.append(_("No longer a voter: %(person)s.") % about)
+        if context["member"].is_active_founder:
+            lines.append(str(_("Its voters may vote again: the membership is active.")))
         else:
-            about["moment"] = short_date(change.votes_from)
-            lines.append(_("New voter: %(person)s; may vote from %(moment)s.") % about)
+            lines.append(str(_("Nobody can vote for it: the membership is suspended or has ended.")))
+    for change in context["changes"]:
+        values = {"person": name_and_email(change.user)}
+        if change.pgh_label == "removed":
+            lines.append(_("No longer a voter: %(person)s.") % values)
+        else:
+            values["moment"] = short_date(change.votes_from)
+            lines.append(_("New voter: %(person)s; may vote from %(moment)s.") % values)
     return "\n".join([*lines, changed_by(context)])
 
 
 def _example_of_a_new_voter() -> str:
-    """Called lazily, so that the example is in the language of the email and not in that of the server."""
-    about = {"person": "Vardenė Pavardenė (vardas@example.org)", "moment": _MOMENT}
-    return _("New voter: %(person)s; may vote from %(moment)s.") % about
+    """Return the example value for a list of voter changes. It is called lazily, to be in the email's language."""
+    values = {"person": "Vardenė Pavardenė (vardas@example.org)", "moment": _MOMENT}
+    return _("New voter: %(person)s; may vote from %(moment)s.") % values
 
 
 def role_changes(context: Context) -> str:
-    """Who has which roles from now on, with their addresses, and who did it."""
-    none = _("no longer has access")
-    lines = [
-        f"{named(person)}: {', '.join(map(str, roles)) if roles else none}" for person, roles in context["changes"]
-    ]
+    """List each affected person with their new roles, and say who made the change."""
+    lines = []
+    for person, roles in context["changes"]:
+        description = ", ".join(map(str, roles)) or _("no longer has access")
+        lines.append(f"{name_and_email(person)}: {description}")
     return "\n".join([*lines, changed_by(context)])
 
 
-def last_day(context: Context) -> str:
+def desk_access_end(context: Context) -> str:
+    """Return "until <date>" if the person's access to the desk expires, or else an empty string."""
     day = context["person"].desk_until
-    return _("until %(day)s") % {"day": date_format(day, "DATE_FORMAT")} if day else ""
+    if not day:
+        return ""
+    return _("until %(day)s") % {"day": date_format(day, "DATE_FORMAT")}
 
 
-def named_page(context: Context) -> str:
-    """The address of the page that the context names, if it names one."""
+def on_behalf_of(context: Context) -> str:
+    """Return a sentence naming the member for which a message was written, or an empty string if there is none."""
+    if not context["sender"]:
+        return ""
+    return _("Written on behalf of “%(member)s”.") % {"member": context["sender"]}
+
+
+def page_path(context: Context) -> str:
+    """Return the path for `context["page"]`, a pair of URL name and argument. Without a page it is empty."""
     if not context["page"]:
         return ""
     name, argument = context["page"]
-    return settings.SITE_URL + reverse(name, args=[argument])
+    return reverse(name, args=[argument])
 
 
-def my_organisation(context: Context) -> object:
-    """Where its representatives keep the member's data, or the coordinator ends a membership; empty for who may open
-    neither.
+def my_organisation_path(context: Context) -> str:
+    """Return the path of the page on which the recipient manages the member, or an empty string if they cannot.
+
+    Representatives get the member's editing page. Staff get the desk's page for ending the membership.
     """
+    member = context["member"]
     if context.get("at_desk"):
-        return page_of("admin:members_member_end", "member.pk")(context)
-    return "" if context.get("is_closed") else page_of("edit-organisation", "member.slug")(context)
+        return reverse("admin:members_member_end", args=[member.pk])
+    if context.get("is_closed"):
+        return ""
+    return reverse("edit-organisation", args=[member.slug])
 
 
-EMAIL = given("email", _("the address that was typed"), "vardas@example.org", "email")
-CODE = given("code", _("the code"), "ABC-DEF", "code", required=True)
-NEW_PASSWORD = link(_("link: a new password"), value_of("password_reset_url"))
-MEMBER = given("member", _("the member’s name"), _("Example"), "member.name")
+EMAIL = text_placeholder("email", _("the address that was typed"), "vardas@example.org", "email")
+CODE = text_placeholder("code", _("the code"), "ABC-DEF", "code", required=True)
+NEW_PASSWORD = main_link(_("link: a new password"), context_value("password_reset_url"))
+MEMBER = text_placeholder("member", _("the member’s name"), _("Example"), "member.name")
 NOTICE = (
-    link(_("link: stops the change"), value_of("stop_url")),
-    given("until", _("until when it can be stopped"), _LATER_MOMENT, "stoppable_until"),
-    given("when", _("when it was done"), _MOMENT, "timestamp"),
-    given("ip", _("the IP address"), "192.0.2.1", "ip"),
+    main_link(_("link: stops the change"), context_value("stop_url")),
+    text_placeholder("until", _("until when it can be stopped"), _LATER_MOMENT, "stoppable_until"),
+    text_placeholder("when", _("when it was done"), _MOMENT, "timestamp"),
+    text_placeholder("ip", _("the IP address"), "192.0.2.1", "ip"),
     Placeholder(
         "browser", _("the browser"), "Firefox", lambda context: browser(context["user_agent"]) or context["user_agent"]
     ),
 )
-# Where to turn when the account is no longer in its owner's hands; the page always has an address to write to.
-CONTACTS = Placeholder(
-    "contacts", _("link: the coordinator’s contacts"), "https://example.org/", page_of("personal-data"), is_link=True
+# This is where to turn if somebody else has taken over the account. That page always shows a contact email address.
+CONTACTS = link_placeholder("contacts", _("link: the coordinator’s contacts"), view_path("personal-data"))
+REASON = text_placeholder("reason", _("the reason"), _("The member asked for it."), "reason", required=True)
+PAGE = main_link(_("link: the member’s page"), view_path("members:detail", "member.slug"))
+DAY = text_placeholder("day", _("from which day"), _("14 May 2027"), "day")
+REPRESENTATIVE = text_placeholder("person", _("who did it"), _("A representative"), "by")
+CHANGES = changes_placeholder(_("was:"), _("is now:"))
+DESK_WORK = text_placeholder("work", _("what the person works on"), _("everything"), "person.desk_work")
+ANSWER = text_placeholder(
+    "answer", _("the coordinator’s word"), _("Please give the full name."), "answer", required=True
 )
-REASON = given("reason", _("the reason"), _("The member asked for it."), "reason", required=True)
-PAGE = link(_("link: the member’s page"), page_of("members:detail", "member.slug"))
-DAY = given("day", _("from which day"), _("14 May 2027"), "day")
-REPRESENTATIVE = given("person", _("who did it"), _("A representative"), "by")
-CHANGES = changes(_("was:"), _("is now:"))
-DESK_WORK = given("work", _("what the person works on"), _("everything"), "person.desk_work")
-ANSWER = given("answer", _("the coordinator’s word"), _("Please give the full name."), "answer", required=True)
-MY_ORGANISATION = link(_("link: the page on which its representatives keep its data"), my_organisation)
-CONFIRM_DATA = link(_("link: the page that confirms the data"), value_of("link"))
-# Of the coordinator's emails to members: what is written each time takes their places (`members/mailings.py`).
-SUBJECT = given("subject", _("the subject that was written"), _("Meeting in May"), "mailing")
-TEXT = given("text", _("the text that was written"), _("We meet on 14 May."), "text", required=True)
+MY_ORGANISATION = main_link(_("link: the page on which its representatives keep its data"), my_organisation_path)
+CONFIRM_DATA = main_link(_("link: the page that confirms the data"), context_value("link"))
+# For a mailing, `members/mailings.py` replaces these two with the subject and text that the coordinator wrote.
+SUBJECT = text_placeholder("subject", _("the subject that was written"), _("Meeting in May"), "mailing")
+TEXT = text_placeholder("text", _("the text that was written"), _("We meet on 14 May."), "text", required=True)
 
-# For members and applications alike
+# The emails about applications use these two groups as well.
 INVITATION = (
-    link(_("link: the invitation"), named_page),
-    given("organisation", _("the organisation’s name"), _("Example"), "invitation.organisation"),
-    given("person", _("who invites"), _("A representative"), "invitation.invited_by"),
-    given(
+    main_link(_("link: the invitation"), page_path),
+    text_placeholder("organisation", _("the organisation’s name"), _("Example"), "invitation.organisation"),
+    text_placeholder("person", _("who invites"), _("A representative"), "invitation.invited_by"),
+    text_placeholder(
         "abilities",
         _("what the person will do"),
         _("You will keep the organisation’s page up to date."),
         "invitation.abilities",
     ),
-    given("until", _("until when it is valid"), _LATER_MOMENT, "invitation.expires_at"),
+    text_placeholder("until", _("until when it is valid"), _LATER_MOMENT, "invitation.expires_at"),
 )
 PEOPLE_CHANGED = (
-    link(_("link: who has access"), named_page),
-    given("organisation", _("the organisation’s name"), _("Example"), "organisation"),
+    main_link(_("link: who has access"), page_path),
+    text_placeholder("organisation", _("the organisation’s name"), _("Example"), "organisation"),
     Placeholder(
         "changes",
         _("who has which role from now on"),
@@ -195,7 +188,7 @@ PEOPLE_CHANGED = (
     ),
     CONTACTS,
 )
-REQUEST = link(_("link: the request"), lambda context: settings.SITE_URL + context["request"].get_absolute_url())
+REQUEST = main_link(_("link: the request"), context_value("request.get_absolute_url"))
 PASS_ON = _("Nobody acts for this organisation in the portal yet. Please pass the message on.")
 TO_MEMBERS = _("You received this email because your organisation belongs to the cluster.")
 
@@ -203,7 +196,7 @@ KINDS = [
     kind(
         "account/email/email_confirmation",
         _("Account: confirm another address"),
-        link(_("link: confirms the address"), value_of("activate_url")),
+        main_link(_("link: confirms the address"), context_value("activate_url")),
         EMAIL,
         reason=GAVE_ADDRESS,
         urgent=True,
@@ -213,7 +206,7 @@ KINDS = [
     kind(
         "account/email/unknown_account",
         _("Account: no account with this address"),
-        link(_("link: create an account"), value_of("signup_url")),
+        main_link(_("link: create an account"), context_value("signup_url")),
         EMAIL,
         reason=GAVE_ADDRESS,
         urgent=True,
@@ -225,22 +218,22 @@ KINDS = [
         "account/email/email_added",
         _("Account: an address was added"),
         *NOTICE,
-        given("new_email", _("the address that was added"), "new_email@example.org", "added_email"),
+        text_placeholder("new_email", _("the address that was added"), "new_email@example.org", "added_email"),
     ),
     kind(
         "account/email/email_changed",
         _("Account: the address was changed"),
         *NOTICE,
         CONTACTS,
-        given("old_email", _("the address before"), "old_email@example.org", "from_email"),
-        given("new_email", _("the address now"), "new_email@example.org", "to_email"),
+        text_placeholder("old_email", _("the address before"), "old_email@example.org", "from_email"),
+        text_placeholder("new_email", _("the address now"), "new_email@example.org", "to_email"),
     ),
     kind(
         "account/email/email_deleted",
         _("Account: an address was removed"),
         *NOTICE,
         CONTACTS,
-        given("old_email", _("the address that was removed"), "old_email@example.org", "deleted_email"),
+        text_placeholder("old_email", _("the address that was removed"), "old_email@example.org", "deleted_email"),
     ),
     kind("mfa/email/totp_activated", _("Account: two-factor authentication was turned on"), *NOTICE),
     kind("mfa/email/totp_deactivated", _("Account: two-factor authentication was turned off"), *NOTICE),
@@ -252,44 +245,48 @@ KINDS = [
     kind(
         "members/emails/reset_second_factor",
         _("Account: confirm that two-factor authentication is reset"),
-        link(_("link: confirms it"), value_of("reset_url")),
-        given("person", _("who asked for it"), _("The coordinator"), "by"),
+        main_link(_("link: confirms it"), context_value("reset_url")),
+        text_placeholder("person", _("who asked for it"), _("The coordinator"), "by"),
     ),
     kind(
         "members/emails/erasure_asked",
         _("Account: the person asks for their data to be erased"),
-        link(_("link: My details"), page_of("my-details")),
-        given("day", _("by when it will be done"), _("14 May 2027"), "request.due_on"),
+        main_link(_("link: My details"), view_path("my-details")),
+        text_placeholder("day", _("by when it will be done"), _("14 May 2027"), "request.due_on"),
     ),
     kind("members/emails/erased", _("Account: the data have been erased"), reason=GAVE_ADDRESS),
     kind(
         "members/emails/account_made",
         _("Account: created by the coordinator"),
-        link(_("link: a log-in code"), page_of("account_request_login_code")),
-        given("email", _("the address of the account"), "vardas@example.org", "user.email"),
+        main_link(_("link: a log-in code"), view_path("account_request_login_code")),
+        text_placeholder("email", _("the address of the account"), "vardas@example.org", "user.email"),
         reason=GAVE_ADDRESS,
     ),
     kind(
         "members/emails/desk_invitation",
         _("To a colleague: the invitation to the coordinator’s desk"),
-        link(_("link: the coordinator’s desk"), page_of("admin:index")),
-        given("person", _("who invites"), "Vardenė Pavardenė", "by"),
-        Placeholder("until", _("until when; may be empty"), _("until 14 May 2027"), last_day),
+        main_link(_("link: the coordinator’s desk"), view_path("admin:index")),
+        text_placeholder("person", _("who invites"), "Vardenė Pavardenė", "by"),
+        Placeholder("until", _("until when; may be empty"), _("until 14 May 2027"), desk_access_end),
         DESK_WORK,
         reason=GAVE_ADDRESS,
     ),
     kind(
         "members/emails/colleague",
         _("To the coordinator: somebody new works at the desk"),
-        link(_("link: colleagues"), page_of("admin:colleagues")),
-        Placeholder("person", _("who works there"), "Vardenė Pavardenė", lambda context: named(context["person"])),
-        Placeholder("by", _("who did it"), _("The coordinator"), lambda context: named(context["by"])),
+        main_link(_("link: colleagues"), view_path("admin:colleagues")),
+        Placeholder(
+            "person", _("who works there"), "Vardenė Pavardenė", lambda context: name_and_email(context["person"])
+        ),
+        Placeholder("by", _("who did it"), _("The coordinator"), lambda context: name_and_email(context["by"])),
         DESK_WORK,
     ),
     kind(
         "members/emails/member_edited",
         _("To the coordinator: a member’s page was changed"),
-        link(_("link: the member at the coordinator’s desk"), page_of("admin:members_member_change", "member.pk")),
+        main_link(
+            _("link: the member at the coordinator’s desk"), view_path("admin:members_member_change", "member.pk")
+        ),
         MEMBER,
         REPRESENTATIVE,
         CHANGES,
@@ -297,10 +294,12 @@ KINDS = [
     kind(
         "members/emails/record_change_asked",
         _("To the coordinator: a member asks to change its record"),
-        link(_("link: the page to accept or refuse it"), page_of("admin:members_member_record_change", "member.pk")),
+        main_link(
+            _("link: the page to accept or refuse it"), view_path("admin:members_member_record_change", "member.pk")
+        ),
         MEMBER,
         REPRESENTATIVE,
-        changes(_("is now:"), _("asked for:")),
+        changes_placeholder(_("is now:"), _("asked for:")),
     ),
     kind(
         "members/emails/record_change_accepted",
@@ -314,7 +313,7 @@ KINDS = [
         "members/emails/record_change_refused",
         _("To a member’s representatives: the change of its record was refused"),
         MEMBER,
-        changes(_("stays:"), _("refused:")),
+        changes_placeholder(_("stays:"), _("refused:")),
         ANSWER,
         MY_ORGANISATION,
     ),
@@ -337,7 +336,7 @@ KINDS = [
         REPRESENTATIVE,
         DAY,
         REASON,
-        link(_("link: the same page, for the coordinator the one at the desk"), my_organisation),
+        main_link(_("link: the same page, for the coordinator the one at the desk"), my_organisation_path),
     ),
     kind(
         "members/emails/departure_taken_back",
@@ -348,9 +347,9 @@ KINDS = [
     kind(
         "members/emails/voter_appointed",
         _("To a founder’s new voter: the right to vote"),
-        link(_("link: the log-in"), page_of("account_login")),
+        main_link(_("link: the log-in"), view_path("account_login")),
         MEMBER,
-        given("when", _("from when the person may vote"), _MOMENT, "votes_from"),
+        text_placeholder("when", _("from when the person may vote"), _MOMENT, "votes_from"),
         CONTACTS,
     ),
     kind(
@@ -376,36 +375,37 @@ KINDS = [
         "members/emails/access_asked",
         _("To an organisation’s representatives: somebody asks for access"),
         REQUEST,
-        given("organisation", _("the organisation’s name"), _("Example"), "request.organisation"),
+        text_placeholder("organisation", _("the organisation’s name"), _("Example"), "request.organisation"),
         Placeholder(
             "person",
             _("who asks"),
             "Vardenė Pavardenė (vardas@example.org)",
-            lambda context: named(context["request"].person),
+            lambda context: name_and_email(context["request"].person),
         ),
-        given("message", _("what the person wrote"), _("I work in marketing."), "request.message"),
+        text_placeholder("message", _("what the person wrote"), _("I work in marketing."), "request.message"),
     ),
     kind(
         "members/emails/access_declined",
         _("To the person who asked for access: request declined"),
         REQUEST,
         CONTACTS,
-        given("asked_for", _("what the person called the organisation"), "301844044", "request.asked_for"),
+        text_placeholder("asked_for", _("what the person called the organisation"), "301844044", "request.asked_for"),
     ),
     kind(
         "members/emails/message",
         _("To a member’s representatives: a message through the portal"),
         MEMBER,
         Placeholder(
-            "person", _("who wrote it"), "Vardenė Pavardenė (vardas@example.org)", lambda context: named(context["by"])
+            "person",
+            _("who wrote it"),
+            "Vardenė Pavardenė (vardas@example.org)",
+            lambda context: name_and_email(context["by"]),
         ),
         Placeholder(
             "behalf",
             _("for which member (optional)"),
             _("Written on behalf of “%(member)s”.") % {"member": _("Example")},
-            lambda context: (
-                _("Written on behalf of “%(member)s”.") % {"member": context["sender"]} if context["sender"] else ""
-            ),
+            on_behalf_of,
         ),
         Placeholder(
             "request",
@@ -482,7 +482,9 @@ KINDS = [
         _("The coordinator’s emails to members that nobody can refuse"),
         SUBJECT,
         TEXT,
-        given("duty", _("why nobody can refuse it"), _("the statutes ask for it"), "mailing.duty", required=True),
+        text_placeholder(
+            "duty", _("why nobody can refuse it"), _("the statutes ask for it"), "mailing.duty", required=True
+        ),
         reason=TO_MEMBERS,
     ),
 ]

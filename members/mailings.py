@@ -1,4 +1,4 @@
-"""Sending an email of the coordinator's to chosen members: who gets it, whom it does not reach and why."""
+"""Sends a `Mailing`, the coordinator's email to chosen members, and works out whom it reaches."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import astuple, replace
@@ -24,41 +24,48 @@ TEXT = "{text}"
 
 
 class MailingRefused(Exception):
-    """The email cannot be sent so; the message is for the person."""
+    """The mailing cannot be sent. The exception's message is shown to the user."""
 
 
-def gone(mailing: Mailing) -> QuerySet[Member]:
-    """Those of the chosen members that have left, or were suspended, since they were chosen."""
+def departed_members(mailing: Mailing) -> QuerySet[Member]:
+    """Return the mailing's members that have left or been suspended since it was created."""
     kinds = (MembershipStep.Kind.END, MembershipStep.Kind.SUSPEND)
     steps = MembershipStep.objects.filter(kind__in=kinds, made_at__gte=mailing.created_at)
     return mailing.members.exclude(status=Member.Status.ACTIVE).filter(pk__in=steps.values("member"))
 
 
 def people_of(member: Member, roles: list[str], listed: Mapping[int, str] | None = None) -> list[Recipient]:
-    """Who has one of the roles for the member. Without roles: its representatives, the main ones first, and then its
-    listed address (see `people/represented.py`). A loop over members passes their `listed_addresses` to save queries.
+    """Return the member's representatives who have one of the `roles`, as recipients, main representatives first.
+
+    With empty `roles`, return all representatives and then the member's listed email address (see
+    `people/represented.py`). A loop over members passes their `listed_addresses` as `listed` to save queries.
     """
     order = Representative.Role.values
     rows = sorted(member.representatives.all(), key=lambda row: (order.index(row.role), row.pk))
-    people = to_people(row.user for row in rows if not roles or row.role in roles)
-    if not roles:
-        address = listed_address(member) if listed is None else listed.get(member.pk)
-        if address:
-            people.append(Recipient(address.lower(), settings.LANGUAGE_CODE))
+    if roles:
+        return without_repeats(to_people(row.user for row in rows if row.role in roles))
+    people = to_people(row.user for row in rows)
+    address = listed_address(member) if listed is None else listed.get(member.pk)
+    if address:
+        people.append(Recipient(address.lower(), settings.LANGUAGE_CODE))
     return without_repeats(people)
 
 
 def people_by_member(members: QuerySet[Member], roles: list[str] | None = None) -> dict[Member, list[Recipient]]:
-    """`people_of` for each of the members, with a fixed number of queries."""
+    """Return the result of `people_of` for each member, using a fixed number of queries."""
     listed = listed_addresses(members)
     rows = members.prefetch_related("representatives__user")
     return {member: people_of(member, roles or [], listed) for member in rows}
 
 
 def reach(mailing: Mailing) -> Reach:
-    """Everybody with a chosen role, or else one person of each member, in the language in which they get it."""
+    """Return who gets the mailing and in which language, and which members it misses.
+
+    It goes to everybody who has one of the chosen roles. If no role is chosen, it goes to one person of each member.
+    """
 
     def lacks_text(person: Recipient) -> str:
+        """Return the reason to skip a person whose language the mailing lacks, or an empty string."""
         if person.language not in mailing.languages and mailing.untranslated == Mailing.Untranslated.NOTHING:
             return _("There is no text in their language:")
         return ""
@@ -66,33 +73,37 @@ def reach(mailing: Mailing) -> Reach:
     has_left = _("They have left the cluster or were suspended since they were chosen:")
     found = reach_among(
         people_by_member(mailing.members.all(), mailing.roles),
-        "" if mailing.duty else Announcement.MAILINGS,
+        announcement="" if mailing.duty else Announcement.MAILINGS,
         one_of_each=not mailing.roles,
-        excluded=dict.fromkeys(gone(mailing).values_list("pk", flat=True), has_left),
+        excluded=dict.fromkeys(departed_members(mailing).values_list("pk", flat=True), has_left),
         also_refuse=lacks_text,
     )
     return replace(found, recipients=_in_languages_of(mailing, found.recipients))
 
 
 def _in_languages_of(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
-    """Those for whose language there is no text get the other one."""
-    return [
-        person if person.language in mailing.languages else person._replace(language=mailing.languages[0])
-        for person in people
-    ]
+    """Return the recipients, switching to the mailing's other language for those whose own language it lacks."""
+    recipients = []
+    for person in people:
+        if person.language not in mailing.languages:
+            person = person._replace(language=mailing.languages[0])
+        recipients.append(person)
+    return recipients
 
 
-def put_into(put: Callable[..., None], mailing: Mailing, to: list[Recipient], key: str = "", kind: str = "") -> None:
-    """Hand the email to `put`, the outbox or a `MailPreview`; whoever has got one with this `key` gets no other."""
+def _queue(
+    mailing: Mailing, to: list[Recipient], *, key: str = "", kind: str = "", put: Callable[..., None] = queue_mails
+) -> None:
+    """Queue the mailing for these recipients, or only render it if `put` is a `MailPreview`.
+
+    Nobody gets two emails with the same `key`, which defaults to the mailing's topic.
+    """
     template = "members/emails/notice" if mailing.duty else "members/emails/mailing"
-    frames = sendable(KINDS[template], mailing.languages)  # as the kind's words are at the desk
-    words = {
-        language: Words(
-            getattr(mailing, f"subject_{language}"),
-            frames[language].text.replace(TEXT, getattr(mailing, f"text_{language}")),
-        )
-        for language in mailing.languages
-    }
+    words = {}
+    # The mailing's text is inserted into the text of its kind of email, which the coordinator can customise.
+    for language, wrapper in sendable(KINDS[template], mailing.languages).items():
+        text = wrapper.text.replace(TEXT, getattr(mailing, f"text_{language}"))
+        words[language] = Words(subject=getattr(mailing, f"subject_{language}"), text=text)
     put(
         key=key or mailing.topic,
         recipients=to,
@@ -105,27 +116,32 @@ def put_into(put: Callable[..., None], mailing: Mailing, to: list[Recipient], ke
 
 
 def letters_to(mailing: Mailing, recipients: list[Recipient]) -> list[Letter]:
-    """What they would be sent; nothing is."""
+    """Render the emails that these recipients would get, without queuing them."""
     preview = MailPreview()
-    put_into(preview, mailing, recipients)
+    _queue(mailing, recipients, put=preview)
     return preview.letters
 
 
 def seen(letters: list[Letter]) -> str:
-    """What the button of a page says that the person has seen: each email with all who get it."""
+    """Return a checksum of rendered emails and their recipients, to detect a change after the user's preview."""
     return sha256(repr([astuple(letter) for letter in letters]).encode()).hexdigest()
 
 
 def obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
+    """Return the reason why the mailing cannot be sent, or an empty string if it can."""
     if mailing.sent_at:
         moment = timezone.localtime(mailing.sent_at)
         return _("This email was sent already, on %(day)s.") % {"day": short_date(moment)}
-    return "" if recipients else _("Nobody would get it: choose other members or representatives.")
+    if not recipients:
+        return _("Nobody would get it: choose other members or representatives.")
+    return ""
 
 
 def send(mailing: Mailing, by: User, shown: str | None = None) -> int:
-    """Send it to all at once; returns to how many. Raises MailingRefused, also where the email or who gets it is no
-    longer what was `shown` (see `seen`).
+    """Lock the mailing, queue it for all its recipients, and return how many they are.
+
+    Raise MailingRefused if it was already sent or has no recipients. If `shown` is given, also raise it unless the
+    emails and recipients still have that checksum (see `seen`).
     """
     with transaction.atomic():
         locked = Mailing.objects.select_for_update().get(pk=mailing.pk)
@@ -141,21 +157,22 @@ def send(mailing: Mailing, by: User, shown: str | None = None) -> int:
 
 
 def send_to(mailing: Mailing, by: User, people: list[Recipient], key: str = "") -> None:
-    """Queue it for these people and record it as sent, in the caller's transaction."""
-    put_into(queue_mails, mailing, _in_languages_of(mailing, people), key)
+    """Queue the mailing for these people and mark it as sent. The caller provides the transaction."""
+    _queue(mailing, _in_languages_of(mailing, people), key=key)
     mailing.sent_at = timezone.now()
     mailing.sent_by = by
     mailing.save(update_fields=["sent_at", "sent_by"])
 
 
 def send_test(mailing: Mailing, to: User) -> None:
-    """Send it to one of the staff alone, in every language that it has."""
+    """Queue a test of the mailing for one staff member, in each language that it has."""
     for language in mailing.languages:
-        one = Recipient(to.email, language, str(to))
-        put_into(queue_mails, mailing, [one], f"{mailing.topic}:test:{language}:{timezone.now().isoformat()}", TEST)
+        key = f"{mailing.topic}:test:{language}:{timezone.now().isoformat()}"
+        _queue(mailing, [Recipient(to.email, language, str(to))], key=key, kind=TEST)
 
 
 def new_mailing(members: QuerySet[Member], author: User, **fields: str) -> Mailing:
+    """Create a draft mailing to these members. `fields` are its other model fields."""
     mailing = Mailing.objects.create(author=author, **fields)
     mailing.members.set(members)
     return mailing

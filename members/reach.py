@@ -1,6 +1,6 @@
-"""Whom an email to members reaches, and which members it leaves out and why.
+"""Works out which people an email to members reaches, and which members it misses and why.
 
-Every step that emails members takes its recipients from a `Reach` and shows that same `Reach` with the template
+Every step that emails members takes its recipients from a `Reach` and displays that same object with the template
 `admin/members/reach.html`. So the page cannot promise more than is sent.
 """
 
@@ -16,7 +16,7 @@ from members.models import Member
 
 @dataclass(frozen=True)
 class Reach:
-    """Who gets an email. `left_out` has the members that it does not reach, under the sentence that says why."""
+    """The recipients of an email to members. `left_out` maps each reason to the members missed for that reason."""
 
     recipients: list[Recipient]
     left_out: dict[str, list[Member]]
@@ -24,6 +24,7 @@ class Reach:
 
     @property
     def reached_count(self) -> int:
+        """The number of members that the email reaches."""
         return self.member_count - sum(map(len, self.left_out.values()))
 
 
@@ -33,37 +34,44 @@ def reach_among(
     *,
     one_of_each: bool = False,
     excluded: Mapping[int, str] | None = None,
-    already_told: Collection[str] = (),
+    already_emailed: Collection[str] = (),
     also_refuse: Callable[[Recipient], str] | None = None,
 ) -> Reach:
-    """Choose the recipients among the `people` of each member, who are listed in order of preference.
+    """Choose the recipients of an email among each member's `people`, who are listed in order of preference.
 
-    `announcement` is what people may have opted out of; it is empty for an email that nobody can refuse.
-    `excluded` gives the reason for leaving a member out altogether, by its primary key.
-    `already_told` are the lower-case addresses that have this email already.
-    `also_refuse` returns a further reason why a person gets no email, or an empty string.
+    Arguments:
+        announcement: The announcement that people may have opted out of. It is empty if they cannot opt out.
+        one_of_each: Choose only one person for each member.
+        excluded: The reason for leaving out a member altogether, by its primary key.
+        already_emailed: The lower-case email addresses that already have this email.
+        also_refuse: A function that returns a further reason to skip a person, or an empty string.
     """
     closed = closed_addresses()
     opted_out = Subscription.objects.refused(announcement) if announcement else set()
     bad = set(BadAddress.objects.values_list("address", flat=True))
 
-    def obstacle(person: Recipient) -> str:
+    def reason_to_skip(person: Recipient) -> str:
+        """Return why this person gets no email, or an empty string if they get it."""
         if person.email.lower() in closed:
             return _("Their account is closed:")
         if person.email.lower() in opted_out:
             return _("They do not want such emails:")
-        return also_refuse(person) if also_refuse else ""
+        if also_refuse:
+            return also_refuse(person)
+        return ""
 
     def choose(candidates: Sequence[Recipient]) -> tuple[list[Recipient], str]:
-        """One member's recipients, and the reason if the email does not reach it."""
+        """Return one member's recipients, and the reason if the email will not reach the member."""
         if not candidates:
             return [], _("They have nobody to write to:")
-        willing = [person for person in candidates if not obstacle(person)]
-        if not willing:
-            return [], obstacle(candidates[0])
-        willing.sort(key=lambda person: person.email.lower() in bad)
-        chosen = willing[:1] if one_of_each else willing
-        new = [person for person in chosen if person.email.lower() not in already_told]
+        chosen = [person for person in candidates if not reason_to_skip(person)]
+        if not chosen:
+            return [], reason_to_skip(candidates[0])
+        # Email addresses that a server has rejected come last.
+        chosen.sort(key=lambda person: person.email.lower() in bad)
+        if one_of_each:
+            chosen = chosen[:1]
+        new = [person for person in chosen if person.email.lower() not in already_emailed]
         if not new:
             return [], _("They have been emailed about it already:")
         if new[0].email.lower() in bad:
@@ -79,4 +87,4 @@ def reach_among(
             recipients += chosen
         if why:
             left_out.setdefault(why, []).append(member)
-    return Reach(without_repeats(recipients), left_out, len(people))
+    return Reach(recipients=without_repeats(recipients), left_out=left_out, member_count=len(people))

@@ -1,4 +1,4 @@
-"""The post that announces an admission: facts only, in both languages, with the Lithuanian gender right."""
+"""Writes the post that announces a new member: facts only, in both languages, with correct Lithuanian gender."""
 
 import re
 from datetime import date
@@ -13,27 +13,29 @@ from members.directory.tags import shown_tags
 from members.models import Kind, Member
 from news.models import Post
 
-# What CommonMark reads as a sign anywhere, and at the start of a line; no more, for the coordinator edits the text with
-# its backslashes.
+# These match what CommonMark treats as markup anywhere, and at the start of a line. Nothing more is escaped, because
+# the coordinator sees the backslashes when editing the text.
 SIGN = re.compile(r"([\\`*_\[\]<@]|:(?=//)|(?<=www)\.|&(?=#?\w+;))")
 FIRST_SIGN = re.compile(r"^(\d+(?=[.)])|(?=[#>+~=-]))")
 
 
 def announce(member: Member) -> Post:
-    """Publishes the post on `member`'s admission and returns it; the caller's transaction holds it too."""
+    """Publish the post that announces the member's admission, and return it. The caller provides the transaction."""
     lock_table(Post)
     post = announcement(member)
     joined = member.joined_on or timezone.localdate()
-    post.body_lt, post.body_en = (body(member, joined, language) for language in ("lt", "en"))
+    post.body_lt = announcement_text(member, joined, "lt")
+    post.body_en = announcement_text(member, joined, "en")
     post.save()
     return post
 
 
 def announcement(member: Member) -> Post:
-    """The post without its text, neither published nor saved yet; nor need `member` be."""
+    """Build the unsaved post that announces the member, without its body. The member may be unsaved too."""
     title_lt, title_en = titles(member)
+    _name, noun = lithuanian_name_and_noun(member)
     return Post(
-        slug=Post.free_slug(f"{member.slug}-tapo-{in_lithuanian(member)[1]}"),
+        slug=Post.free_slug(f"{member.slug}-tapo-{noun}"),
         title_lt=title_lt,
         title_en=title_en,
         summary_lt=member.summary_lt,
@@ -44,44 +46,62 @@ def announcement(member: Member) -> Post:
 
 
 def titles(member: Member) -> tuple[str, str]:
-    """The Lithuanian and the English title of the announcement."""
-    cluster, (name, noun) = identity(), in_lithuanian(member)
-    return f"{name} tapo {cluster.name_genitive_lt} {noun}", f"{one_line(member.name)} joins the {cluster.name_en}"
+    """Return the Lithuanian and the English title of the post that announces the member."""
+    cluster = identity()
+    name, noun = lithuanian_name_and_noun(member)
+    title_lt = f"{name} tapo {cluster.name_genitive_lt} {noun}"
+    title_en = f"{one_line(member.name)} joins the {cluster.name_en}"
+    return title_lt, title_en
 
 
-def in_lithuanian(member: Member) -> tuple[str, str]:
-    """The member as a Lithuanian sentence writes it, and what it became in the cluster, in its gender."""
-    named = member.name, member.legal_name, member.kind == Kind.COMPANY
-    return quoted_name(*named), membership_noun(*named)
+def lithuanian_name_and_noun(member: Member) -> tuple[str, str]:
+    """Return the member's name as written in a Lithuanian sentence, and the word "member" in the matching gender."""
+    is_company = member.kind == Kind.COMPANY
+    name = quoted_name(member.name, member.legal_name, is_company)
+    noun = membership_noun(member.name, member.legal_name, is_company)
+    return name, noun
 
 
 def escape_markdown(text: str) -> str:
-    """`text` on one line, to be shown letter for letter where Markdown is rendered."""
+    """Return `text` on one line, escaped so that Markdown renders it literally."""
     return FIRST_SIGN.sub(r"\1\\", SIGN.sub(r"\\\1", one_line(text)))
 
 
-def listed(tags: list[str]) -> str:
-    """What a member offers or seeks, as the current language calls it; marked where it has no name in that."""
-    names = ((escape_markdown(tag.name), tag.language) for tag in shown_tags(tags))
-    return ", ".join(f'<span lang="{language}">{name}</span>' if language else name for name, language in names)
+def tags_as_markdown(tags: list[str]) -> str:
+    """Return the names of offers or needs in the active language, as Markdown separated by commas.
+
+    A name that exists only in the other language is wrapped in a span with a `lang` attribute.
+    """
+    names = []
+    for tag in shown_tags(tags):
+        name = escape_markdown(tag.name)
+        if tag.language:
+            # This is Markdown source and the name is escaped for that, so `format_html` would escape it twice.
+            name = f'<span lang="{tag.language}">{name}</span>'
+        names.append(name)
+    return ", ".join(names)
 
 
-def body(member: Member, joined: date, language: str) -> str:
-    """The announcement's text as Markdown in `language` ("lt" or "en")."""
-    name, noun = in_lithuanian(member)
+def announcement_text(member: Member, joined: date, language: str) -> str:
+    """Return the body of the post that announces the member, as Markdown in `language` ("lt" or "en")."""
+    name, noun = lithuanian_name_and_noun(member)
+    summary = member.summary_lt
+    if language != "lt":
+        name = member.name
+        summary = member.summary_en
     with translation.override(language):
         context = {
-            "name": escape_markdown(name if language == "lt" else member.name),
+            "name": escape_markdown(name),
             "noun": noun,
             "cluster": escape_markdown(identity().genitive),
             "legal_name": escape_markdown(member.legal_name) if member.legal_name != member.name else "",
             "date": formats.date_format(joined, "DATE_FORMAT"),
             "municipality": escape_markdown(member.municipality.name) if member.municipality else "",
-            "summary": escape_markdown(member.summary_lt if language == "lt" else member.summary_en),
+            "summary": escape_markdown(summary),
             "summary_lt": escape_markdown(member.summary_lt),
             "areas": ", ".join(escape_markdown(area.name[:1].lower() + area.name[1:]) for area in member.areas.all()),
-            "offers": listed(member.offers),
-            "seeks": listed(member.seeks),
+            "offers": tags_as_markdown(member.offers),
+            "seeks": tags_as_markdown(member.seeks),
             "is_example": member.is_example,
             "url": member.get_absolute_url(),
         }

@@ -124,7 +124,7 @@ def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
         Announcement.MAILINGS,
         one_of_each=not goes_to_everybody(post),
         excluded=dict.fromkeys(answered, _("They have answered already:")),
-        already_told=_told(invitation_key(post) if post.takes_answers else post.topic),
+        already_emailed=_told(invitation_key(post) if post.takes_answers else post.topic),
     )
 
 

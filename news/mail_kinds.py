@@ -1,35 +1,36 @@
-"""The emails about the news: what each is called at the desk, and what its words may name."""
+"""The kinds of email about news, with their titles at the desk and their placeholders."""
 
-from django.template import Variable
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
+from cluster_portal.mail.placeholders import context_value, link_placeholder, main_link, text_placeholder
 from cluster_portal.mail.topics import Topics
 from news.models import Post
 
-EXAMPLE = "https://example.org/"
-LINK = Variable("link").resolve
+LINK = context_value("link")
 
 
-def summary(context: Context) -> str:
-    """Of a post for members it says why its link asks for a log-in."""
+def post_summary(context: Context) -> str:
+    """Return the post's summary, or the beginning of its text. For a members-only post, add how to read the rest."""
     post = context["post"]
-    note = [gettext("For members only. To read it all, log in with this email address.")] if post.members_only else []
-    return "\n\n".join([post.summary or post.beginning, *note])
+    summary = post.summary or post.beginning
+    if post.members_only:
+        summary += "\n\n" + gettext("For members only. To read it all, log in with this email address.")
+    return summary
 
 
 SUMMARY = Placeholder(
     "summary",
     _("the news post’s summary, or how its text begins"),
     _("Makes precision metal parts."),
-    summary,
+    post_summary,
 )
 
 
-def page(context: Context) -> str:
-    """The post's, unless a test leads to its preview."""
+def post_url(context: Context) -> str:
+    """Return the URL of the post. A test email links to the post's preview instead."""
     return context.get("page") or context["post"].emailed_link()
 
 
@@ -37,7 +38,7 @@ KINDS = [
     EmailKind(
         "news/emails/confirm_subscription",
         _("News: confirm the subscription"),
-        (Placeholder("link", _("link: confirms the subscription"), EXAMPLE, LINK, is_link=True, required=True),),
+        (main_link(_("link: confirms the subscription"), LINK),),
         reason=GAVE_ADDRESS,
         urgent=True,
     ),
@@ -45,11 +46,9 @@ KINDS = [
         "news/emails/news_post",
         _("News: a new post, to subscribers"),
         (
-            Placeholder(
-                "title", _("the news post’s title"), _("Example joins the cluster"), Variable("post.title").resolve
-            ),
+            text_placeholder("title", _("the news post’s title"), _("Example joins the cluster"), "post.title"),
             SUMMARY,
-            Placeholder("post", _("link: the news post"), EXAMPLE, LINK, is_link=True),
+            link_placeholder("post", _("link: the news post"), LINK),
         ),
         reason=SUBSCRIBED,
         announcement=Announcement.NEWS,

@@ -1,5 +1,6 @@
-"""Who answers an event or a call: an address, whose owner has proved it by a log-in or by a link that was emailed
-there.
+"""Identifies a person who registers for an event or answers a call.
+
+A respondent is an email address that has been verified by a log-in or by a link that was emailed to it.
 """
 
 from collections.abc import Callable
@@ -18,45 +19,60 @@ SALT = "news.events"
 
 
 class Respondent(NamedTuple):
-    """`email` is in lower case. `name` is what a guest has typed before asking for the link."""
+    """A person who responds to an event or a call, identified by their lower-case email address.
+
+    `name` is the name that a guest entered before asking for their link.
+    """
 
     email: str
     name: str = ""
 
     def account(self) -> User | None:
+        """Return the active user with this email address, or None."""
         return User.objects.filter(email__iexact=self.email, is_active=True).first()
 
     def member(self) -> Member | None:
-        """The active member that the address is a representative's of, else the one whose own or contact
-        address it is.
+        """Return the active member that this person acts for, or None.
+
+        A member that they represent is preferred to one that only lists their email address.
         """
         members = represented_by(self.email)
         return members.filter(representatives__user__email__iexact=self.email).first() or members.first()
 
     def known_name(self) -> str:
-        """What the form begins with, so that one press will do."""
-        if (account := self.account()) and account.get_full_name():
+        """Return the name to prefill in the form: that of their account or of a member's contact person, if any."""
+        account = self.account()
+        if account and account.get_full_name():
             return account.get_full_name()
         member = Member.objects.public().filter(contact_email__iexact=self.email).first()
-        return member.contact_name if member else ""
+        if member is None:
+            return ""
+        return member.contact_name
 
     def may_come(self, post: Post) -> bool:
+        """Return whether this person may register: the event admits guests, or they act for a member."""
         return post.admits_guests or self.member() is not None
 
     def token(self, post: Post) -> str:
-        """It does not expire: it opens nothing but what this address has answered to this post."""
+        """Return the signed token that identifies this person for this post.
+
+        It does not expire, because it gives access only to this email address's own responses to this post.
+        """
         return signing.Signer(salt=SALT).sign_object([post.pk, *self])
 
     def link(self, post: Post) -> Callable[[], str]:
-        """The address of the person's own page, made in the language in which the email is written."""
+        """Return a function that builds the URL of this person's page for the post, in the email's language."""
         return lambda: settings.SITE_URL + reverse("events:link", args=[self.token(post)])
 
 
 def logged_in(user: User | AnonymousUser) -> Respondent | None:
-    return Respondent(user.email.lower()) if user.is_authenticated else None
+    """Return the respondent for a logged-in user, or None for an anonymous one."""
+    if not user.is_authenticated:
+        return None
+    return Respondent(user.email.lower())
 
 
 def read_token(token: str) -> tuple[int, Respondent]:
-    """The key of the post, and whose link it is. Raises BadSignature."""
-    key, *person = signing.Signer(salt=SALT).unsign_object(token)
-    return key, Respondent(*person)
+    """Return the post's primary key and the respondent from a signed token. Raise BadSignature if it is invalid."""
+    post_pk, *person = signing.Signer(salt=SALT).unsign_object(token)
+    return post_pk, Respondent(*person)

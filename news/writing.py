@@ -1,4 +1,4 @@
-"""The coordinator's own words to those who have registered for an event or answered a call."""
+"""The desk step with which the coordinator writes to an event's participants or to those who answered a call."""
 
 from hashlib import sha256
 
@@ -13,14 +13,20 @@ from cluster_portal.mail.outbox import Recipient, queue_mails
 
 
 class WriteToRespondents(Step):
+    """The base class for steps that email a text written by the coordinator to a post's respondents."""
+
     button = _("Send the email")
     prompts = {"text": _("Write the text.")}
 
     text = forms.CharField(label=_("Text"), max_length=5000, widget=forms.Textarea(attrs={"rows": 8}))
 
     def send(self, recipients: list[Recipient], template: str, series: str) -> str:
-        """The same words go out once a day, however often the button is pressed. Returns what is said then."""
-        post, text = self.record, self.cleaned_data["text"]
+        """Queue the entered text for the recipients, and return the message to show to the user.
+
+        Nobody gets the same text twice in one day, however often the form is submitted.
+        """
+        post = self.record
+        text = self.cleaned_data["text"]
         key = f"{series}:message:{timezone.localdate()}:{sha256(text.encode()).hexdigest()[:16]}"
         mails = OutgoingMail.objects.filter(occasion=key)
         before = mails.count()
@@ -33,6 +39,7 @@ class WriteToRespondents(Step):
             series=series,
             kind=LETTER,
         )
-        if count := mails.count() - before:
+        count = mails.count() - before
+        if count:
             return gettext("Emails being sent: %(count)d.") % {"count": count}
         return gettext("Nothing was sent: this text has no new recipients today.")

@@ -1,12 +1,14 @@
-"""The coordinator's view of the mail: what became of each, the words of every kind, who wants what, who gets none."""
+"""The desk's pages for outgoing emails, subscriptions and the editable texts of emails."""
 
+from collections.abc import Mapping
 from datetime import timedelta
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from django.conf import settings
 from django.contrib import admin, messages
 from django.contrib.admin.models import CHANGE, LogEntry
+from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.db.models.functions import Lower
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
@@ -27,36 +29,54 @@ from cluster_portal.mail.delivery import can_send
 from cluster_portal.mail.forms import DefaultWordsForm, WordsForm
 from cluster_portal.mail.kinds import KINDS, EmailKind
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Subscription, Wording
-from cluster_portal.mail.topics import in_words
+from cluster_portal.mail.topics import describe_topic
 from cluster_portal.mail.views import framed, framed_faults
 from cluster_portal.mail.words import default_words, example
 
-SOON = timedelta(minutes=1)  # a test email has left by then, if a worker is there
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+# A running worker delivers a test email within this time.
+TEST_DELIVERY_TIME = timedelta(minutes=1)
+# The confirmation page of an action lists at most this many emails.
+MAX_LISTED = 20
 
 
 class UndeletedFilter(admin.ChoicesFieldListFilter):
-    """Leaves out what was deleted, whose row stays so that nothing queues the email again, until that is asked for."""
+    """A status filter that hides discarded emails unless that status is selected.
+
+    The row of a discarded email stays in the table, so that the same email cannot be queued again.
+    """
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        found = required(super().queryset(request, queryset))
-        return found if self.lookup_val else found.exclude(status=OutgoingMail.Status.DISCARDED)
+        mails = required(super().queryset(request, queryset))
+        if self.lookup_val:
+            return mails
+        return mails.exclude(status=OutgoingMail.Status.DISCARDED)
 
 
 class RecipientFilter(admin.SimpleListFilter):
-    title, parameter_name = gettext_lazy("recipient"), "recipient"
+    """A filter for emails to addresses that a mail server has permanently rejected (see `BadAddress`)."""
 
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
+    title = gettext_lazy("recipient")
+    parameter_name = "recipient"
+
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
         return [("refuses", gettext_lazy("does not accept email"))]
 
-    def queryset(self, request: HttpRequest, queryset: Any) -> Any:
-        """An address that a server refused for good stays one until it takes an email again."""
-        refusing = BadAddress.objects.values("address")
-        return queryset.alias(address=Lower("to")).filter(address__in=refusing) if self.value() else queryset
+    def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        if not self.value():
+            return queryset
+        bad_addresses = BadAddress.objects.values("address")
+        return queryset.alias(address=Lower("to")).filter(address__in=bad_addresses)
 
 
 @admin.register(OutgoingMail)
 class OutgoingMailAdmin(StaffReads):
-    """What was emailed to whom. Confidential bodies are not shown; what failed or waits is sent again or deleted."""
+    """The log of outgoing emails, where staff can resend or discard those that have not been sent.
+
+    The body of a confidential email is never shown.
+    """
 
     section = "mail"
     list_title = change_title = gettext_lazy("Outgoing emails")
@@ -88,12 +108,13 @@ class OutgoingMailAdmin(StaffReads):
         return super().get_queryset(request).select_related("content")
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """The pages of applications and members link to their emails."""
+        """Return the allowed query parameters, including those in links from applications and members."""
         return super().lookups(request) | {"topic", "to__in"}
 
     def get_urls(self) -> list[URLPattern]:
         view = self.admin_site.admin_view
-        resend, discard = (view(require_POST(partial(self.act, verb=verb))) for verb in ("resend", "discard"))
+        resend = view(require_POST(partial(self.action_view, verb="resend")))
+        discard = view(require_POST(partial(self.action_view, verb="discard")))
         return [
             path("resend/", resend, name="mail_outgoingmail_resend"),
             path("discard/", discard, name="mail_outgoingmail_discard"),
@@ -103,17 +124,21 @@ class OutgoingMailAdmin(StaffReads):
         ]
 
     def html_view(self, request: HttpRequest, pk: int) -> HttpResponseBase:
-        """The HTML alone, for the frame of the mail's page."""
+        """Serve the email's HTML part for the iframe on its detail page."""
         mail = self.get_object(request, str(pk))
         if mail is None:
             raise Http404
         return framed(request, "" if mail.confidential else mail.html)
 
     def test_view(self, request: HttpRequest) -> HttpResponse:
-        """Emails the person, and says what the outbox knows of it. For a minute the page comes again by itself while
-        nothing is known: later that would only disturb whoever reads or types.
+        """Queue a test email to the current user on POST, and show the latest one's status on GET.
+
+        The page reloads itself during the first minute, until there is a result. Reloading for longer would disturb a
+        user who is reading or typing.
         """
-        person: Any = request.user
+        person = request.user
+        if not person.is_authenticated:
+            raise PermissionDenied
         if request.method == "POST":
             outbox.queue_mails(
                 key=f"test:{get_random_string(22)}",
@@ -126,7 +151,9 @@ class OutgoingMailAdmin(StaffReads):
         is_on_its_way = mail is not None and mail.status in (OutgoingMail.Status.QUEUED, OutgoingMail.Status.SENDING)
         is_restored = restored_copy() is not None
         sends = can_send() and not is_restored
-        is_fresh = sends and mail is not None and is_on_its_way and not mail.error and now() - mail.created_at < SOON
+        is_fresh = False
+        if sends and mail is not None and is_on_its_way:
+            is_fresh = not mail.error and now() - mail.created_at < TEST_DELIVERY_TIME
         response = self.show(
             request,
             "admin/mail/outgoingmail/test.html",
@@ -145,41 +172,49 @@ class OutgoingMailAdmin(StaffReads):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        this = OutgoingMail.objects.filter(pk=object_id) if object_id.isdecimal() else OutgoingMail.objects.none()
-        context = {f"may_{verb}": self.open_to(request, this, verb).exists() for verb in ("resend", "discard")}
-        untrue = this.filter(recalled=True) | this.overtaken()
-        context["is_out_of_date"] = untrue.exclude(status=OutgoingMail.Status.SENT).exists()
+        this_mail = OutgoingMail.objects.none()
+        if object_id.isdecimal():
+            this_mail = OutgoingMail.objects.filter(pk=object_id)
+        out_of_date = this_mail.filter(recalled=True) | this_mail.overtaken()
+        context = {
+            "may_resend": self.permitted_mails(request, this_mail, "resend").exists(),
+            "may_discard": self.permitted_mails(request, this_mail, "discard").exists(),
+            "is_out_of_date": out_of_date.exclude(status=OutgoingMail.Status.SENT).exists(),
+        }
         return super().change_view(request, object_id, form_url, {**context, **(extra_context or {})})
 
     @admin.action(description=gettext_lazy("Send again …"))
     def resend(self, request: HttpRequest, mails: QuerySet) -> HttpResponse:
-        return self.asked(request, mails, "resend")
+        return self.confirmation_page(request, mails, "resend")
 
     @admin.action(description=gettext_lazy("Delete …"))
     def discard(self, request: HttpRequest, mails: QuerySet) -> HttpResponse:
-        return self.asked(request, mails, "discard")
+        return self.confirmation_page(request, mails, "discard")
 
-    def act(self, request: HttpRequest, verb: str) -> HttpResponse:
-        """Ask first, do it once it is confirmed."""
-        numbers = [int(number) for number in request.POST.get("mails", "").split(",") if number.isdecimal()]
-        mails = OutgoingMail.objects.filter(pk__in=numbers)
+    def action_view(self, request: HttpRequest, verb: str) -> HttpResponse:
+        """Resend or discard the posted emails, as `verb` says, after asking for confirmation."""
+        pks = [int(pk) for pk in request.POST.get("mails", "").split(",") if pk.isdecimal()]
+        mails = OutgoingMail.objects.filter(pk__in=pks)
         if "confirmed" not in request.POST:
-            return self.asked(request, mails, verb)
-        chosen = self.open_to(request, mails, verb)
-        done = gettext_noop("Sent again.") if verb == "resend" else gettext_noop("Discarded.")
-        LogEntry.objects.log_actions(required(request.user.pk), chosen, CHANGE, change_message=done)
+            return self.confirmation_page(request, mails, verb)
+        chosen = self.permitted_mails(request, mails, verb)
+        user_id = required(request.user.pk)
         if verb == "resend":
+            LogEntry.objects.log_actions(user_id, chosen, CHANGE, change_message=gettext_noop("Sent again."))
             count = outbox.resend(chosen)
-            said = ngettext("%(count)d email is on its way again.", "%(count)d emails are on their way again.", count)
+            text = ngettext("%(count)d email is on its way again.", "%(count)d emails are on their way again.", count)
         else:
+            LogEntry.objects.log_actions(user_id, chosen, CHANGE, change_message=gettext_noop("Discarded."))
             count = outbox.discard(chosen)
-            said = ngettext("%(count)d email was deleted.", "%(count)d emails were deleted.", count)
-        self.message_user(request, said % {"count": count}, messages.SUCCESS if count else messages.WARNING)
+            text = ngettext("%(count)d email was deleted.", "%(count)d emails were deleted.", count)
+        _report_count(request, text, count)
         return redirect("admin:mail_outgoingmail_changelist")
 
-    def open_to(self, request: HttpRequest, mails: QuerySet, verb: str) -> QuerySet:
-        """Those with which the person may do that. What waits goes out by itself; but for announcements only a
-        superuser stops it: it may tell founders or the owner of an account what the coordinator's staff have done.
+    def permitted_mails(self, request: HttpRequest, mails: QuerySet, verb: str) -> QuerySet:
+        """Filter `mails` to those that the current user may resend or discard, as `verb` says.
+
+        Only a superuser may discard a queued email that is not an announcement. Such an email may be notifying
+        founders or the holder of an account of something that the staff have done.
         """
         if verb == "resend":
             return outbox.resendable(mails)
@@ -188,23 +223,23 @@ class OutgoingMailAdmin(StaffReads):
             return chosen
         return chosen.exclude(status=OutgoingMail.Status.QUEUED, announcement="")
 
-    def asked(self, request: HttpRequest, mails: QuerySet, verb: str) -> HttpResponse:
-        """The page that says what will happen, and asks."""
-        chosen = self.open_to(request, mails, verb)
-        numbers = list(chosen.values_list("pk", flat=True))
-        title = _("Send again") if verb == "resend" else _("Delete")
+    def confirmation_page(self, request: HttpRequest, mails: QuerySet, verb: str) -> HttpResponse:
+        """Render the page that asks the user to confirm resending or discarding the emails."""
+        chosen = self.permitted_mails(request, mails, verb)
+        pks = list(chosen.values_list("pk", flat=True))
+        titles = {"resend": _("Send again"), "discard": _("Delete")}
         return self.show(
             request,
             "admin/mail/outgoingmail/confirm.html",
-            title,
+            titles[verb],
             verb=verb,
             url=reverse(f"admin:mail_outgoingmail_{verb}"),
-            mails=chosen.order_by("pk")[:20],
-            count=len(numbers),
-            more=max(len(numbers) - 20, 0),
-            left_out=mails.count() - len(numbers),
+            mails=chosen.order_by("pk")[:MAX_LISTED],
+            count=len(pks),
+            more=max(len(pks) - MAX_LISTED, 0),
+            left_out=mails.count() - len(pks),
             uncertain=chosen.filter(status=OutgoingMail.Status.UNCERTAIN).count(),
-            numbers=",".join(map(str, numbers)),
+            numbers=",".join(map(str, pks)),
         )
 
     @admin.display(description=gettext_lazy("recipient"), ordering="to")
@@ -213,18 +248,28 @@ class OutgoingMailAdmin(StaffReads):
 
     @admin.display(description=gettext_lazy("concerns"))
     def concerns(self, mail: OutgoingMail) -> str:
-        return in_words(mail.topic)
+        """Return a readable description of the email's topic."""
+        return describe_topic(mail.topic)
 
     @admin.display(description=gettext_lazy("text"))
     def body(self, mail: OutgoingMail) -> str:
+        """Return the email's plain text, or a note on why it is not shown."""
         if mail.confidential:
             return _("Not shown: this email is for its recipient alone.")
-        return mail.text if mail.content else _("No longer kept: the email is old.")
+        if not mail.content:
+            return _("No longer kept: the email is old.")
+        return mail.text
+
+
+def _report_count(request: HttpRequest, text: str, count: int) -> None:
+    """Show a message with `count` filled in: a success, or a warning if the action affected nothing."""
+    level = messages.SUCCESS if count else messages.WARNING
+    messages.add_message(request, level, text % {"count": count})
 
 
 @admin.register(Subscription)
 class SubscriptionAdmin(StaffReads):
-    """Who chose to get an announcement, or not to."""
+    """The list of email addresses that have opted in to or out of an announcement."""
 
     section = "settings"
     purpose = gettext_lazy("Who gets the news and announcements by email")
@@ -237,17 +282,20 @@ class SubscriptionAdmin(StaffReads):
 
     @admin.action(description=gettext_lazy("End at the person’s request"))
     def leave(self, request: HttpRequest, subscriptions: QuerySet) -> None:
+        """Unsubscribe the selected email addresses at their holders' request."""
         count = len(subscriptions)
-        for one in subscriptions:
-            Subscription.objects.choose(one.address, one.announcement, False, one.language)
-            self.log_done(request, one, gettext_noop("Ended at the person’s request."))
-        said = ngettext("%(count)d subscription was ended.", "%(count)d subscriptions were ended.", count)
-        self.message_user(request, said % {"count": count}, messages.SUCCESS if count else messages.WARNING)
+        for subscription in subscriptions:
+            Subscription.objects.choose(
+                subscription.address, subscription.announcement, wanted=False, language=subscription.language
+            )
+            self.log_done(request, subscription, gettext_noop("Ended at the person’s request."))
+        text = ngettext("%(count)d subscription was ended.", "%(count)d subscriptions were ended.", count)
+        _report_count(request, text, count)
 
 
 @admin.register(Wording)
 class WordingAdmin(StaffReads):
-    """Every email of the portal with its words in both languages: edited, looked at, reset to the default."""
+    """The pages on which staff edit, preview and reset the text of each kind of email."""
 
     section = "settings"
     purpose = gettext_lazy("What the portal writes in each of its emails")
@@ -256,8 +304,9 @@ class WordingAdmin(StaffReads):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """The words are edited on a page of their own, whether they are the default ones or not; those of an email that
-        the portal no longer writes can only be read.
+        """Redirect to `edit_view`, which handles both default and customised texts.
+
+        If the portal does not send this kind of email any more, show the read-only admin page instead.
         """
         wording = self.get_object(request, object_id)
         if wording is None or wording.template not in KINDS:
@@ -265,39 +314,47 @@ class WordingAdmin(StaffReads):
         return redirect("admin:mail_wording_edit", wording.language, wording.template)
 
     def get_urls(self) -> list[URLPattern]:
-        pages = {"edit": self.edit_view, "preview": self.preview_view, "reset": self.reset_view}
-        ours = [
-            path(
-                f"{name}/<str:language>/<path:template>/", self.admin_site.admin_view(view), name=f"mail_wording_{name}"
-            )
-            for name, view in pages.items()
+        wrap = self.admin_site.admin_view
+        return [
+            path("edit/<str:language>/<path:template>/", wrap(self.edit_view), name="mail_wording_edit"),
+            path("preview/<str:language>/<path:template>/", wrap(self.preview_view), name="mail_wording_preview"),
+            path("reset/<str:language>/<path:template>/", wrap(self.reset_view), name="mail_wording_reset"),
+            *super().get_urls(),
         ]
-        return [*ours, *super().get_urls()]
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        changed = set(Wording.objects.values_list("template", "language"))
-        rows = [
-            (kind, [(code, name, (kind.template, code) in changed) for code, name in settings.LANGUAGES])
-            for kind in KINDS.values()
-        ]
-        parts = [[row for row in rows if row[0].comes_first == comes_first] for comes_first in (True, False)]
-        return self.show(request, "admin/mail/wording/list.html", self.list_title, parts=parts)
+        """List every kind of email, and show in which languages its text has been customised."""
+        customised = set(Wording.objects.values_list("template", "language"))
+        first_rows = []
+        other_rows = []
+        for kind in KINDS.values():
+            languages = [(code, name, (kind.template, code) in customised) for code, name in settings.LANGUAGES]
+            if kind.comes_first:
+                first_rows.append((kind, languages))
+            else:
+                other_rows.append((kind, languages))
+        return self.show(request, "admin/mail/wording/list.html", self.list_title, parts=[first_rows, other_rows])
 
     def email_kind(self, template: str, language: str) -> EmailKind:
-        """The kind of mail; raises Http404 where there is none such."""
+        """Return the kind of email named `template`. Raise Http404 if it or the language is unknown."""
         if template not in KINDS or language not in dict(settings.LANGUAGES):
             raise Http404
         return KINDS[template]
 
     def edit_view(self, request: HttpRequest, language: str, template: str) -> HttpResponse:
-        """The words as they are; saved, they serve from the next email on. What is typed stays when it is refused."""
+        """Edit the subject and text of one kind of email in one language.
+
+        A change applies to emails that are queued afterwards.
+        """
         kind = self.email_kind(template, language)
+        data = None
         if request.method == "POST":
             lock_table(Wording)
-        form = WordsForm(kind, language, request.POST if request.method == "POST" else None)
-        if request.method == "POST" and form.is_valid():
+            data = request.POST
+        form = WordsForm(kind, language, data)
+        if form.is_valid():
             if form.words == default_words(kind, language):
-                self.put_back(template, language)
+                self.restore_default(template, language)
             else:
                 form.instance.changed_by_id = required(request.user.pk)
                 form.save()
@@ -314,14 +371,17 @@ class WordingAdmin(StaffReads):
             wording=wording,
         )
 
-    def put_back(self, template: str, language: str) -> None:
+    def restore_default(self, template: str, language: str) -> None:
+        """Delete the customised text of an email, so that its default text applies."""
         Wording.objects.filter(template=template, language=language).delete()
 
     def preview_view(self, request: HttpRequest, language: str, template: str) -> HttpResponseBase:
-        """The email with examples for its placeholders, as typed (POST) or as it is (GET); for a frame."""
+        """Render the email with example values for an iframe: the posted text, or on GET the current one."""
         kind = self.email_kind(template, language)
-        typed = request.POST if request.method == "POST" else WordsForm(kind, language).initial
-        form = WordsForm(kind, language, {name: typed.get(name, "") for name in WordsForm.Meta.fields})
+        submitted: Mapping[str, Any] = request.POST
+        if request.method != "POST":
+            submitted = WordsForm(kind, language).initial
+        form = WordsForm(kind, language, {name: submitted.get(name, "") for name in WordsForm.Meta.fields})
         if not form.is_valid():
             return framed_faults(request, form)
         mail = example(kind, language, form.words)
@@ -330,15 +390,16 @@ class WordingAdmin(StaffReads):
         return framed(request, mail["html"])
 
     def reset_view(self, request: HttpRequest, language: str, template: str) -> HttpResponse:
-        """Back to the default words, after asking."""
+        """Ask for confirmation, then restore the default text of an email."""
         kind = self.email_kind(template, language)
+        data = None
         if request.method == "POST":
             lock_table(Wording)
+            data = request.POST
         wording = Wording.objects.filter(template=template, language=language).first()
-        sent = request.POST if request.method == "POST" else None
-        form = DefaultWordsForm(sent, state=wording.changed_at.isoformat() if wording else "")
+        form = DefaultWordsForm(data, state=wording.changed_at.isoformat() if wording else "")
         if form.is_valid():
-            self.put_back(template, language)
+            self.restore_default(template, language)
             self.message_user(request, _("The default text is restored."), messages.SUCCESS)
             return redirect("admin:mail_wording_edit", language, template)
         return self.show(

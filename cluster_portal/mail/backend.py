@@ -1,7 +1,7 @@
-"""Django's SMTP backend, changed so that a refused log-in is reported with the server's own reason.
+"""An SMTP backend that reports the server's own reason for a failed log-in.
 
-smtplib tries one method of logging in after another and reports only the last failure. Many servers explain their
-refusal once and then hang up. `deploy/mail_server.py` does the same for the installer, which runs without Django.
+smtplib tries one authentication method after another and reports only the last failure, but many servers explain their
+refusal once and then disconnect. `deploy/mail_server.py` does the same for the installer, which runs without Django.
 """
 
 import smtplib
@@ -11,6 +11,8 @@ from django.core.mail.backends import smtp
 
 
 class _Connection(smtplib.SMTP):
+    """An SMTP connection whose `login` raises the server's first error reply instead of its last."""
+
     _refusal: tuple[int, bytes] | None = None
 
     def getreply(self) -> tuple[int, bytes]:
@@ -32,11 +34,14 @@ class _Connection(smtplib.SMTP):
 
 
 class _SslConnection(_Connection, smtplib.SMTP_SSL):
-    """The same over a connection that is encrypted from the start."""
+    """A `_Connection` over implicit TLS."""
 
 
 def _without_password(answer: bytes, user: str, password: str) -> bytes:
-    """Some servers quote what they were sent, as it was typed or in Base64."""
+    """Return the server's reply on one line with the password masked.
+
+    Some servers quote the credentials that they were sent, in plain text or in Base64.
+    """
     for secret in (b64encode(f"\0{user}\0{password}".encode()), b64encode(password.encode()), password.encode()):
         answer = answer.replace(secret, b"***")
     return b" ".join(answer.split())
@@ -45,4 +50,6 @@ def _without_password(answer: bytes, user: str, password: str) -> bytes:
 class EmailBackend(smtp.EmailBackend):
     @property
     def connection_class(self) -> type[smtplib.SMTP]:
-        return _SslConnection if self.use_ssl else _Connection
+        if self.use_ssl:
+            return _SslConnection
+        return _Connection

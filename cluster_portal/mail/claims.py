@@ -1,5 +1,6 @@
-"""Which email is next, and whose it is: claims on the rows of the outbox. All times are the database's, for workers'
-clocks may differ.
+"""How a worker picks the next due email and claims it, so that no other worker sends it.
+
+All times come from the database, because the workers' clocks may differ.
 """
 
 import logging
@@ -14,96 +15,113 @@ from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import F, Max, Q, QuerySet
 from django.db.models.functions import Now
 
-from cluster_portal.mail.conversation import TO_TAKE
+from cluster_portal.mail.conversation import DATA_TIMEOUT
 from cluster_portal.mail.models import OutgoingMail, Pace, Stoppage
-from cluster_portal.mail.pace import RUN_SECONDS, farthest_moment
+from cluster_portal.mail.pace import RUN_SECONDS, latest_possible_slot
 
 logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status
 Result = TypeVar("Result")
 
-RECONNECT = 60.0  # seconds for which an outcome waits for a database that went away
-# One conversation with all its time-outs, another one of urgent mail meanwhile, and that
-LEASE = timedelta(seconds=2 * (5 * settings.EMAIL_TIMEOUT + TO_TAKE) + RECONNECT)
-AT_WORK = timedelta(seconds=2 * RUN_SECONDS)  # whoever has claimed nothing for so long is dead, or wants help
-FARTHEST = timedelta(hours=5)  # no email waits longer for its next try
+# How long a worker keeps trying to reach the database after the connection breaks.
+RECONNECT_SECONDS = 60.0
+# How long a claim is valid. The worst case is that two SMTP sessions use up all their time-outs (the second one sends
+# urgent emails meanwhile) and the database has to be reconnected.
+LEASE = timedelta(seconds=2 * (5 * settings.EMAIL_TIMEOUT + DATA_TIMEOUT) + RECONNECT_SECONDS)
+# A worker that has claimed nothing for this long is dead, or so slow that it needs help.
+AT_WORK = timedelta(seconds=2 * RUN_SECONDS)
+# No retry is scheduled this far ahead, so a later `due_at` means that the clock was set back.
+MAX_DELAY = timedelta(hours=5)
 
 
 def due() -> QuerySet[OutgoingMail]:
-    """What may go now. An email from the future was queued, or put off, before the clock was put back: it does not
-    wait.
+    """Return the queued emails that may be sent now.
+
+    This includes emails whose times lie in the future only because the clock was set back after they were queued or
+    postponed.
     """
-    ready = Q(due_at__lte=Now()) | Q(created_at__gt=Now(), attempts=0) | Q(due_at__gt=Now() + FARTHEST)
+    ready = Q(due_at__lte=Now()) | Q(created_at__gt=Now(), attempts=0) | Q(due_at__gt=Now() + MAX_DELAY)
     return OutgoingMail.objects.filter(ready, status=Status.QUEUED).in_turn()
 
 
 def queue_age() -> timedelta:
-    """How long the email has waited that has been due for the longest; while the server takes nothing, since when."""
-    waits = due().order_by().aggregate(age=Max(Now() - F("due_at")))["age"]
-    stands = Stoppage.objects.aggregate(age=Max(Now() - F("since")))["age"]
-    return max(filter(None, [waits, stands]), default=timedelta())
+    """Return how long the oldest due email has waited, or the length of the SMTP outage if that is longer."""
+    longest_wait = due().order_by().aggregate(age=Max(Now() - F("due_at")))["age"]
+    outage = Stoppage.objects.aggregate(age=Max(Now() - F("since")))["age"]
+    return max(filter(None, [longest_wait, outage]), default=timedelta())
 
 
 def others_at_work() -> bool:
-    """Whether another worker is at the outbox: it claimed an email just now, or the next moment of the rate is taken.
+    """Return whether another worker is delivering: it has just claimed an email or reserved a send slot.
 
-    An email that a dead worker left `sending` says nothing, whether its claim is old or, the clock having been put
-    back, still to come.
+    An email that a dead worker left in `sending` does not count. Its claim is old, or lies in the future if the clock
+    was set back.
     """
     claimed = OutgoingMail.objects.filter(status=Status.SENDING, claimed_at__gt=Now() - AT_WORK, claimed_at__lte=Now())
-    paced = Pace.objects.filter(next_at__gt=Now(), next_at__lte=farthest_moment())
+    paced = Pace.objects.filter(next_at__gt=Now(), next_at__lte=latest_possible_slot())
     return claimed.exists() or bool(settings.MAIL_RATE and paced.exists())
 
 
 def claim(urgent: bool | None = None) -> OutgoingMail | None:
-    """Mark the email whose turn it is as being sent; None when none is due.
+    """Mark the next due email as `sending` and return it, or return None if none is due.
 
-    What a person waits for comes first; `urgent` asks for nothing else, or for none of that.
+    Urgent emails come first. With `urgent=True` only they are considered, and with `urgent=False` only the others.
     """
-    mine = uuid4()
+    claim_id = uuid4()
 
-    def work(again: bool) -> OutgoingMail | None:
-        claimed = OutgoingMail.objects.select_related("content").filter(status=Status.SENDING, claim=mine)
-        return (claimed.first() if again else None) or take(mine, urgent)
+    def claim_once(is_retry: bool) -> OutgoingMail | None:
+        """Claim an email, unless an earlier try already did so before the connection broke."""
+        if is_retry:
+            claimed = OutgoingMail.objects.select_related("content").filter(status=Status.SENDING, claim=claim_id)
+            if mail := claimed.first():
+                return mail
+        return claim_first_due(claim_id, urgent)
 
-    return retry_on_disconnect(work)
+    return retry_on_disconnect(claim_once)
 
 
 @transaction.atomic
-def take(mine: UUID, urgent: bool | None) -> OutgoingMail | None:
-    """Claim the first of what is due that no other worker is claiming."""
-    waiting = due() if urgent is None else due().filter(urgent=urgent)
+def claim_first_due(claim_id: UUID, urgent: bool | None) -> OutgoingMail | None:
+    """Claim and return the first due email that no other worker has locked. `claim` explains `urgent`."""
+    waiting = due()
+    if urgent is not None:
+        waiting = waiting.filter(urgent=urgent)
     waiting = waiting.select_related("content").order_by("-urgent", "due_at", "pk")
     mail = waiting.select_for_update(skip_locked=True, of=("self",)).first()
     if mail:
-        mail.status, mail.claim, mail.attempts = Status.SENDING, mine, mail.attempts + 1
-        of_mail = OutgoingMail.objects.filter(pk=mail.pk)
-        of_mail.update(status=mail.status, claim=mine, attempts=mail.attempts, claimed_at=Now())
+        mail.status = Status.SENDING
+        mail.claim = claim_id
+        mail.attempts += 1
+        OutgoingMail.objects.filter(pk=mail.pk).update(
+            status=mail.status, claim=claim_id, attempts=mail.attempts, claimed_at=Now()
+        )
     return mail
 
 
 def retry_on_disconnect(work: Callable[[bool], Result]) -> Result:
-    """Do `work(again)` and return its result. When the connection to the database breaks, reconnect and do it again
-    (`again` is True then: the first time may have been committed), for up to `RECONNECT` seconds.
+    """Call `work` and return its result, retrying for up to `RECONNECT_SECONDS` if the database disconnects.
+
+    `work` is passed True on a retry, because the earlier call may have committed before the connection broke.
     """
-    end, again = time.monotonic() + RECONNECT, False
+    deadline = time.monotonic() + RECONNECT_SECONDS
+    is_retry = False
     while True:
         try:
-            return work(again)
+            return work(is_retry)
         except (OperationalError, InterfaceError) as error:
-            if time.monotonic() > end:
+            if time.monotonic() > deadline:
                 raise
             logger.warning("database not reached, trying again: %s", error)
             connection.close()
-            again = True
+            is_retry = True
             time.sleep(0.2)
 
 
 def mark_abandoned() -> int:
-    """Emails whose worker died mid-send become `uncertain`; returns how many.
+    """Mark emails as `uncertain` if their worker died while sending them, and return how many.
 
-    A claim that is still to come was made before the clock was put back: its lease begins now, or it might not end for
-    hours.
+    A claim dated in the future was made before the clock was set back. Its lease restarts now, because otherwise it
+    might not expire for hours.
     """
     sending = OutgoingMail.objects.filter(status=Status.SENDING)
     sending.filter(claimed_at__gt=Now()).update(claimed_at=Now())

@@ -1,4 +1,4 @@
-"""The conversation with the mail server about one email: how far it came, and what a refusal is about."""
+"""Sends one email over SMTP and classifies failures: how far it got, and what the server rejected."""
 
 import logging
 import re
@@ -14,20 +14,21 @@ from django.core.mail.message import sanitize_address
 
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity
-from cluster_portal.mail.limits import is_sending_limit, plain_words
+from cluster_portal.mail.limits import is_sending_limit, normalise_reply
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.wire import message_bytes
 
 logger = logging.getLogger(__name__)
 
-# Seconds in which a server that has the content may answer. RFC 5321, 4.5.3.2.6, gives it ten minutes: who asks sooner
-# whether it has the email may send it twice.
-TO_TAKE = max(120, settings.EMAIL_TIMEOUT)
-LOOK = 0.2  # seconds: how long an urgent mail waits for a worker that waits itself
+# How many seconds the server may take to reply after it has received the message. RFC 5321, 4.5.3.2.6, allows it ten
+# minutes, because a client that gives up early may send the email twice.
+DATA_TIMEOUT = max(120, settings.EMAIL_TIMEOUT)
+# How often a worker that is waiting checks for urgent emails.
+POLL_SECONDS = 0.2
 
 
 class About(Enum):
-    """What a server refuses."""
+    """What a server's error reply applies to: all our emails, one recipient, or one email."""
 
     SESSION = "all that we send: the sender, or us"
     ADDRESS = "this recipient's address"
@@ -35,46 +36,49 @@ class About(Enum):
 
 
 class Refusal(Exception):
-    """The server answered no: `code` 5xx for good, 4xx for now."""
+    """The server sent an error reply. A 5xx `code` is permanent and a 4xx `code` is temporary."""
 
     def __init__(self, about: About, code: int, answer: bytes) -> None:
-        self.about, self.code = about, code
-        super().__init__(said(code, answer))
+        self.about = about
+        self.code = code
+        super().__init__(format_reply(code, answer))
 
 
-class NotTaken(Exception):
-    """The conversation broke before the mail's content began: the server cannot have it."""
+class NotDelivered(Exception):
+    """The SMTP session ended without the server accepting the email, so it is safe to retry."""
 
 
-class Unknown(Exception):
-    """The conversation broke after the content began: the server may have it or not."""
+class DeliveryUnknown(Exception):
+    """The SMTP session broke after the message data began, so the server may have accepted the email."""
 
 
-def said(code: int, answer: bytes | str) -> str:
-    """A server's answer as people read it."""
-    return f"{code} {answer.decode(errors='replace') if isinstance(answer, bytes) else answer}"
+def format_reply(code: int, answer: bytes | str) -> str:
+    """Return an SMTP reply as text, such as "550 No such user"."""
+    if isinstance(answer, bytes):
+        answer = answer.decode(errors="replace")
+    return f"{code} {answer}"
 
 
 def reason(error: Exception) -> str:
-    """Why the server could not be spoken to, as people read it."""
+    """Return a readable description of an error that occurred while connecting to the mail server."""
     if isinstance(error, smtplib.SMTPResponseException):
-        return said(error.smtp_code, error.smtp_error)
+        return format_reply(error.smtp_code, error.smtp_error)
     return str(error)
 
 
 def converse(smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], None]) -> None:
-    """Hand one email to the server; `meanwhile` is done again and again while it takes its time over the content.
-    Raises Refusal, NotTaken or Unknown.
+    """Send one email over an open SMTP connection. Raise Refusal, NotDelivered or DeliveryUnknown on failure.
 
-    The commands are given one by one, not by `sendmail`, because only so is it known how far a broken one
-    came.
+    `meanwhile` is called repeatedly while the server's final reply is pending. The SMTP commands are issued one by
+    one, because `sendmail` does not reveal how far a broken session got.
     """
     server = smtp.connection
     if server is None:
-        raise NotTaken("not connected")
-    sender = written(identity().sender_email, About.SESSION)
-    recipient = written(mail.to, About.ADDRESS)
-    content = re.sub(rb"(?m)^\.", b"..", message_bytes(mail))  # RFC 5321, 4.5.2: a leading full stop is doubled
+        raise NotDelivered("not connected")
+    sender = envelope_address(identity().sender_email, About.SESSION)
+    recipient = envelope_address(mail.to, About.ADDRESS)
+    # A full stop at the start of a line must be doubled (RFC 5321, 4.5.2).
+    content = re.sub(rb"(?m)^\.", b"..", message_bytes(mail))
     try:
         greet(server)
         expect(250, About.SESSION, *server.mail(sender))
@@ -84,29 +88,33 @@ def converse(smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], Non
         quietly_reset(server)
         raise
     except (OSError, smtplib.SMTPException) as error:
-        raise NotTaken(error) from error
+        raise NotDelivered(error) from error
     try:
         server.send(content.removesuffix(b"\r\n") + b"\r\n.\r\n")
-        wait(server, meanwhile)
+        wait_for_reply(server, meanwhile)
         code, answer = server.getreply()
     except (OSError, smtplib.SMTPException) as error:
-        raise Unknown(error) from error
-    if not 200 <= code < 600:  # no answer of SMTP, so it says neither yes nor no
-        raise Unknown(said(code, answer))
+        raise DeliveryUnknown(error) from error
+    if not 200 <= code < 600:
+        # This is not a valid SMTP reply, so it neither accepts nor rejects the email.
+        raise DeliveryUnknown(format_reply(code, answer))
     expect(250, About.MAIL, code, answer)
 
 
-def wait(server: smtplib.SMTP, meanwhile: Callable[[], None]) -> None:
-    """Until the server says something. Raises TimeoutError."""
-    end = time.monotonic() + TO_TAKE
-    while not select([required(server.sock)], [], [], LOOK)[0]:
-        if time.monotonic() > end:
-            raise TimeoutError(f"no answer within {TO_TAKE} s")
+def wait_for_reply(server: smtplib.SMTP, meanwhile: Callable[[], None]) -> None:
+    """Call `meanwhile` repeatedly until the server replies. Raise TimeoutError after `DATA_TIMEOUT` seconds."""
+    deadline = time.monotonic() + DATA_TIMEOUT
+    while True:
+        readable, _writable, _failed = select([required(server.sock)], [], [], POLL_SECONDS)
+        if readable:
+            return
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"no answer within {DATA_TIMEOUT} s")
         meanwhile()
 
 
-def written(address: str, about: About) -> str:
-    """The address as SMTP writes it. Raises Refusal where it cannot, as a server would."""
+def envelope_address(address: str, about: About) -> str:
+    """Encode an email address for an SMTP command. If it is invalid, raise Refusal as a server would."""
     try:
         return sanitize_address(address, "utf-8")
     except ValueError as error:
@@ -114,7 +122,7 @@ def written(address: str, about: About) -> str:
 
 
 def greet(server: smtplib.SMTP) -> None:
-    """Say hello once a connection. Raises Refusal where the server wants nothing to do with us."""
+    """Send EHLO or HELO unless this connection already has. Raise Refusal if the server rejects it."""
     try:
         server.ehlo_or_helo_if_needed()
     except smtplib.SMTPHeloError as error:
@@ -122,20 +130,23 @@ def greet(server: smtplib.SMTP) -> None:
 
 
 def expect(wanted: int, about: About, code: int, answer: bytes | str) -> None:
-    """Raises Refusal unless the server's answer is of the wanted hundred, NotTaken where it takes its leave
-    (421) for another reason than a sending limit.
+    """Raise Refusal unless the reply's `code` is in the same class (2xx, 3xx) as the `wanted` code.
+
+    Raise NotDelivered instead if the server is closing the connection (421) for a reason other than a sending limit.
     """
-    if code == 421 and not is_sending_limit(said(code, answer)):
-        raise NotTaken(said(code, answer))
+    if code == 421 and not is_sending_limit(format_reply(code, answer)):
+        raise NotDelivered(format_reply(code, answer))
     if code // 100 != wanted // 100:
-        answer = answer.encode() if isinstance(answer, str) else answer
-        raise Refusal(meant(about, code, answer), code, answer)
+        if isinstance(answer, str):
+            answer = answer.encode()
+        raise Refusal(classify_refusal(about, code, answer), code, answer)
 
 
-# Not of this email, whenever they come: the server takes no mail (RFC 7504), or wants another log-in (RFC 4954) or
-# other commands than we gave (RFC 5321).
-OF_THE_SESSION = {502, 503, 504, 521, 530, 534, 535, 538}
-# Without an enhanced status code, a 550 blames the address only by words about a recipient and none about us.
+# These reply codes never concern one email, whichever command they answer. The server accepts no email at all
+# (RFC 7504), requires another log-in (RFC 4954), or expects other commands (RFC 5321).
+SESSION_CODES = {502, 503, 504, 521, 530, 534, 535, 538}
+# Unless an enhanced status code decides, a 550 is blamed on the recipient only if its text matches the first of these
+# patterns and not the second.
 _ABOUT_RECIPIENT = re.compile(
     r"mailbox|recipient|rcpt|user|address|account|alias|domain|quota|unknown|no such|not found|exist|un?route?able"
     r"|invalid|gavėj|adres|dėžut"
@@ -143,32 +154,37 @@ _ABOUT_RECIPIENT = re.compile(
 _ABOUT_US = re.compile(r"\b(sender|sending|outgoing|outbound|relay(ing)? (denied|not)|ip|spam\w*|authenticat\w*)\b")
 
 
-def meant(about: About, code: int, answer: bytes) -> About:
-    """What a refusal is about by its codes and words, where they say more than the moment: many servers tell only at
-    the recipient, or after the content, that they dislike the sender or us.
+def classify_refusal(about: About, code: int, answer: bytes) -> About:
+    """Return whether an SMTP error reply applies to the session, the recipient or the single email.
 
-    The second code is that of RFC 3463: x.1.7 and x.1.8 speak of the sender's address, x.3 of the server,
-    x.7 of what is allowed.
+    `about` is what the rejected command suggests. The reply's codes and text can override it, because many servers
+    reject the sender or the client only at RCPT TO or after the message data.
+
+    Enhanced status codes are defined in RFC 3463: x.1 and x.2 concern the recipient, except that x.1.7 and x.1.8
+    concern the sender. x.3 concerns the server and x.7 its policy.
     """
-    found = re.match(rb"[45]\.(\d{1,3}\.\d{1,3})\b", answer)
-    reason = found[1].decode() if found else ""
-    if code in OF_THE_SESSION or reason in ("1.7", "1.8"):
+    enhanced_code = ""
+    if match := re.match(rb"[45]\.(\d{1,3}\.\d{1,3})\b", answer):
+        enhanced_code = match[1].decode()
+    if code in SESSION_CODES or enhanced_code in ("1.7", "1.8"):
         return About.SESSION
-    if is_sending_limit(said(code, answer), to_recipient=about is About.ADDRESS):
+    reply = format_reply(code, answer)
+    if is_sending_limit(reply, to_recipient=about is About.ADDRESS):
         return About.SESSION
-    if about is not About.ADDRESS or reason.startswith(("1.", "2.")):
+    if about is not About.ADDRESS or enhanced_code.startswith(("1.", "2.")):
         return about
-    if code == 554 or reason.startswith(("3.", "7.")):
+    if code == 554 or enhanced_code.startswith(("3.", "7.")):
         return About.MAIL
-    words = plain_words(said(code, answer))
-    if code == 550 and (_ABOUT_US.search(words) or not _ABOUT_RECIPIENT.search(words)):
+    text = normalise_reply(reply)
+    if code == 550 and (_ABOUT_US.search(text) or not _ABOUT_RECIPIENT.search(text)):
         return About.MAIL
     return About.ADDRESS
 
 
 def quietly_reset(server: smtplib.SMTP) -> None:
-    """End a refused conversation so that the next email can begin; a server that hangs up is found out by that
-    one.
+    """Send RSET after a rejected command, so that the connection can be used for the next email.
+
+    Errors are only logged. If the server has disconnected, sending the next email detects that.
     """
     try:
         server.rset()
@@ -177,7 +193,7 @@ def quietly_reset(server: smtplib.SMTP) -> None:
 
 
 def close(smtp: EmailBackend | None) -> None:
-    """Say good-bye; a server that is gone already is no error."""
+    """Close the SMTP connection, if there is one. It is not an error if the server has already disconnected."""
     try:
         if smtp:
             smtp.close()

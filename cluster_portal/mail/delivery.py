@@ -1,20 +1,19 @@
-"""Delivering the outbox: each email is marked as being sent, and that is committed, before the server hears of
-it.
+"""Delivers the emails in the outbox, never sending one twice.
 
-So a worker that dies mid-send leaves one email `sending`; nobody can know whether the server took it. After
-`LEASE` it becomes `uncertain`, is shown to the coordinator, and is never sent again by itself. The same holds
-for a conversation that breaks after the mail's content began to flow; one that breaks before is simply tried
-again.
+An email is marked as `sending`, and that is committed, before it is handed to the mail server. If the worker dies at
+that point, nobody can know whether the server accepted it. After `claims.LEASE` the email becomes `uncertain`: the
+coordinator sees it, and it is never retried automatically. The same applies if the SMTP session breaks after the
+message data began. If the session breaks earlier, the email is simply retried.
 
-An email is claimed when its turn comes, not in a batch, and what became of it is recorded before the next: a kill
-leaves at most one email a connection in doubt.
+Emails are claimed one at a time, and each result is recorded before the next claim. So killing a worker leaves at most
+one email per connection in doubt.
 """
 
 import logging
 import smtplib
 import time
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import timedelta
 from math import inf
 from typing import Any
@@ -24,30 +23,48 @@ from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import Case, Value, When
 from django.db.models.functions import Now
 
+from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity, read_once
 from cluster_portal.mail import stoppage
 from cluster_portal.mail.backend import EmailBackend
 from cluster_portal.mail.claims import claim, due, mark_abandoned, retry_on_disconnect
-from cluster_portal.mail.conversation import LOOK, About, NotTaken, Refusal, Unknown, close, converse, reason
+from cluster_portal.mail.conversation import (
+    POLL_SECONDS,
+    About,
+    DeliveryUnknown,
+    NotDelivered,
+    Refusal,
+    close,
+    converse,
+    reason,
+)
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.outbox import closed_addresses
-from cluster_portal.mail.pace import RUN_SECONDS, may_go_ahead, reserve_moment
+from cluster_portal.mail.pace import RUN_SECONDS, may_send_early, reserve_slot
 from cluster_portal.mail.stoppage import LONGEST_STOP, growing_pause
 from cluster_portal.mail.topics import is_kept_on_failure
 
 logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status
 
-MAX_ATTEMPTS = 36  # with the pauses some four days, as RFC 5321, 4.5.4.1, asks for
+# With the growing pauses, the attempts span about four days, as RFC 5321, 4.5.4.1, recommends.
+MAX_ATTEMPTS = 36
 LONGEST_RETRY = timedelta(hours=4)
-IN_A_ROW = 4  # urgent emails, and then one of the others: strangers can ask for codes without end
-DOUBTS = 3  # emails refused one after another: it is not they that are refused
-DOUBTED = 1.5 * LONGEST_STOP  # when all is stopped, others are tried before those that were refused
+# After this many urgent emails an ordinary one is sent, because strangers can request log-in codes without end.
+MAX_URGENT_IN_A_ROW = 4
+# After this many rejected emails with no success in between, the server is taken to be rejecting everything.
+MAX_HELD_BACK = 3
+# A held-back email waits longer than the pause of an outage, so that other emails are tried first.
+HOLD_BACK_DELAY = 1.5 * LONGEST_STOP
 
 
 @dataclass
 class Attempt:
-    """What became of one claimed mail, not yet recorded; `refused` is what the server refused, if for good or all."""
+    """The result of trying to send one claimed email, before it is saved.
+
+    `status` and `fields` are the new values for the email's row. `refused` says what the server rejected. It is set
+    only for a permanent rejection or a rejection of the whole session.
+    """
 
     mail: OutgoingMail
     status: str
@@ -56,56 +73,77 @@ class Attempt:
 
 
 def can_send() -> bool:
-    """Whether mail goes anywhere at all: without EMAIL_URL only a demo counts it as sent."""
+    """Return whether the outbox is delivered: EMAIL_URL is set, or this is a demo that pretends to send."""
     return bool(settings.EMAIL_URL or settings.DEMO)
 
 
 def deliver_due() -> int:
-    """Deliver due emails over one connection for up to `RUN_SECONDS` seconds; returns how many were sent.
+    """Send due emails over one connection for up to `RUN_SECONDS`, and return how many were sent.
 
-    Any number of workers may do this at once. Without EMAIL_URL a demo counts its emails as sent (they are
-    read at /demo/mail/); elsewhere they wait.
+    Any number of workers may call this at once. Without EMAIL_URL the emails stay queued, except that a demo marks them
+    as sent and shows them at /demo/mail/.
     """
     mark_abandoned()
     if not can_send():
         return 0
     with read_once():
-        identity()  # who the emails come from, for the whole run
-        return DeliveryRun(EmailBackend() if settings.EMAIL_URL else None).run()
+        # Load the sender's details once for the whole run.
+        identity()
+        smtp = EmailBackend() if settings.EMAIL_URL else None
+        return DeliveryRun(smtp).run()
 
 
 class DeliveryRun:
-    """One worker's run through the outbox: `RUN_SECONDS` seconds at most, over one connection (None: a demo's
-    pretence).
+    """One worker's pass through the outbox, over one SMTP connection and for at most `RUN_SECONDS`.
+
+    If `smtp` is None, as in a demo, emails are marked as sent without being sent. A secondary run sends only urgent
+    emails, over a second connection, while the main run waits for a slow reply.
+
+    When the server permanently rejects an email and does not blame its recipient, it may be rejecting all our emails.
+    Such an email is "held back": it is postponed, and marked as failed only if the run does not end in an outage.
     """
 
-    def __init__(self, smtp: EmailBackend | None, *, is_aside: bool = False) -> None:
-        self.smtp, self.end, self.is_aside = smtp, time.monotonic() + RUN_SECONDS, is_aside
-        self.takes_urgent = True
-        self.doubted: list[Attempt] = []
-        self.closed = closed_addresses()
+    def __init__(self, smtp: EmailBackend | None, *, is_secondary: bool = False) -> None:
+        self.smtp = smtp
+        self.deadline = time.monotonic() + RUN_SECONDS
+        self.is_secondary = is_secondary
+        self.second_connection_works = True
+        self.held_back: list[Attempt] = []
+        self.closed_addresses = closed_addresses()
         self.urgent_in_a_row = Pace.objects.values_list("urgent_in_a_row", flat=True).first() or 0
 
     def run(self) -> int:
-        """Send until nothing is due or time is up; returns how many were sent."""
+        """Send emails until none is due or the time is up, and return how many were sent."""
         sent = 0
         try:
-            while time.monotonic() < self.end and self.connected() and (mail := self.next_mail()):
-                attempt = self.tried(mail)
-                self.record(self.weighed(attempt))
-                sent += attempt.status == Status.SENT
-                if self.is_refused(attempt):
-                    if not self.is_aside:  # what a second connection is refused says nothing of the first
-                        self.stop(attempt.fields["error"], mail)
+            while time.monotonic() < self.deadline and self.ensure_connected():
+                mail = self.claim_next()
+                if mail is None:
+                    break
+                attempt = self.try_to_send(mail)
+                if attempt.status == Status.SENT:
+                    sent += 1
+                    self.fail_held_back()
+                if attempt.refused is About.MAIL:
+                    self.hold_back(attempt)
+                else:
+                    self.record(attempt)
+                if self.server_rejects_everything(attempt):
+                    # A rejection on a second connection says nothing about the first one.
+                    if not self.is_secondary:
+                        self.report_outage(attempt.fields["error"], mail)
                     break
         finally:
-            self.fail_doubted()
+            self.fail_held_back()
             close(self.smtp)
             Pace.objects.update(urgent_in_a_row=self.urgent_in_a_row)
         return sent
 
-    def connected(self) -> bool:
-        """Whether the server can be spoken to; where it cannot, all that is due waits."""
+    def ensure_connected(self) -> bool:
+        """Open the SMTP connection if an email is due, and return whether the run can continue.
+
+        If the server cannot be reached, all due emails are postponed.
+        """
         if self.smtp is None or self.smtp.connection:
             return True
         if not due().exists():
@@ -113,165 +151,198 @@ class DeliveryRun:
         try:
             self.smtp.open()
         except (OSError, smtplib.SMTPException) as error:
-            if not self.is_aside:  # the server speaks to us already, and may want no second connection
-                self.stop(reason(error))
+            # A server that is working may still refuse a second connection.
+            if not self.is_secondary:
+                self.report_outage(reason(error))
             return False
         return True
 
-    def let_urgent_go(self) -> None:
-        """While the server takes its time over an email, what a person waits for goes over another connection; if it
-        takes nothing there, not again in this run.
+    def send_urgent_meanwhile(self) -> None:
+        """Send any urgent emails over a second connection while this one waits for a slow reply.
+
+        If the second connection delivers nothing, it is not tried again in this run.
         """
+        if self.is_secondary or not self.second_connection_works:
+            return
         try:
-            if self.takes_urgent and due().filter(urgent=True).exists():
-                self.takes_urgent = DeliveryRun(EmailBackend(), is_aside=True).run() > 0
-        except (OperationalError, InterfaceError) as error:  # what becomes of the email at hand must still be recorded
+            if due().filter(urgent=True).exists():
+                sent = DeliveryRun(EmailBackend(), is_secondary=True).run()
+                self.second_connection_works = sent > 0
+        except (OperationalError, InterfaceError) as error:
+            # The error must not propagate, because the result of the current email has yet to be recorded.
             logger.warning("database not reached: %s", error)
             connection.close()
 
-    def next_mail(self) -> OutgoingMail | None:
-        """The mail whose turn it is, claimed; None where none is due, or MAIL_RATE lets none go in this run."""
+    def claim_next(self) -> OutgoingMail | None:
+        """Claim and return the next email, or None if none is due or MAIL_RATE allows no more in this run."""
         if not settings.MAIL_RATE:
-            return self.others_turn() or self.claim(urgent=self.is_aside or None)
-        if may_go_ahead() and (mail := self.others_turn() or self.claim(urgent=True)):
-            reserve_moment(inf)  # it waits for none; the others wait the longer
-            return mail
-        return self.paced_mail() if due().exists() and not self.is_aside else None
+            if self.is_secondary:
+                return self.claim(urgent=True)
+            return self.claim_ordinary_if_its_turn() or self.claim()
+        if may_send_early():
+            mail = self.claim_ordinary_if_its_turn() or self.claim(urgent=True)
+            if mail:
+                # This email does not wait for a send slot but still uses one up, so the others wait longer.
+                reserve_slot(max_wait=inf)
+                return mail
+        if self.is_secondary or not due().exists():
+            return None
+        return self.claim_at_next_slot()
 
-    def others_turn(self) -> OutgoingMail | None:
-        """An email that nobody waits for, after several of the urgent ones."""
-        if self.is_aside or self.urgent_in_a_row < IN_A_ROW:
+    def claim_ordinary_if_its_turn(self) -> OutgoingMail | None:
+        """Claim a non-urgent email if several urgent ones were sent in a row. Otherwise return None."""
+        if self.is_secondary or self.urgent_in_a_row < MAX_URGENT_IN_A_ROW:
             return None
         self.urgent_in_a_row = 0
         return self.claim(urgent=False)
 
-    def paced_mail(self) -> OutgoingMail | None:
-        """Wait for the next moment of the operator's rate; an urgent mail that is queued meanwhile has it at once."""
-        pause = reserve_moment(self.end - time.monotonic())
+    def claim_at_next_slot(self) -> OutgoingMail | None:
+        """Wait until MAIL_RATE allows another email, then claim one. An urgent email ends the wait early.
+
+        Return None at once if the next send slot comes after the end of this run.
+        """
+        pause = reserve_slot(max_wait=self.deadline - time.monotonic())
         if pause is None:
             return None
-        moment = time.monotonic() + pause
-        while (left := moment - time.monotonic()) > 0:
-            time.sleep(min(left, LOOK))
+        slot = time.monotonic() + pause
+        while (seconds_left := slot - time.monotonic()) > 0:
+            time.sleep(min(seconds_left, POLL_SECONDS))
             if mail := self.claim(urgent=True):
                 return mail
         return self.claim()
 
     def claim(self, urgent: bool | None = None) -> OutgoingMail | None:
+        """Claim the next due email as `claims.claim` does, and count the urgent emails claimed in a row."""
         mail = claim(urgent)
-        if mail:
-            self.urgent_in_a_row = self.urgent_in_a_row + 1 if mail.urgent else 0
+        if mail is None:
+            return None
+        if mail.urgent:
+            self.urgent_in_a_row += 1
+        else:
+            self.urgent_in_a_row = 0
         return mail
 
-    def tried(self, mail: OutgoingMail) -> Attempt:
-        """Send the mail, unless its recipient's account was closed since it was queued, or later news has left."""
-        if mail.to.lower() in self.closed or _is_overtaken(mail):
-            return Attempt(mail, Status.DISCARDED)
-        return send(mail, self.smtp, (lambda: None) if self.is_aside else self.let_urgent_go)
+    def try_to_send(self, mail: OutgoingMail) -> Attempt:
+        """Send a claimed email and return the result, which is not saved yet.
 
-    def weighed(self, attempt: Attempt) -> Attempt:
-        """What is to be recorded: an email that is refused, and not for its address, waits until it is known whether
-        the server takes others.
+        The email is discarded instead if its recipient's account is closed or a later email has superseded it.
         """
-        if attempt.status == Status.SENT:
-            self.fail_doubted()
-        if attempt.refused is not About.MAIL:
-            return attempt
-        self.doubted.append(attempt)
-        waits = postponed(attempt.mail, attempt.fields["error"])
-        return replace(waits, fields={**waits.fields, "due_at": Now() + DOUBTED})
+        if mail.to.lower() in self.closed_addresses or _is_overtaken(mail):
+            return Attempt(mail, Status.DISCARDED)
+        return send(mail, self.smtp, self.send_urgent_meanwhile)
 
-    def is_refused(self, attempt: Attempt) -> bool:
-        """Whether the server takes no mail of ours, whichever it is."""
+    def hold_back(self, attempt: Attempt) -> None:
+        """Postpone a rejected email instead of failing it, until it is known whether the server accepts others."""
+        self.held_back.append(attempt)
+        postponed = retry_later(attempt.mail, attempt.fields["error"])
+        postponed.fields["due_at"] = Now() + HOLD_BACK_DELAY
+        self.record(postponed)
+
+    def fail_held_back(self) -> None:
+        """Mark the held-back emails as failed, because the rejections were specific to them."""
+        for attempt in self.held_back:
+            self.record(attempt)
+        self.held_back.clear()
+
+    def server_rejects_everything(self, attempt: Attempt) -> bool:
+        """Return whether, after this attempt, the server seems to reject all our emails."""
         if attempt.refused is not About.MAIL:
             return attempt.refused is About.SESSION
-        is_stopped = retry_on_disconnect(lambda _again: Stoppage.objects.exists())
-        return len(self.doubted) >= (1 if is_stopped else DOUBTS)
+        if len(self.held_back) >= MAX_HELD_BACK:
+            return True
+        # During an outage, one more rejection is enough.
+        return retry_on_disconnect(lambda _is_retry: Stoppage.objects.exists())
 
-    def stop(self, answer: str, refused: OutgoingMail | None = None) -> None:
-        """End the run: all that is due waits, what was refused before included."""
-        self.doubted.clear()
+    def report_outage(self, answer: str, refused: OutgoingMail | None = None) -> None:
+        """Record that the server accepts nothing and postpone all due emails. Held-back emails stay queued."""
+        self.held_back.clear()
         stoppage.stop(answer, refused)
 
-    def fail_doubted(self) -> None:
-        """It was they that the server refused."""
-        for attempt in self.doubted:
-            self.record(attempt)
-        self.doubted.clear()
-
     def record(self, attempt: Attempt) -> None:
-        """Write down what became of an email, however often the database goes away meanwhile."""
-        retry_on_disconnect(lambda _again: self.write_down(attempt))
+        """Save the result of an attempt, retrying if the database connection breaks."""
+        retry_on_disconnect(lambda _is_retry: _save_attempt(attempt))
 
-    @transaction.atomic
-    def write_down(self, attempt: Attempt) -> None:
-        """Whoever claimed the email knows best what became of it, even after the lease ran out. It says something of
-        the address and of the server as well.
-        """
-        mail, fields = attempt.mail, dict(attempt.fields)
-        final = attempt.status != Status.QUEUED
-        wiped = mail.content_id if _is_wiped(attempt) else None
-        if wiped:
-            fields["content"] = None
-        status = Case(When(recalled=True, then=Value(Status.DISCARDED)), default=Value(Status.QUEUED))
-        mine = [Status.SENDING, Status.UNCERTAIN, Status.QUEUED]  # queued: where it was doubted first
-        OutgoingMail.objects.filter(pk=mail.pk, claim=mail.claim, status__in=mine).update(
-            status=attempt.status if final else status, **fields
-        )
-        if wiped:
-            Content.objects.filter(pk=wiped, mails=None).delete()
-        address = mail.to.lower()
-        if attempt.refused is About.ADDRESS:
-            BadAddress.objects.update_or_create(address=address, defaults={"answer": attempt.fields["error"]})
-        elif attempt.status == Status.SENT:
-            BadAddress.objects.filter(address=address).delete()
-            Stoppage.objects.all().delete()
+
+@transaction.atomic
+def _save_attempt(attempt: Attempt) -> None:
+    """Save the result of an attempt on the email's row, and update `BadAddress` and `Stoppage` to match.
+
+    The result is saved even after the lease has expired, because only this worker knows what happened.
+    """
+    mail = attempt.mail
+    fields = {**attempt.fields, "status": attempt.status}
+    if attempt.status == Status.QUEUED:
+        # An email that was recalled while it was being sent must not be retried.
+        fields["status"] = Case(When(recalled=True, then=Value(Status.DISCARDED)), default=Value(Status.QUEUED))
+    wipes_content = mail.content_id is not None and _should_wipe_content(attempt)
+    if wipes_content:
+        fields["content"] = None
+    # The row is `queued` if the email was held back first.
+    statuses = [Status.SENDING, Status.UNCERTAIN, Status.QUEUED]
+    OutgoingMail.objects.filter(pk=mail.pk, claim=mail.claim, status__in=statuses).update(**fields)
+    if wipes_content:
+        Content.objects.filter(pk=required(mail.content_id), mails=None).delete()
+    address = mail.to.lower()
+    if attempt.refused is About.ADDRESS:
+        BadAddress.objects.update_or_create(address=address, defaults={"answer": attempt.fields["error"]})
+    elif attempt.status == Status.SENT:
+        BadAddress.objects.filter(address=address).delete()
+        Stoppage.objects.all().delete()
 
 
 def _is_overtaken(mail: OutgoingMail) -> bool:
-    """It may have been sent again just as a later one left, or been deferred by a version that kept no order."""
-    return bool(mail.series) and retry_on_disconnect(
-        lambda _again: OutgoingMail.objects.filter(pk=mail.pk).overtaken().exists()
-    )
+    """Return whether a later email on the same topic has already gone to this recipient.
+
+    That happens if staff resend this email just as the later one is sent, or if it was postponed by an older release
+    that did not keep emails in order.
+    """
+    if not mail.series:
+        return False
+    return retry_on_disconnect(lambda _is_retry: OutgoingMail.objects.filter(pk=mail.pk).overtaken().exists())
 
 
-def _is_wiped(attempt: Attempt) -> bool:
-    """Whether the email loses its text now. A demo keeps all texts, because it shows its emails on a page."""
+def _should_wipe_content(attempt: Attempt) -> bool:
+    """Return whether the email's body must be deleted now: it is confidential and will not be sent again.
+
+    A demo keeps all bodies, because it shows its emails on a page.
+    """
     if settings.DEMO or not attempt.mail.confidential or attempt.status == Status.QUEUED:
         return False
     return attempt.status in (Status.SENT, Status.DISCARDED) or not is_kept_on_failure(attempt.mail.topic)
 
 
 def send(mail: OutgoingMail, smtp: EmailBackend | None, meanwhile: Callable[[], None]) -> Attempt:
-    """Send one claimed mail; returns what became of it. `meanwhile`: see `converse`."""
+    """Send one claimed email and return the result. `meanwhile` is called while the server's reply is pending."""
     try:
         if smtp:
             converse(smtp, mail, meanwhile)
     except Refusal as refusal:
-        return refused(mail, refusal)
-    except NotTaken as error:
+        return result_of_refusal(mail, refusal)
+    except NotDelivered as error:
         close(smtp)
-        return postponed(mail, str(error))
-    except Unknown as error:
+        return retry_later(mail, str(error))
+    except DeliveryUnknown as error:
         close(smtp)
         return Attempt(mail, Status.UNCERTAIN, {"error": str(error)})
     return Attempt(mail, Status.SENT, {"sent_at": Now(), "error": ""})
 
 
-def refused(mail: OutgoingMail, refusal: Refusal) -> Attempt:
-    """What a refusal makes of the mail; one of the session costs it no attempt."""
+def result_of_refusal(mail: OutgoingMail, refusal: Refusal) -> Attempt:
+    """Return the result for an email that the server rejected: retry it if that was temporary, or else fail it.
+
+    A rejection of the whole session does not count towards the email's `MAX_ATTEMPTS`.
+    """
     if refusal.about is About.SESSION:
         fields = {"error": str(refusal), "attempts": mail.attempts - 1}
-        return Attempt(mail, Status.QUEUED, fields, refusal.about)
+        return Attempt(mail, Status.QUEUED, fields, refused=refusal.about)
     if refusal.code < 500:
-        return postponed(mail, str(refusal))
-    return Attempt(mail, Status.FAILED, {"error": str(refusal)}, refusal.about)
+        return retry_later(mail, str(refusal))
+    return Attempt(mail, Status.FAILED, {"error": str(refusal)}, refused=refusal.about)
 
 
-def postponed(mail: OutgoingMail, answer: str) -> Attempt:
-    """Try again after a growing pause, or give up after `MAX_ATTEMPTS`."""
+def retry_later(mail: OutgoingMail, answer: str) -> Attempt:
+    """Return a result that requeues the email with exponential back-off, or fails it after `MAX_ATTEMPTS`."""
     if mail.attempts >= MAX_ATTEMPTS:
         return Attempt(mail, Status.FAILED, {"error": answer})
-    return Attempt(
-        mail, Status.QUEUED, {"error": answer, "due_at": Now() + growing_pause(mail.attempts, LONGEST_RETRY)}
-    )
+    due_at = Now() + growing_pause(mail.attempts, LONGEST_RETRY)
+    return Attempt(mail, Status.QUEUED, {"error": answer, "due_at": due_at})

@@ -1,4 +1,4 @@
-"""What people type about mail: its words, and which announcements they want."""
+"""Forms for editing the texts of emails and for choosing which announcements to receive."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -15,7 +15,7 @@ from cluster_portal.mail.words import Words, default_words, faults
 
 
 class WordsForm(EditForm):
-    """The words of one email in one language, checked against its kind's placeholders; `words` once it is valid."""
+    """Edits the subject and text of one kind of email in one language, and validates their placeholders."""
 
     holds_unsaved = True
     prompts = {"subject": _("Enter the subject."), "text": _("Enter the text.")}
@@ -37,27 +37,29 @@ class WordsForm(EditForm):
 
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean()
-        # The words that were typed, whole: a reader of the faults must not hunt for the half that is missing.
+        # Both fields are checked even if one of them is invalid, so that the user sees all errors at once.
         for fault in faults(self.kind, cleaned.get("subject", ""), cleaned.get("text", "")):
             self.add_error(None, fault)
         return cleaned
 
     def last_editor(self) -> AbstractBaseUser | None:
+        """Return the user who last changed this text, or None if that is unknown or the text is the default."""
         return self.instance.changed_by
 
     @property
     def words(self) -> Words:
+        """The submitted subject and text. The form must be valid."""
         return Words(self.cleaned_data["subject"], self.cleaned_data["text"].strip())
 
 
 class DefaultWordsForm(SeenForm):
-    """Puts the default words back in the place of those that its page was opened on."""
+    """Confirms restoring an email's default text. It is rejected if the text changed after the page was opened."""
 
     stale = _("Somebody has changed the text since you opened this page. Look at it before you delete it.")
 
 
 class AnnouncementsForm(Prompts, forms.Form):
-    """Which announcements an address wants; the language is that of the person's details."""
+    """Lets a user choose which announcements to receive at their email address."""
 
     announcements = forms.MultipleChoiceField(
         label=_("Announcements"),
@@ -70,11 +72,12 @@ class AnnouncementsForm(Prompts, forms.Form):
     def __init__(self, address: str, *args: Any, **kwargs: Any) -> None:
         self.address = address.lower()
         super().__init__(*args, **kwargs)
-        rows = dict(Subscription.objects.filter(address=self.address).values_list("announcement", "wanted"))
-        by_default = {Announcement.MEMBERS: True, Announcement.NEWS: False, Announcement.MAILINGS: True}
-        self.fields["announcements"].initial = [name for name in by_default if rows.get(name, by_default[name])]
+        chosen = dict(Subscription.objects.filter(address=self.address).values_list("announcement", "wanted"))
+        defaults = {Announcement.MEMBERS: True, Announcement.NEWS: False, Announcement.MAILINGS: True}
+        self.fields["announcements"].initial = [name for name, default in defaults.items() if chosen.get(name, default)]
 
     def save(self, language: str) -> None:
+        """Store the choice for every announcement, together with the user's `language`."""
         for name in Announcement.values:
             wanted = name in self.cleaned_data["announcements"]
             Subscription.objects.choose(self.address, name, wanted, language)

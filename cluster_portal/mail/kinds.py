@@ -1,7 +1,8 @@
-"""The kinds of mail that the portal writes: what each is for and which placeholders its words may use.
+"""The classes that describe a kind of email and its placeholders, and the registry of all kinds.
 
-An app declares its kinds in its `mail_kinds.py`; `contents.py` lists them in the order in which the coordinator sees
-them. The default words of a kind are `templates/<template>_<language>.txt`; `words.py` says how they are written.
+Each app declares its kinds in its `mail_kinds.py`, with the helpers of `placeholders.py`. `contents.py` registers them
+in the order in which the desk lists them. The default text of a kind is in `templates/<template>_<language>.txt`, in
+the format that `words.py` describes.
 """
 
 from collections.abc import Callable, Mapping
@@ -13,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 
 Context = Mapping[str, Any]
 
+# These sentences in an email's footer say why its recipient got it.
 HAS_ACCOUNT = _("You received this email because you have an account in the cluster’s portal.")
 GAVE_ADDRESS = _("You received this email because your address was entered in the cluster’s portal.")
 SUBSCRIBED = _("You received this email because you subscribed to the cluster’s news.")
@@ -20,10 +22,11 @@ SUBSCRIBED = _("You received this email because you subscribed to the cluster’
 
 @dataclass(frozen=True)
 class Placeholder:
-    """One thing that an email's words may name as {name}.
+    """A variable that the text of an email may use as {name}.
 
-    `value` takes it from the context of `queue_mails`, in the recipient's language. Words without a `required` one
-    are refused: an email with a log-in code is nothing without the code.
+    `meaning` and `example` are shown to staff who edit the text. `value` computes the real value from the context
+    passed to `queue_mails`, with the recipient's language active. An edited text is rejected if it lacks a `required`
+    placeholder, such as the code in a log-in email.
     """
 
     name: str
@@ -35,27 +38,31 @@ class Placeholder:
 
     @property
     def is_secret(self) -> bool:
-        """Whether it is for the recipient alone: codes, links and what people wrote."""
+        """Whether only the recipient may see the value. This covers codes, links and text that people wrote."""
         return self.required or self.is_link
 
 
 @dataclass(frozen=True)
 class EmailKind:
-    """One kind of mail. `announcement`: which announcement it is, for emails that one may choose not to get. `urgent`:
-    somebody has just asked for it and waits, so it leaves before all others, whatever the rate. `comes_first`: in the
-    list of the texts at the desk, for many people read it.
-    """
+    """One kind of email that the portal sends, such as the log-in code or the invitation to an event."""
 
     template: str
+    # The name under which the desk lists it.
     title: str | Promise
     placeholders: tuple[Placeholder, ...]
+    # The sentence in the footer that says why the recipient got it.
     reason: str | Promise = HAS_ACCOUNT
+    # The `Announcement` by which recipients can opt out. It is empty if they cannot.
     announcement: str = ""
+    # Somebody has just asked for it and is waiting, so it is sent before other emails and ahead of MAIL_RATE.
     urgent: bool = False
+    # The desk lists its text among the first, because many people read it.
     comes_first: bool = False
 
     def placeholder(self, name: str) -> Placeholder | None:
+        """Return the placeholder with this name, or None if this kind has none."""
         return next((placeholder for placeholder in self.placeholders if placeholder.name == name), None)
 
 
+# All kinds of email, by template name.
 KINDS: dict[str, EmailKind] = {}

@@ -1,14 +1,14 @@
-"""Recognising the answer by which a provider says that we have sent too many emails.
+"""Recognises the SMTP replies in which a provider says that we have reached its sending limit.
 
-Providers agree on neither the code nor the stage of the conversation, so the words decide. A full mailbox and an
-email that is too large are refused in similar words, but waiting does not help them.
+Providers use different reply codes and send them at different stages, so the reply's text decides. A full mailbox and
+an oversized email are rejected in similar words, but must not pause all delivery.
 """
 
 import re
 
-# Addresses, URLs and domain names may contain any word.
+# Email addresses, URLs and domain names are removed first, because they may contain any word.
 _NAMES = re.compile(r"\S+@\S+|https?://\S+|\b[a-z0-9-]+(\.[a-z0-9-]+)*\.[a-z]{2,}\b")
-# The enhanced status codes (RFC 3463) of an unknown address and of an email's size.
+# These enhanced status codes (RFC 3463) mean an unknown recipient or an oversized email.
 _OTHER_CODE = re.compile(r"[45]\.(1\.[1236]|1\.10|2\.3|3\.4)\b")
 _OTHER_LIMIT = re.compile(
     r"\b(size|length|too (big|large|long)|hops?|loop|attachments?|headers?|receiving|receive|errors|log-?in"
@@ -24,16 +24,21 @@ _SENDING = re.compile(r"\b(send\w*|sent|submission|outgoing|outbound|relay\w*|da
 _FULL_MAILBOX = re.compile(r"\b[45]\.2\.2\b|mailbox|inbox|storage|\bdisk\b|over ?quota|dėžut")
 
 
-def plain_words(answer: str) -> str:
-    """An answer in lower case, without addresses, and with names such as "QuotaExceeded" split into words."""
+def normalise_reply(answer: str) -> str:
+    """Return an SMTP reply in lower case, without email addresses, URLs and domains, and with CamelCase split."""
     return re.sub(r"(?<=[a-z])(?=[A-Z])", " ", _NAMES.sub(" ", answer)).lower()
 
 
 def is_sending_limit(answer: str, *, to_recipient: bool = False) -> bool:
-    """Whether the answer says so. In an answer `to_recipient`, a quota that is not explained is the mailbox's own."""
-    words = plain_words(answer)
-    if _OTHER_CODE.search(words) or _OTHER_LIMIT.search(words) or not _TOO_MUCH.search(words):
+    """Return whether an SMTP reply says that we have sent too many emails.
+
+    Pass `to_recipient` for a reply to RCPT TO. There, a "quota" without further explanation is the recipient's.
+    """
+    text = normalise_reply(answer)
+    if _OTHER_CODE.search(text) or _OTHER_LIMIT.search(text) or not _TOO_MUCH.search(text):
         return False
-    if _SENDING.search(words):
+    if _SENDING.search(text):
         return True
-    return not (_FULL_MAILBOX.search(words) or (to_recipient and "quota" in words))
+    if _FULL_MAILBOX.search(text):
+        return False
+    return not (to_recipient and "quota" in text)

@@ -1,7 +1,7 @@
-"""The outbox: every email is a row, written in the transaction that causes it and delivered after it.
+"""The outbox and the tables that support it.
 
-Beside it what the mail needs to know about addresses and words: who wants which announcement, which addresses a
-server refused for good, and the coordinator's own words for an email.
+Every email is a row that is written in the transaction that causes it and delivered after the commit. The other tables
+store subscriptions, permanently rejected email addresses, customised texts and the state of delivery.
 """
 
 import pghistory
@@ -19,18 +19,19 @@ from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.limits import is_sending_limit
 
-# Stands in a content for the link that takes its recipient off the list; each email puts its own in.
+# Recipients share one `Content`, which has this marker in place of each recipient's own unsubscribe URL.
 LEAVE_MARK = "https://leave.invalid/"
 LEAVE_SALT = "cluster_portal.mail.leave"
 
-# Kinds that several apps use: what a person wrote, a reminder of what was said before, and a test for the staff.
+# These values of `OutgoingMail.kind` are used by several apps: a message that a person wrote, a reminder of an earlier
+# email, and a test for the staff.
 LETTER = "message"
 REMINDER = "reminder"
 TEST = "test"
 
 
 class Announcement(models.TextChoices):
-    """What a person may choose to receive or not; every other email concerns its recipient and always comes."""
+    """The categories of email that a person can opt in to or out of. All other emails are always sent."""
 
     MEMBERS = "members", _("New members of the cluster")
     NEWS = "news", _("News of the cluster")
@@ -38,11 +39,13 @@ class Announcement(models.TextChoices):
 
 
 class Content(models.Model):
-    """What an email says, shared by all its recipients of one language unless it has words for one alone; pruned when
-    it is old and all is sent.
+    """The body and attachment of an email, shared by all recipients who get the same text.
+
+    It is deleted once it is old and no unsent email needs it.
     """
 
-    # Where a person wrote it: longer than that of the email's row, which stays when the text is gone.
+    # This is the full subject if a person wrote part of it. `OutgoingMail.subject` omits that part, because the email's
+    # row is kept after its content is deleted.
     subject = models.CharField(_("subject"), max_length=250, blank=True, db_default="")
     text = models.TextField(_("text"))
     html = models.TextField(_("HTML"), blank=True)
@@ -60,25 +63,32 @@ class Content(models.Model):
 
     @property
     def file_type(self) -> str:
-        """A calendar's entry names its method there too, or mail programs do not act on it (RFC 6047, 2.4)."""
+        """The attachment's MIME type.
+
+        The type of a calendar entry includes its method, or email clients do not act on it (RFC 6047, 2.4).
+        """
         if not self.file_name.endswith(".ics"):
             return "application/pdf"
-        return "text/calendar; method=" + ("CANCEL" if b"\r\nMETHOD:CANCEL" in bytes(self.file or b"") else "PUBLISH")
+        if b"\r\nMETHOD:CANCEL" in bytes(self.file or b""):
+            return "text/calendar; method=CANCEL"
+        return "text/calendar; method=PUBLISH"
 
 
 def _of_same_topic_and_person() -> "OutgoingMailQuerySet":
-    """A subquery for the emails that keep their order with the outer one. Only emails of a series keep an order."""
+    """Return a subquery for the emails that have a series and the outer email's topic and recipient.
+
+    These are the emails that must be delivered in order.
+    """
     mails = OutgoingMail.objects.exclude(series="").alias(address=Lower("to"))
     return mails.filter(topic=OuterRef("topic"), address=Lower(OuterRef("to")))
 
 
 class OutgoingMailQuerySet(models.QuerySet):
     def recall(self) -> int:
-        """Discard those that wait or have failed, because they no longer hold. Returns how many had not been sent.
+        """Cancel these emails because they are out of date, and return how many had not been sent.
 
-        One that is being sent, or may have arrived, keeps its status but is never tried again.
-
-        One statement, so that none slips through while it goes from one state to the other.
+        Queued and failed emails are discarded. An email that is being sent or may have arrived keeps its status, but is
+        never tried again. A single UPDATE does both, so that an email cannot escape by changing its status meanwhile.
         """
         status = OutgoingMail.Status
         unsent = models.When(status__in=[status.QUEUED, status.FAILED], then=models.Value(status.DISCARDED))
@@ -87,15 +97,16 @@ class OutgoingMailQuerySet(models.QuerySet):
         )
 
     def in_turn(self) -> "OutgoingMailQuerySet":
-        """Leave out those that wait for an earlier email: a person gets the emails of one topic in their order."""
+        """Exclude emails that must wait for an earlier, unsent email on the same topic to the same recipient."""
         status = OutgoingMail.Status
         earlier = _of_same_topic_and_person().filter(pk__lt=OuterRef("pk"), status__in=[status.QUEUED, status.SENDING])
         return self.filter(models.Q(series="") | ~Exists(earlier))
 
     def overtaken(self) -> "OutgoingMailQuerySet":
-        """Those that would arrive after later news of their topic, and so must not be sent any more.
+        """Filter to emails that are out of date because a later one on their topic has gone to the same recipient.
 
-        A letter or a reminder reports no change, so it overtakes nothing. Nothing overtakes a letter.
+        A personal message (`LETTER`) or a reminder reports no change, so it makes no earlier email out of date. A
+        personal message never becomes out of date itself.
         """
         status = OutgoingMail.Status
         gone = [status.SENDING, status.SENT, status.UNCERTAIN]
@@ -103,17 +114,18 @@ class OutgoingMailQuerySet(models.QuerySet):
         return self.exclude(series="").exclude(kind=LETTER).filter(Exists(later.exclude(kind__in=[LETTER, REMINDER])))
 
     def take_back(self) -> int:
-        """The name that `recall` had in version 1.0.0."""
+        """Call `recall`. This is its name from version 1.0.0, kept for compatibility."""
         return self.recall()
 
     def free_keys(self) -> None:
-        """Let these emails be queued again: their rows no longer count as the email of their occasion."""
+        """Release the deduplication keys of these emails, so that the same emails can be queued again."""
         self.update(key=Concat(models.Value("taken back:"), Cast("pk", models.CharField())), occasion="")
 
 
 class OutgoingMail(models.Model):
-    """One email to one recipient. `delivery.py` alone moves it on from `queued`; people resend or discard by
-    `outbox.py`.
+    """One email to one recipient.
+
+    Only `delivery.py` sends it. Staff resend or discard it through the functions of `outbox.py`.
     """
 
     class Status(models.TextChoices):
@@ -187,52 +199,62 @@ class OutgoingMail(models.Model):
 
     @property
     def recipient(self) -> str:
-        """The address as people read it."""
-        return gettext("erased address") if is_erased(self.to) else self.to
+        """The recipient's email address for display, or "erased address" if it has been erased."""
+        if is_erased(self.to):
+            return gettext("erased address")
+        return self.to
 
     @property
     def full_subject(self) -> str:
-        """The subject as this recipient gets it, with what a person wrote there."""
-        return (self.content.subject if self.content else "") or self.subject
+        """The subject as it is sent, including any part that a person wrote."""
+        if self.content and self.content.subject:
+            return self.content.subject
+        return self.subject
 
     @property
     def text(self) -> str:
-        """The plain text as this recipient gets it; empty once it was pruned or wiped."""
-        return self.addressed(self.content.text) if self.content else ""
+        """The plain-text body for this recipient, or an empty string once the content has been deleted."""
+        if not self.content:
+            return ""
+        return self.addressed(self.content.text)
 
     @property
     def html(self) -> str:
-        """The HTML as this recipient gets it; empty once it was pruned or wiped."""
-        return self.addressed(self.content.html) if self.content else ""
+        """The HTML body for this recipient, or an empty string once the content has been deleted."""
+        if not self.content:
+            return ""
+        return self.addressed(self.content.html)
 
     def addressed(self, words: str) -> str:
-        """The words with this recipient's link to leave."""
-        return words.replace(LEAVE_MARK, self.leave_url) if self.announcement else words
+        """Return the body `words` with this recipient's unsubscribe URL filled in, if it is an announcement."""
+        if not self.announcement:
+            return words
+        return words.replace(LEAVE_MARK, self.leave_url)
 
     @property
     def leave_url(self) -> str:
-        """Where this recipient stops this announcement, without logging in; the address carries its own proof.
+        """The signed URL at which this recipient can unsubscribe from this announcement without logging in.
 
-        It holds no time of signing: an email's text, HTML and headers name one address, whenever each is made.
+        The token has no timestamp, so that the text, the HTML and the headers all contain the same URL.
         """
         chosen = [self.to.lower(), self.announcement, self.language]
-        # Compressed where that is shorter: the header with the address is one line, of at most 998 octets.
+        # The token is compressed because the List-Unsubscribe header must fit on one line of at most 998 octets.
         token = signing.Signer(salt=LEAVE_SALT).sign_object(chosen, compress=True)
         return settings.SITE_URL + reverse("mail-leave", args=[token])
 
 
 class SubscriptionQuerySet(models.QuerySet):
     def refused(self, announcement: str) -> set[str]:
-        """The lower-case addresses that do not want this announcement."""
+        """Return the lower-case email addresses that have opted out of this announcement."""
         return set(self.filter(announcement=announcement, wanted=False).values_list("address", flat=True))
 
     def wanting(self, announcement: str) -> "SubscriptionQuerySet":
-        """Those who asked for this announcement."""
+        """Return the subscriptions that have opted in to this announcement, oldest first."""
         return self.filter(announcement=announcement, wanted=True).order_by("id")
 
     @transaction.atomic
     def choose(self, address: str, announcement: str, wanted: bool, language: str) -> None:
-        """Remember that an address wants an announcement, or does not; the last word holds, for what waits as well."""
+        """Store whether an email address wants an announcement. Opting out also cancels its unsent emails."""
         if not wanted:
             OutgoingMail.objects.filter(announcement=announcement, to__iexact=address).recall()
         self.update_or_create(
@@ -241,15 +263,19 @@ class SubscriptionQuerySet(models.QuerySet):
 
     @transaction.atomic
     def move(self, old: str, new: str) -> None:
-        """Take along what a person chose under an earlier address; what the new one has chosen itself stands."""
-        chosen = list(self.filter(address=new.lower()).values_list("announcement", flat=True))
-        mine = self.filter(address=old.lower())
-        mine.filter(announcement__in=chosen).delete()
-        mine.update(address=new.lower())
+        """Move subscriptions from an old email address to a new one. Choices made under the new one take priority."""
+        already_chosen = list(self.filter(address=new.lower()).values_list("announcement", flat=True))
+        old_rows = self.filter(address=old.lower())
+        old_rows.filter(announcement__in=already_chosen).delete()
+        old_rows.update(address=new.lower())
 
 
 class Subscription(models.Model):
-    """Whether an address wants an announcement. Without a row, representatives hear of new members, nobody of news."""
+    """An email address's choice to receive an announcement or not.
+
+    Without a row, representatives get the emails about new members and the coordinator's mailings, and nobody gets the
+    news.
+    """
 
     address = AddressField(_("email address"))
     announcement = models.CharField(_("announcement"), max_length=10, choices=Announcement)
@@ -273,7 +299,7 @@ class Subscription(models.Model):
 
 
 class BadAddress(models.Model):
-    """An address that a mail server refused for good; forgotten when a later mail is accepted."""
+    """An email address that a mail server rejected permanently. The row is deleted when an email to it is accepted."""
 
     address = AddressField(_("email address"), unique=True)
     answer = models.TextField(_("the server’s answer"))
@@ -298,7 +324,7 @@ class BadAddress(models.Model):
     model_name="WordingEvent",
 )
 class Wording(models.Model):
-    """The coordinator's words for one email in one language, in the place of the default ones."""
+    """The coordinator's customised subject and text for one kind of email in one language."""
 
     template = models.CharField(_("mail"), max_length=100)
     language = models.CharField(_("language"), max_length=2, choices=settings.LANGUAGES)
@@ -315,13 +341,14 @@ class Wording(models.Model):
         constraints = [models.UniqueConstraint(fields=["template", "language"], name="wording_once")]
 
     def __str__(self) -> str:
-        kind = KINDS.get(self.template)
-        return f"{kind.title if kind else self.template} ({self.get_language_display()})"
+        title = KINDS[self.template].title if self.template in KINDS else self.template
+        return f"{title} ({self.get_language_display()})"
 
 
 class Pace(models.Model):
-    """The one row that all workers share where MAIL_RATE is set: when the next email may go, and how many urgent ones
-    went since another did.
+    """The single row through which all workers share MAIL_RATE.
+
+    It stores when the next email may be sent and how many urgent emails were sent in a row.
     """
 
     next_at = models.DateTimeField()
@@ -335,9 +362,7 @@ class Pace(models.Model):
 
 
 class Stoppage(models.Model):
-    """The one row that is there while the mail server takes nothing from us: why, since when, and how often
-    we tried.
-    """
+    """The current SMTP outage. This single row exists only while the mail server accepts nothing from us."""
 
     answer = models.TextField(_("the server’s answer"))
     tries = models.PositiveIntegerField(_("attempts"), default=1)
@@ -351,4 +376,5 @@ class Stoppage(models.Model):
 
     @property
     def is_sending_limit(self) -> bool:
+        """Whether the outage is caused by the provider's limit on how many emails we may send."""
         return is_sending_limit(self.answer)

@@ -1,4 +1,4 @@
-"""Putting mail into the outbox, and what people may do with it there."""
+"""Functions that queue emails, and that resend, discard and erase them afterwards."""
 
 import logging
 from collections.abc import Callable, Iterable, Mapping
@@ -24,21 +24,23 @@ from cluster_portal.mail.words import SUBJECT_LENGTH, Words, compose, sendable
 
 logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status
-NEEDED = [Status.QUEUED, Status.SENDING, Status.FAILED, Status.UNCERTAIN]  # emails whose contents are kept
+# An email with one of these statuses may still be sent, so its content must be kept.
+NEEDED = [Status.QUEUED, Status.SENDING, Status.FAILED, Status.UNCERTAIN]
 
 
 class AttachedFile(NamedTuple):
-    """A PDF or a calendar's entry (.ics) that comes with an email."""
+    """An email attachment: a PDF or a calendar entry (.ics)."""
 
     name: str
     content: bytes
 
 
-AttachedPdf = AttachedFile  # its name in version 1.0.0
+# This name from version 1.0.0 is kept for compatibility.
+AttachedPdf = AttachedFile
 
 
 class Recipient(NamedTuple):
-    """Who gets an email, in which language, and in `alone` what of its context is for nobody else."""
+    """A recipient of an email. `alone` is extra context for this recipient only, such as a personal link."""
 
     email: str
     language: str
@@ -48,7 +50,7 @@ class Recipient(NamedTuple):
 
 @dataclass(frozen=True)
 class Letter:
-    """What some people get, all the same."""
+    """A rendered email, with all the recipients who get exactly this text."""
 
     language: str
     subject: str
@@ -58,7 +60,7 @@ class Letter:
 
 
 def without_repeats(recipients: Iterable[Recipient]) -> list[Recipient]:
-    """The recipients without those whose address (upper and lower case alike) came before."""
+    """Return the recipients without duplicate email addresses, ignoring case. The first of each is kept."""
     first: dict[str, Recipient] = {}
     for recipient in recipients:
         first.setdefault(recipient.email.lower(), recipient)
@@ -66,15 +68,16 @@ def without_repeats(recipients: Iterable[Recipient]) -> list[Recipient]:
 
 
 def closed_addresses() -> set[str]:
-    """The lower-case addresses of closed accounts: they get no mail."""
+    """Return the lower-case email addresses of deactivated accounts, which get no emails."""
     accounts = get_user_model().objects.filter(is_active=False).values_list(Lower("email"))
     others = EmailAddress.objects.filter(user__is_active=False, verified=True).values_list(Lower("email"))
     return {address for (address,) in accounts.union(others)}
 
 
 def deliverable_recipients(announcement: str, recipients: Iterable[Recipient]) -> list[Recipient]:
-    """Who of the recipients gets such an announcement, once each: not those who chose so, and no closed account. Other
-    mail ("") all the rest get.
+    """Return the recipients without duplicates, deactivated accounts and opt-outs from `announcement`.
+
+    Pass an empty `announcement` for an email that nobody can opt out of.
     """
     left_out = closed_addresses()
     if announcement:
@@ -100,40 +103,48 @@ def queue_mails(
     kind: str = "",
     pdf: Callable[[str], AttachedFile] | None = None,
 ) -> None:
-    """Queue one email to each recipient in the current transaction, rendered once in each recipient's
-    language, and for each who has a context `alone`.
+    """Render an email in each recipient's language and queue it in the current transaction.
 
-    `template` names the kind of mail (`kinds.py`). `key` and the address are an email's identity: a second such mail is
-    not queued. `topic` says what it concerns ("application:12"). A `confidential` body (a log-in code) is wiped once
-    it is sent or has failed (but see `topics.KEPT_ON_FAILURE`), and never shown to staff.
-    `words` by language stand in for the current ones, this time only.
-    What somebody has just asked for (a test) comes whatever they have chosen. `about` is what a person wrote as the
-    subject: it follows that of the words, and is kept no longer than the text. Answers go to `reply_to`, else to the
-    cluster; `attach` makes in a language what is attached. `announcement`: what unsubscribing from it stops, where that
-    is not the kind's own. `pdf` is the name that `attach` had in version 1.0.0.
+    Arguments:
+        key: Identifies the occasion. No email address gets two emails with the same key. It is also stored in the
+            column `occasion`.
+        template: The kind of email (see `kinds.py`).
+        context: The data from which the placeholders take their values. `Recipient.alone` adds to it.
+        topic: What the email concerns, such as "application:12".
+        confidential: Never show the body to staff, and delete it once the email is sent or has failed (but see
+            `topics.KEPT_ON_FAILURE`). Use it for log-in codes and personal links.
+        words: Subjects and texts by language that replace the kind's current ones for this call.
+        is_asked_for: Send it even to recipients who have opted out, because they have just requested it (a test).
+        about: A subject that a person wrote. It is appended to the kind's subject and deleted with the body.
+        reply_to: The Reply-To address. By default, replies go to the cluster.
+        attach: A function that returns the attachment for a language.
+        announcement: The announcement that the unsubscribe link stops, if it differs from the kind's.
+        series: Names a sequence of related emails, such as those to an event's participants ("event:12"). Emails
+            that have a series and the same topic reach a person in the order in which they were queued.
+        kind: Distinguishes the emails of a series. It defaults to the last part of `template`.
+        pdf: The name of `attach` in version 1.0.0.
 
-    To find the emails later, filter by `topic` or by these columns. `occasion` is the `key` as it is given here.
-    `series` names emails that follow one another, such as those to the participants of an event ("event:12").
-    Of the emails that have a series, those of one topic reach a person in the order in which they were queued.
-    `kind` tells the emails of a series apart; by default it is the last part of `template`.
+    To find the emails later, filter by `topic`, `occasion`, `series` or `kind`.
     """
-    described = replace(KINDS[template], announcement=announcement or KINDS[template].announcement)
+    email_kind = KINDS[template]
+    if announcement:
+        email_kind = replace(email_kind, announcement=announcement)
     now = timezone.now()
-    addressed = deliverable_recipients("" if is_asked_for else described.announcement, recipients)
+    addressed = deliverable_recipients("" if is_asked_for else email_kind.announcement, recipients)
     if not addressed:
         return
     with read_once():
         domain = ascii_address(identity().sender_email).rpartition("@")[2] or "localhost"
-        letters = composed(described, addressed, context, words)
-        attached = cache(attach or pdf or (lambda _language: AttachedFile("", b"")))
+        letters = render_letters(email_kind, addressed, context, words)
+        attachment_for = cache(attach or pdf or _no_attachment)
         contents = Content.objects.bulk_create(
             Content(
-                subject=" ".join(f"{letter.subject}: {about}".split())[:SUBJECT_LENGTH] if about else "",
+                subject=_extended_subject(letter.subject, about),
                 text=letter.text,
                 html=letter.html,
                 reply_to=reply_to,
-                file_name=attached(letter.language).name,
-                file=attached(letter.language).content or None,
+                file_name=attachment_for(letter.language).name,
+                file=attachment_for(letter.language).content or None,
             )
             for letter in letters
         )
@@ -149,10 +160,11 @@ def queue_mails(
                 language=recipient.language,
                 subject=letter.subject,
                 content=content,
-                announcement=described.announcement,
+                announcement=email_kind.announcement,
                 confidential=confidential,
-                urgent=described.urgent,
-                message_id=f"<{uuid4().hex}@{domain}>",  # the same however often the email is tried
+                urgent=email_kind.urgent,
+                # The Message-ID is stored so that every attempt uses the same one.
+                message_id=f"<{uuid4().hex}@{domain}>",
                 due_at=now,
             )
             for letter, content in zip(letters, contents, strict=True)
@@ -163,23 +175,65 @@ def queue_mails(
     wake_up_after_commit()
 
 
-def composed(
+def queue_notification(
+    template: str,
+    recipients: Iterable[Recipient],
+    context: Context,
+    *,
+    topic: str,
+    series: str = "",
+    key: str = "",
+    put: Callable[..., None] = queue_mails,
+    **options: Any,
+) -> None:
+    """Queue an email about something that has just happened, generating a unique key unless one is given.
+
+    Without a `key`, every call sends a new email. A scheduled task that must send only once has to pass one. Pass a
+    `MailPreview` as `put` to render the email without queuing it. `queue_mails` explains the other arguments.
+    """
+    if not key:
+        name = template.rpartition("/")[2]
+        key = f"{series or topic}:{name}:{uuid4()}"
+    put(key=key, recipients=recipients, template=template, context=context, topic=topic, series=series, **options)
+
+
+def _no_attachment(_language: str) -> AttachedFile:
+    return AttachedFile(name="", content=b"")
+
+
+def _extended_subject(subject: str, about: str) -> str:
+    """Return "subject: about" on one line and within the length limit, or an empty string without `about`."""
+    if not about:
+        return ""
+    return " ".join(f"{subject}: {about}".split())[:SUBJECT_LENGTH]
+
+
+def render_letters(
     kind: EmailKind, recipients: list[Recipient], context: Context | None, words: Mapping[str, Words] | None
 ) -> list[Letter]:
-    """What is written to the recipients: one letter a language, and one to each who has a context `alone`."""
-    words = {**sendable(kind, {to.language for to in recipients}), **(words or {})}
-    together: dict[str, list[Recipient]] = {}
-    for to in recipients:
-        together.setdefault(f"{to.language}:{to.email}" if to.alone else to.language, []).append(to)
+    """Render the email once per language, and separately for each recipient who has personal context."""
+    words_by_language = sendable(kind, {recipient.language for recipient in recipients})
+    words_by_language.update(words or {})
+    groups: dict[str, list[Recipient]] = {}
+    for recipient in recipients:
+        group_key = recipient.language
+        if recipient.alone:
+            group_key += f":{recipient.email}"
+        groups.setdefault(group_key, []).append(recipient)
     letters = []
-    for people in together.values():
-        language, all_said = people[0].language, {**(context or {}), **(people[0].alone or {})}
-        letters.append(Letter(recipients=people, **compose(kind, language, all_said, words[language])))
+    for group in groups.values():
+        first = group[0]
+        full_context = {**(context or {}), **(first.alone or {})}
+        rendered = compose(kind, first.language, full_context, words_by_language[first.language])
+        letters.append(Letter(recipients=group, **rendered))
     return letters
 
 
 class MailPreview:
-    """Takes emails as `queue_mails` does and queues none: `letters` are what would be sent, each address once."""
+    """A stand-in for `queue_mails` that collects the rendered emails in `letters` and queues nothing.
+
+    Each email address gets at most one letter, however often the object is called.
+    """
 
     def __init__(self) -> None:
         self.letters: list[Letter] = []
@@ -195,22 +249,24 @@ class MailPreview:
         **_for_the_outbox: Any,
     ) -> None:
         kind = KINDS[template]
-        addressed = [
-            to for to in deliverable_recipients(kind.announcement, recipients) if to.email.lower() not in self.addresses
-        ]
-        self.addresses |= {to.email.lower() for to in addressed}
-        self.letters += composed(kind, addressed, context, words)
+        deliverable = deliverable_recipients(kind.announcement, recipients)
+        addressed = [recipient for recipient in deliverable if recipient.email.lower() not in self.addresses]
+        self.addresses |= {recipient.email.lower() for recipient in addressed}
+        self.letters += render_letters(kind, addressed, context, words)
 
 
 def wake_up_after_commit() -> None:
-    """Wake a worker once the transaction is committed; one wake-up serves all the emails of a transaction."""
-    waiting = connection.run_on_commit
-    if not any(function is wake_up for function in (hook[1] for hook in waiting)):
+    """Start the delivery task when the transaction commits, only once however many emails it queues."""
+    callbacks = [hook[1] for hook in connection.run_on_commit]
+    if wake_up not in callbacks:
         transaction.on_commit(wake_up, robust=True)
 
 
 def wake_up(after: timedelta = timedelta()) -> None:
-    """Tell a worker that there is mail. A broker that is away costs only seconds: beat's sweep delivers."""
+    """Ask a Celery worker to deliver the outbox, optionally after a delay.
+
+    If the broker is down, the error is only logged. The scheduled sweep delivers the emails later.
+    """
     try:
         current_app.send_task(
             "cluster_portal.mail.tasks.deliver",
@@ -219,27 +275,27 @@ def wake_up(after: timedelta = timedelta()) -> None:
             retry=False,
             ignore_result=True,
         )
-    except Exception as error:  # kombu raises what its transport raises; none of it may reach the request
+    except Exception as error:
+        # Kombu passes on any exception of its transport, and none of them may fail the request.
         logger.warning("broker not reached, the sweep will deliver: %s", error)
 
 
 def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
-    """Those that a person may send again: failed, uncertain, or waiting for their next try; with their words still
-    here.
+    """Filter `mails` to those that staff may resend: failed, uncertain or queued ones that still have a body.
 
-    An email that was recalled, or overtaken by a later one, is no longer true.
+    Recalled and overtaken emails are excluded, because they are out of date.
     """
     overtaken = OutgoingMail.objects.filter(pk=OuterRef("pk")).overtaken()
     return discardable(mails).filter(~Exists(overtaken), content__isnull=False, recalled=False)
 
 
 def discardable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
-    """Those that a person may discard: none that is on its way or was sent."""
+    """Filter `mails` to those that staff may discard: failed, uncertain or queued ones."""
     return mails.filter(status__in=[Status.FAILED, Status.UNCERTAIN, Status.QUEUED])
 
 
 def resend(mails: QuerySet[OutgoingMail]) -> int:
-    """Queue emails again, to be tried now, under the same Message-ID; returns how many."""
+    """Requeue the resendable emails for immediate delivery with the same Message-ID, and return how many."""
     with transaction.atomic():
         count = resendable(mails).update(
             status=Status.QUEUED, due_at=timezone.now(), attempts=0, claim=None, claimed_at=None
@@ -250,14 +306,14 @@ def resend(mails: QuerySet[OutgoingMail]) -> int:
 
 
 def discard(mails: QuerySet[OutgoingMail]) -> int:
-    """Discard emails: they are never sent; returns how many."""
+    """Mark the discardable emails as discarded, so that they are never sent, and return how many."""
     return discardable(mails).update(status=Status.DISCARDED, claim=None)
 
 
 def forget(address: str, stand_in: str) -> None:
-    """Wipe an address and what was said to it alone; the lines of the log stay, with `stand_in` as their recipient.
+    """Erase an email address from the outbox, the subscriptions and the list of rejected addresses.
 
-    What waits is not sent, and what the address had chosen is forgotten too.
+    The rows of its emails stay, without their bodies and with `stand_in` as the recipient. Unsent emails are cancelled.
     """
     with transaction.atomic():
         forget_mails(OutgoingMail.objects.filter(to__iexact=address), stand_in)
@@ -267,9 +323,9 @@ def forget(address: str, stand_in: str) -> None:
 
 @transaction.atomic
 def forget_mails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
-    """Wipe the recipient and the text of these; those that wait are not sent."""
-    numbers = list(mails.values_list("pk", flat=True))
-    mails = OutgoingMail.objects.filter(pk__in=numbers)
+    """Replace the recipient of these emails with `stand_in`, remove their bodies, and cancel the unsent ones."""
+    pks = list(mails.values_list("pk", flat=True))
+    mails = OutgoingMail.objects.filter(pk__in=pks)
     contents = list(mails.exclude(content=None).values_list("content", flat=True))
     mails.recall()
     key = Concat(Value("forgotten:"), Cast("pk", CharField()))
@@ -278,8 +334,9 @@ def forget_mails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
 
 
 def old_contents(keep: timedelta) -> QuerySet[Content]:
-    """What was written longer ago than `keep` and no mail needs any more: what failed or is uncertain may be sent
-    again.
+    """Return the email bodies that are older than `keep` and that no unsent email needs.
+
+    Failed and uncertain emails count as unsent, because staff may resend them.
     """
     return Content.objects.filter(created_at__lt=Now() - keep).exclude(
         pk__in=OutgoingMail.objects.filter(status__in=NEEDED, content__isnull=False).values("content")
@@ -287,5 +344,6 @@ def old_contents(keep: timedelta) -> QuerySet[Content]:
 
 
 def prune(keep: timedelta) -> int:
-    """Delete the old contents; returns how many. The line of each email stays: to whom, when, about what."""
-    return old_contents(keep).only("pk").delete()[1].get(Content._meta.label, 0)
+    """Delete the unneeded email bodies older than `keep`, and return how many. The emails' rows stay as a log."""
+    _total, deleted_by_model = old_contents(keep).only("pk").delete()
+    return deleted_by_model.get(Content._meta.label, 0)

@@ -1,4 +1,4 @@
-"""The operator's MAIL_RATE, which all workers keep together: one row says when the next email may go."""
+"""Enforces MAIL_RATE across all workers. Each email uses one send slot, and one row stores the next free slot."""
 
 from datetime import timedelta
 
@@ -10,41 +10,44 @@ from django.db.models.functions import Greatest, Least, Now
 
 from cluster_portal.mail.models import Pace
 
-AHEAD = 10  # emails that people wait for may go so many moments before their own
-RUN_SECONDS = 5.0  # a worker that is told to stop ends its run before it would be killed mid-send
+# An urgent email may be sent this many slots before its own.
+MAX_SLOTS_EARLY = 10
+# A delivery run is this short so that a worker that is asked to stop finishes before it is killed in mid-send.
+RUN_SECONDS = 5.0
 
 
 def interval() -> timedelta:
-    """The time between two emails at MAIL_RATE; none without it."""
-    return timedelta(minutes=1) / settings.MAIL_RATE if settings.MAIL_RATE else timedelta()
+    """Return the time between two emails at MAIL_RATE, or zero if no rate is set."""
+    if not settings.MAIL_RATE:
+        return timedelta()
+    return timedelta(minutes=1) / settings.MAIL_RATE
 
 
-def farthest_moment() -> CombinedExpression:
-    """No moment of the rate is farther away than those of the emails that went ahead, one more and a run: a clock put
-    back must not stop the mail.
+def latest_possible_slot() -> CombinedExpression:
+    """Return an upper bound for the next send slot, so that a clock that was set back cannot stall delivery.
+
+    The bound allows for the emails that were sent early, one more email, and the length of a run.
     """
-    return Now() + (AHEAD + 1) * interval() + timedelta(seconds=RUN_SECONDS)
+    return Now() + (MAX_SLOTS_EARLY + 1) * interval() + timedelta(seconds=RUN_SECONDS)
 
 
-def may_go_ahead() -> bool:
-    """Whether an email that a person waits for need not wait for its moment; so many have done so that the rate is
-    kept.
-    """
-    used_up = Pace.objects.filter(next_at__gt=Now() + AHEAD * interval(), next_at__lte=farthest_moment())
+def may_send_early() -> bool:
+    """Return whether an urgent email may skip the wait for its send slot. Only `MAX_SLOTS_EARLY` can do so."""
+    used_up = Pace.objects.filter(next_at__gt=Now() + MAX_SLOTS_EARLY * interval(), next_at__lte=latest_possible_slot())
     return not used_up.exists()
 
 
-def reserve_moment(longest: float) -> float | None:
-    """Reserve the next moment at which an email may go, for MAIL_RATE emails a minute by all workers together.
+def reserve_slot(max_wait: float) -> float | None:
+    """Reserve the next send slot that MAIL_RATE allows, and return the number of seconds until it.
 
-    Returns the seconds until then; None, and nothing reserved, where it is more than `longest` away.
+    If it is more than `max_wait` seconds away, reserve nothing and return None.
     """
     with transaction.atomic():
         Pace.objects.get_or_create(pk=1, defaults={"next_at": Now()})
-        next_at = Least(F("next_at"), farthest_moment())
+        next_at = Least(F("next_at"), latest_possible_slot())
         pace = Pace.objects.select_for_update().annotate(wait=next_at - Now()).get(pk=1)
         pause = max(pace.wait.total_seconds(), 0.0)
-        if pause > longest:
+        if pause > max_wait:
             return None
         Pace.objects.filter(pk=1).update(next_at=Greatest(next_at, Now()) + interval())
     return pause

@@ -1,6 +1,4 @@
-"""What the start page of the desk shows of emails: what waits for the coordinator, and what a search finds."""
-
-from typing import Any
+"""The outbox's entries on the desk's start page: problem emails, a checklist item and search results."""
 
 from django.db.models import Exists, F, Func, Q, QuerySet, TextField, Value
 from django.db.models.functions import Concat
@@ -17,13 +15,14 @@ LIST = "admin:mail_outgoingmail_changelist"
 LABEL = Concat(F("subject"), Value(" → "), F("to"), output_field=TextField())
 
 
-def found(words: str) -> QuerySet:
-    """Emails with the words in their subject, whatever the diacritics, or in their address."""
+def search_emails(query: str) -> QuerySet:
+    """Return the emails whose subject (ignoring diacritics) or recipient contains `query`, except erased ones."""
     emails = OutgoingMail.objects.exclude(to__endswith=f"@{erased.DOMAIN}").annotate(plain=unaccented(F("subject")))
-    return emails.filter(Q(plain__icontains=unaccented(Value(words))) | Q(to__icontains=words))
+    return emails.filter(Q(plain__icontains=unaccented(Value(query))) | Q(to__icontains=query))
 
 
-def unaccented(text: Any) -> Func:
+def unaccented(text: F | Value) -> Func:
+    """Return an SQL expression for `text` without diacritics."""
     return Func(text, function="f_unaccent", output_field=TextField())
 
 
@@ -56,4 +55,4 @@ CHECKLIST = [
         DeskArea.SETTINGS,
     ),
 ]
-SEARCHED = [Source("emails", _("Emails"), found, PAGE, label=LABEL)]
+SEARCHED = [Source("emails", _("Emails"), search_emails, PAGE, label=LABEL)]

@@ -1,7 +1,8 @@
-"""When the mail server takes nothing from us: all that is due waits, the desk is told, and no email fails for it.
+"""Handles an SMTP outage: all due emails are postponed, the desk shows a warning, and no email fails.
 
-The server may be away, refuse the log-in, the sender, or one email after another, or its sending limit may be reached.
-The emails are tried again after a growing pause, one at first, and the first that is taken ends it.
+The server may be unreachable, reject our log-in or sender, reject one email after another, or enforce a sending limit.
+Delivery is retried after a growing pause, starting with a single email. The first email that the server accepts ends
+the outage.
 """
 
 import logging
@@ -18,26 +19,30 @@ from cluster_portal.mail.models import OutgoingMail, Stoppage
 logger = logging.getLogger(__name__)
 
 FIRST_RETRY = timedelta(seconds=15)
-LONGEST_STOP = timedelta(minutes=2)  # people wait, and a server that is back takes all at once
+# The pause stays short because people are waiting, and a server that has recovered accepts everything at once.
+LONGEST_STOP = timedelta(minutes=2)
 
 
 def growing_pause(attempts: int, longest: timedelta) -> timedelta:
-    """How long to wait after so many attempts: 15 s, doubled each time up to `longest`, with a fifth of jitter."""
+    """Return the delay before the next attempt: 15 seconds, doubled each time up to `longest`, with 20% jitter."""
     return min(FIRST_RETRY * 2 ** min(attempts - 1, 12), longest) * random.uniform(0.8, 1.2)
 
 
 def stop(answer: str, refused: OutgoingMail | None = None) -> None:
-    """All that is due waits; that costs no email an attempt, for nothing was tried that could tell one from another.
+    """Record an SMTP outage with the server's reply `answer`, and postpone all due emails.
 
-    The email that was `refused` waits a little longer: if the answer was about it alone, it holds up no other.
+    This does not count as an attempt for any email. The email that was just `refused` waits a little longer than the
+    rest, so that it blocks no others if the reply concerned only it.
     """
     logger.warning("the mail server takes nothing: %s", answer)
     with transaction.atomic():
         stoppage, is_new = Stoppage.objects.select_for_update().get_or_create(pk=1, defaults={"answer": answer})
+        tries = stoppage.tries
         if not is_new:
             Stoppage.objects.update(answer=answer, tries=F("tries") + 1)
-        pause = growing_pause(stoppage.tries if is_new else stoppage.tries + 1, LONGEST_STOP)
-        # What would become due during the pause waits too, so that the server is asked once a pause.
+            tries += 1
+        pause = growing_pause(tries, LONGEST_STOP)
+        # Emails that would become due during the pause wait too, so that the server is contacted once per pause.
         queued = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED)
         soon = queued.filter(Q(due_at__lt=Now() + pause) | Q(pk__in=due().values("pk")))
         waiting = soon.select_for_update(skip_locked=True).values("pk")

@@ -5,13 +5,14 @@ from cluster_portal.mail import claims, delivery, outbox, pace
 
 @shared_task
 def deliver(sweep: bool = False) -> int:
-    """Deliver what is due; run at every wake-up and by the beat's sweep.
+    """Send the due emails and return how many were sent. It runs after emails are queued, and as a scheduled `sweep`.
 
-    A run that leaves some behind asks for the next one. A sweep that finds others at work starts no second chain.
+    A run that leaves due emails behind schedules another run. A sweep does not if other workers were already
+    delivering, because that would start a second chain of runs.
     """
-    joins = sweep and claims.others_at_work()
+    joins_others = sweep and claims.others_at_work()
     sent = delivery.deliver_due()
-    # Only a run that sent something asks for another one: a chain that gets nothing away must end, or it would spin.
-    if sent and not joins and claims.due().exists():
+    # A run that sent nothing must end the chain, which would otherwise spin.
+    if sent and not joins_others and claims.due().exists():
         outbox.wake_up(after=pace.interval())
     return sent

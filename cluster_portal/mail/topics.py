@@ -1,28 +1,34 @@
-"""What an email concerns, in words: each app says in its `mail_kinds.py` under which names it files its emails."""
+"""The registry of email topics. A topic says what an email concerns, such as "account" or "member:12".
+
+Each app declares its topics in its `mail_kinds.py`.
+"""
 
 from django.db.models import Model
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 Topics = dict[str, tuple[str | Promise, type[Model] | None]]
-# Emails filed under a name, or under "name:12" where the model has such a row, are about what the words say.
+# This maps the name of a topic to its label and, for topics such as "member:12", to the model of the primary key.
 TOPICS: Topics = {}
-# A confidential email filed under one of these names keeps its text when it fails, so that it can be sent again.
-# The others carry log-in codes, voting links and the like, and are wiped.
+# A confidential email with one of these topics keeps its body when it fails, so that it can be resent. Other
+# confidential emails contain log-in codes, voting links and the like, so their bodies are deleted.
 KEPT_ON_FAILURE: set[str] = set()
 
 
 def is_kept_on_failure(topic: str) -> bool:
+    """Return whether a confidential email with this topic keeps its body after a failed delivery."""
     return topic.partition(":")[0] in KEPT_ON_FAILURE
 
 
-def in_words(topic: str) -> str:
-    """What a coordinator reads for a topic: what it is and its name, or its number where it is no longer there."""
-    name, _colon, number = topic.partition(":")
+def describe_topic(topic: str) -> str:
+    """Return a readable label for an email's topic, such as "Member: Alfa" for "member:12"."""
+    name, _colon, pk = topic.partition(":")
     if name not in TOPICS:
         return _("Other")
-    words, model = TOPICS[name]
-    if model is None or not number.isdecimal():
-        return str(words)
-    thing = model._base_manager.filter(pk=number).first()
-    return f"{words}: {thing}" if thing else _("%(what)s no. %(number)s, deleted") % {"what": words, "number": number}
+    label, model = TOPICS[name]
+    if model is None or not pk.isdecimal():
+        return str(label)
+    record = model._base_manager.filter(pk=pk).first()
+    if record is None:
+        return _("%(what)s no. %(number)s, deleted") % {"what": label, "number": pk}
+    return f"{label}: {record}"

@@ -1,3 +1,5 @@
+"""Views for unsubscribing, choosing announcements, reading a demo's emails and showing an email in an iframe."""
+
 from typing import Any
 
 from csp.constants import NONE, SELF, UNSAFE_INLINE
@@ -22,84 +24,92 @@ from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by
 from cluster_portal.mail.forms import AnnouncementsForm
 from cluster_portal.mail.models import LEAVE_SALT, Announcement, BadAddress, Content, OutgoingMail, Subscription
 
+DEMO_PAGE_SIZE = 30
+# A number with more digits might not fit into PostgreSQL's bigint.
+MAX_PK_DIGITS = 17
+
 
 @login_not_required
 def demo_mail(request: HttpRequest) -> HttpResponseBase:
-    """Every email of the demo as its recipient sees it, newest first. Only with DEMO=1.
+    """List the emails of the demo as their recipients see them, newest first. It exists only with DEMO=1.
 
-    `?mail=<id>` opens one, `?mail=<id>&part=html` is its HTML alone, for the frame of that page, and `part=pdf`
-    what is attached. The address has no
-    language of its own: `?lang=en` is the page in English.
+    `?mail=<id>` opens one email. Adding `&part=html` serves only its HTML for the iframe, and `&part=pdf` serves its
+    attachment. The URL has no language prefix, so `?lang=en` selects English.
     """
     if request.GET.get("part") == "html":
         mail = chosen_mail(request)
         return framed(request, mail.html if mail else "")
     if request.GET.get("part") == "pdf":
         mail = chosen_mail(request)
-        content = (mail and mail.content) or Content()
+        content = Content()
+        if mail and mail.content:
+            content = mail.content
         return HttpResponse(bytes(content.file or b""), content_type=content.file_type)
     mails = OutgoingMail.objects.exclude(status=OutgoingMail.Status.DISCARDED)
-    page = Paginator(mails, 30).get_page(request.GET.get("page"))
+    page = Paginator(mails, per_page=DEMO_PAGE_SIZE).get_page(request.GET.get("page"))
     language = "en" if request.GET.get("lang") == "en" else "lt"
-    return page_in(language, request, "mail/demo.html", {"page_obj": page, "mail": chosen_mail(request)})
+    return render_in_language(language, request, "mail/demo.html", {"page_obj": page, "mail": chosen_mail(request)})
 
 
-def page_in(
+def render_in_language(
     language: str, request: HttpRequest, template: str, context: dict[str, Any] | None = None, status: int = 200
 ) -> HttpResponse:
-    """The page in `language`, at an address that has none of its own."""
+    """Render a template in `language`, for a URL that has no language prefix."""
     with translation.override(language):
         response = render(request, template, context, status=status)
     response["Content-Language"] = language
     return response
 
 
-def framed(request: HttpRequest, words: str, content_type: str = "text/html") -> HttpResponseBase:
-    """An email's part for a frame of our own page: its inline styles apply, nothing in it runs and nothing
-    is fetched.
+def framed(request: HttpRequest, body: str, content_type: str = "text/html") -> HttpResponseBase:
+    """Return a response that shows an email's body in an iframe on one of the portal's own pages.
+
+    Its Content Security Policy allows inline styles, but no scripts and no further requests.
     """
 
     @xframe_options_sameorigin
     @csp_replace({"default-src": [NONE], "style-src": [UNSAFE_INLINE], "frame-ancestors": [SELF]})
-    def answer(request: HttpRequest) -> HttpResponse:
-        return HttpResponse(words, content_type=f"{content_type}; charset=utf-8")
+    def view(request: HttpRequest) -> HttpResponse:
+        return HttpResponse(body, content_type=f"{content_type}; charset=utf-8")
 
-    return answer(request)
+    return view(request)
 
 
 def framed_faults(request: HttpRequest, form: BaseForm) -> HttpResponseBase:
-    """In the place of an email that cannot be shown: what is wrong with its words, field by field."""
-    faults = [
-        (form[name].label if name in form.fields else _("Words"), fault)
-        for name, messages_of_field in form.errors.items()
-        for fault in messages_of_field
-    ]
+    """Return a response that lists the form's errors in the iframe, in place of the email's preview."""
+    faults = []
+    for name, errors in form.errors.items():
+        label = form[name].label if name in form.fields else _("Words")
+        faults += [(label, error) for error in errors]
     return framed(request, format_html("<ul>{}</ul>", format_html_join("", "<li>{}: {}</li>", faults)))
 
 
 def chosen_mail(request: HttpRequest) -> OutgoingMail | None:
-    """The email named in the address, None where none is; raises Http404 where it is not there."""
-    number = request.GET.get("mail", "")
-    mails = OutgoingMail.objects.select_related("content")
-    return get_object_or_404(mails, pk=int(number)) if number.isdecimal() and len(number) < 18 else None
+    """Return the email that `?mail=` names, or None without a valid number. Raise Http404 if it does not exist."""
+    pk = request.GET.get("mail", "")
+    if not pk.isdecimal() or len(pk) > MAX_PK_DIGITS:
+        return None
+    return get_object_or_404(OutgoingMail.objects.select_related("content"), pk=int(pk))
 
 
-@csrf_exempt  # the token is the proof, and mail programs post here without a cookie (RFC 8058)
+# The signed token authorises the request, and email clients post here without a cookie (RFC 8058).
+@csrf_exempt
 @by_emailed_link
 @require_http_methods(["GET", "HEAD", "POST"])
 def leave(request: HttpRequest, token: str) -> HttpResponseBase:
-    """Stop an announcement, or take it up again, without logging in; looking at the page changes nothing.
+    """Unsubscribe from an announcement, or subscribe again, by a signed link. Only a POST changes anything.
 
-    The address has no language of its own: the page speaks the language of the email that held the link, and where the
-    link cannot be read, the browser's.
+    The URL has no language prefix. The page uses the language of the email that contained the link, or the browser's
+    language if the token is invalid.
     """
     try:
         address, announcement, language = signing.Signer(salt=LEAVE_SALT).unsign_object(token)
     except signing.BadSignature:
-        why = {"why": NOT_VALID if token else OPEN_AGAIN}
-        return page_in(translation.get_language_from_request(request), request, "mail/leave.html", why, 404)
+        why = NOT_VALID if token else OPEN_AGAIN
+        browser_language = translation.get_language_from_request(request)
+        return render_in_language(browser_language, request, "mail/leave.html", {"why": why}, status=404)
     if request.method == "POST":
-        Subscription.objects.choose(address, announcement, request.POST.get("again") == "1", language)
+        Subscription.objects.choose(address, announcement, wanted=request.POST.get("again") == "1", language=language)
         if "List-Unsubscribe" not in request.POST:
             return HttpResponseRedirect(request.path, status=303)
     context = {
@@ -107,13 +117,13 @@ def leave(request: HttpRequest, token: str) -> HttpResponseBase:
         "announcement": Announcement(announcement).label,
         "has_left": Subscription.objects.filter(address=address, announcement=announcement, wanted=False).exists(),
     }
-    response = page_in(language, request, "mail/leave.html", context)
+    response = render_in_language(language, request, "mail/leave.html", context)
     response["X-Robots-Tag"] = "noindex"
     return response
 
 
 def announcements(request: HttpRequest) -> HttpResponseBase:
-    """Which announcements one wants, for oneself."""
+    """Let the logged-in user choose which announcements to receive."""
     if not request.user.is_authenticated:
         raise PermissionDenied
     form = AnnouncementsForm(request.user.email, request.POST if request.method == "POST" else None)

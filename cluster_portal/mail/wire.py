@@ -1,5 +1,7 @@
-"""An email as it goes over the wire: its texts are quoted-printable, which every server takes and none changes, so that
-a signature (DKIM) holds.
+"""Builds the MIME message for an email.
+
+The bodies are encoded as quoted-printable. Every server accepts that without re-encoding it, so a DKIM signature stays
+valid.
 """
 
 from django.core.mail import EmailMultiAlternatives
@@ -10,31 +12,34 @@ from cluster_portal import __version__
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import Content, OutgoingMail
 
-# Emails go to strangers too: whether the latest correction is installed, the last number, is not for them.
+# The patch number is left out, so that strangers cannot see whether the latest fixes are installed.
 RELEASE = __version__.rpartition(".")[0]
 
 
 def message_bytes(mail: OutgoingMail) -> bytes:
-    """The mail as it goes over the wire: CRLF line ends, and no line that is longer than servers take."""
+    """Return the email as a MIME message for SMTP, with CRLF line endings and no overlong lines."""
     headers = {
         "Message-ID": mail.message_id,
         "Content-Language": mail.language,
         "Auto-Submitted": "auto-generated",
         "X-Mailer": f"cluster-portal {RELEASE}",
     }
-    if mail.announcement:  # RFC 2369 and RFC 8058: leaving in one click, from the mail program itself
+    if mail.announcement:
+        # These headers let the email client offer one-click unsubscribing (RFC 2369 and RFC 8058).
         headers["List-Unsubscribe"] = f"<{mail.leave_url}>"
         headers["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
     content = mail.content or Content()
     with translation.override(mail.language):
         sender = identity().sender
-    answers_to = [content.reply_to] if content.reply_to else None
     message = EmailMultiAlternatives(
-        mail.full_subject, mail.text, sender, [mail.to], headers=headers, reply_to=answers_to
+        subject=mail.full_subject, body=mail.text, from_email=sender, to=[mail.to], headers=headers
     )
+    if content.reply_to:
+        message.reply_to = [content.reply_to]
     message.attach_alternative(mail.html, "text/html")
     if content.file:
         message.attach(content.file_name, bytes(content.file), content.file_type)
     message.encoding = utf8_charset_qp
-    letter = b"\r\n".join(message.message().as_bytes().splitlines()) + b"\r\n"
-    return letter.replace(b"\r\nFrom ", b"\r\n=46rom=\r\n ")  # some servers would write ">From"
+    encoded = b"\r\n".join(message.message().as_bytes().splitlines()) + b"\r\n"
+    # "From " at the start of a line is encoded, because some servers would change it to ">From ".
+    return encoded.replace(b"\r\nFrom ", b"\r\n=46rom=\r\n ")

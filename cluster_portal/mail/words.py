@@ -1,15 +1,17 @@
-"""The words of an email: a subject and a text, from which the plain text and the HTML are made alike.
+"""Validates and renders the "words" of an email: one subject and one text, which yields both plain text and HTML.
 
-The text is written as people write (`base/text/rendering.py`). `{name}` is a placeholder of the mail's kind. A
-paragraph may be
+The text uses the markup of `base/text/rendering.py`, and `{name}` inserts a placeholder of the email's kind. Three
+forms of paragraph are special:
 
-    [Read the news post]({post})    a link; the first one of an email becomes a button
-    > {question}                    a quotation, such as what somebody wrote
-    # {code}                        something to be read from afar
+    [Read the news post]({post})    a link; the first one in an email becomes a button
+    > {question}                    a quotation, such as something that a person wrote
+    # {code}                        large text
 
-and a paragraph of placeholders alone that are all empty is left out, as is a link to a page that is closed to those who
-get the email. There is no more to it, so that nobody can break an email or read through it what is not theirs. What is
-put in for a placeholder is text; in a quotation its links can be pressed, and say where they lead.
+A paragraph that consists only of empty placeholders is left out. So is a link whose URL is empty, which is how a kind
+hides a page that the recipient cannot open.
+
+There is no other syntax, so staff who edit a text can neither break the email nor use it to read other data. The value
+of a placeholder is inserted as plain text. Within a quotation, its links are clickable and show where they lead.
 """
 
 import re
@@ -33,36 +35,41 @@ from cluster_portal.mail.kinds import Context, EmailKind
 from cluster_portal.mail.models import LEAVE_MARK, Wording
 
 PLACEHOLDER = re.compile(r"\{([^{}\s]*)\}")
-ADDRESS = re.compile(r"://|\w\.\w")  # what mail programs make a link of
-LINK_TARGET = re.compile(r" <[^<>\s]+>")  # after the words of a link
+# Email clients turn text that matches this into a link.
+LOOKS_LIKE_URL = re.compile(r"://|\w\.\w")
+# In plain text, a link's URL follows its label in angle brackets.
+LINK_TARGET = re.compile(r" <[^<>\s]+>")
 SUBJECT_LENGTH = 250
-BEGINNING_LENGTH = 150  # characters that the list of an inbox may show after the subject
-# How people begin an email in either language, or a line of its own with a comma after it: "Kolegos,".
+# An inbox may show this many characters of preview text after the subject.
+BEGINNING_LENGTH = 150
+# This matches the usual greetings in both languages, and any short first line that ends in a comma ("Kolegos,").
 GREETING = re.compile(
     r"(labas|lab[aą] (dien|vakar)\w+|sveik(i|as|a|os)|gerb(\.|iam\w+)|miel(i|as|a|os|ieji|osios)|brang(ūs|ieji|iosios)|"
     r"hello|hi|dear|greetings|good (day|morning|afternoon|evening))(?![\w-])|[^\n.]{,60},(\s*\n|$)",
     re.IGNORECASE,
 )
-# A placeholder with a line of its own, quoted or not, stands for a passage that somebody wrote.
+# A placeholder on a line of its own, quoted or not, inserts a passage that a person wrote.
 PASSAGE = re.compile(rf"^>? ?{PLACEHOLDER.pattern} *$", re.MULTILINE)
-# What people type or paste may end its lines in other ways; templates and mail programs know only \n for certain.
+# Typed or pasted text may contain other line endings, but templates and email clients reliably handle only \n.
 LINE_ENDS = re.compile("\r\n?|[\v\f\x1c-\x1e\x85\u2028\u2029]")
 
 
-class Address(str):
-    """What stands for a placeholder that is a link."""
+class Url(str):
+    """The value of a placeholder that is a link."""
 
 
 class Words(NamedTuple):
-    """What an email says in one language, with its placeholders."""
+    """The subject and text of an email in one language, with the placeholders not yet filled in."""
 
     subject: str
     text: str
 
 
 class Paragraph(NamedTuple):
-    """One paragraph as the layout shows it: `kind` is paragraph, quotation, large, button or link; the first two have
-    HTML.
+    """One rendered paragraph of an email.
+
+    `kind` is "paragraph", "quotation", "large", "button" or "link". The first two have `html`, and the last two have
+    `url`.
     """
 
     kind: str
@@ -72,86 +79,100 @@ class Paragraph(NamedTuple):
 
 
 def default_words(kind: EmailKind, language: str) -> Words:
-    """The words that come with the portal."""
+    """Return the default subject and text of a kind of email, from its template file."""
     source = Engine.get_default().get_template(f"{kind.template}_{language}.txt").source
     subject, _line, text = source.strip().partition("\n")
     return Words(subject.strip(), text.strip())
 
 
 def current(kind: EmailKind, language: str) -> Words:
-    """The coordinator's words, or the default ones where there are none."""
+    """Return the customised subject and text of a kind of email, or the default ones if there are none."""
     wording = Wording.objects.filter(template=kind.template, language=language).first()
-    return Words(wording.subject, wording.text) if wording else default_words(kind, language)
+    if wording:
+        return Words(wording.subject, wording.text)
+    return default_words(kind, language)
 
 
 def sendable(kind: EmailKind, languages: Iterable[str]) -> dict[str, Words]:
-    """The current words by language, or the default ones where a new release took a placeholder away: an email must
-    always leave.
+    """Return the subject and text to send for each language: the customised ones if valid, or else the defaults.
+
+    A customised text becomes invalid if a new release removes one of its placeholders. The email must still be sent.
     """
-    wordings = Wording.objects.filter(template=kind.template, language__in=languages)
-    edited = {wording.language: Words(wording.subject, wording.text) for wording in wordings}
-    fit = {language: words for language, words in edited.items() if not faults(kind, *words)}
-    return {language: fit.get(language) or default_words(kind, language) for language in languages}
+    customised = {}
+    for wording in Wording.objects.filter(template=kind.template, language__in=languages):
+        if not faults(kind, wording.subject, wording.text):
+            customised[wording.language] = Words(wording.subject, wording.text)
+    return {language: customised.get(language) or default_words(kind, language) for language in languages}
 
 
 def faults(kind: EmailKind, subject: str, text: str) -> list[str]:
-    """What is wrong with words for this kind, each as a sentence that names it; none when they can be sent."""
-    found = []
-    names = PLACEHOLDER.findall(subject) + PLACEHOLDER.findall(text)
-    for name in dict.fromkeys(names):
+    """Validate the placeholders and links in an email's subject and text, and return the error messages."""
+    errors = []
+    in_subject = PLACEHOLDER.findall(subject)
+    in_text = PLACEHOLDER.findall(text)
+    used = list(dict.fromkeys(in_subject + in_text))
+    secrets = {placeholder.name for placeholder in kind.placeholders if placeholder.is_secret}
+    for name in used:
         if not kind.placeholder(name):
-            found.append(_("There is no placeholder {%(name)s} in this email.") % {"name": name})
-    for name in dict.fromkeys(PLACEHOLDER.findall(subject)):
-        placeholder = kind.placeholder(name)
-        if placeholder and placeholder.is_secret:  # lists and screens show the subject
-            found.append(_("The placeholder {%(name)s} belongs in the text, not in the subject.") % {"name": name})
-    for name in dict.fromkeys(names):
-        if (placeholder := kind.placeholder(name)) and placeholder.is_secret and is_carried_off(name, text):
-            found.append(_("Leave a space before and after the placeholder {%(name)s}.") % {"name": name})
+            errors.append(_("There is no placeholder {%(name)s} in this email.") % {"name": name})
+    for name in used:
+        # The subject is visible in lists and on lock screens.
+        if name in secrets and name in in_subject:
+            errors.append(_("The placeholder {%(name)s} belongs in the text, not in the subject.") % {"name": name})
+    for name in used:
+        if name in secrets and _is_part_of_url(name, text):
+            errors.append(_("Leave a space before and after the placeholder {%(name)s}.") % {"name": name})
     if re.search(r"[{}]", PLACEHOLDER.sub("", subject + text)):
-        found.append(_("There is a single curly bracket: a placeholder is written as {name}."))
+        errors.append(_("There is a single curly bracket: a placeholder is written as {name}."))
     for label, target in LINK.findall(text):
-        name = PLACEHOLDER.fullmatch(target)
-        placeholder = kind.placeholder(name[1]) if name else None
-        if not (placeholder.is_link if placeholder else re.fullmatch(r"https://[^\s{}]+", target)):
-            found.append(_("The link “%(label)s” leads to no address of this email.") % {"label": label})
+        if not _is_valid_link_target(kind, target):
+            errors.append(_("The link “%(label)s” leads to no address of this email.") % {"label": label})
     for placeholder in kind.placeholders:
-        if placeholder.required and placeholder.name not in PLACEHOLDER.findall(text):
-            found.append(_("The text needs the placeholder {%(name)s}.") % {"name": placeholder.name})
-    return found
+        if placeholder.required and placeholder.name not in in_text:
+            errors.append(_("The text needs the placeholder {%(name)s}.") % {"name": placeholder.name})
+    return errors
 
 
-def is_carried_off(name: str, text: str) -> bool:
-    """Whether the placeholder is part of a web address: a click would send the code or link to that host. Another
-    placeholder beside it may become such an address.
+def _is_valid_link_target(kind: EmailKind, target: str) -> bool:
+    """Return whether `target` is one of the kind's link placeholders, or an https URL without placeholders."""
+    if match := PLACEHOLDER.fullmatch(target):
+        placeholder = kind.placeholder(match[1])
+        return placeholder is not None and placeholder.is_link
+    return re.fullmatch(r"https://[^\s{}]+", target) is not None
+
+
+def _is_part_of_url(name: str, text: str) -> bool:
+    """Return whether the placeholder `name` could end up inside a URL, where a click would leak its value.
+
+    An adjacent placeholder counts as a URL too, because its value might be one.
     """
-    words = [word for word in re.split(r"\s|\]\(", text) if f"{{{name}}}" in word]
-    return any(ADDRESS.search(PLACEHOLDER.sub("x.x", word.replace(f"{{{name}}}", "x", 1))) for word in words)
+    marker = "{" + name + "}"
+    for word in re.split(r"\s|\]\(", text):
+        if marker not in word:
+            continue
+        worst_case = PLACEHOLDER.sub("x.x", word.replace(marker, "x", 1))
+        if LOOKS_LIKE_URL.search(worst_case):
+            return True
+    return False
 
 
 def compose(kind: EmailKind, language: str, context: Context, words: Words | None = None) -> dict[str, str]:
-    """The mail's `subject`, `text` and `html` in one `language`; `words` stand in for the current ones."""
+    """Render an email, and return its `language`, `subject`, `text` and `html`.
+
+    `words`, if given, replaces the kind's current subject and text.
+    """
     with translation.override(language):
         words = words or sendable(kind, [language])[language]
-        names = set(PLACEHOLDER.findall(words.subject) + PLACEHOLDER.findall(words.text))
-        values = {
-            placeholder.name: (Address if placeholder.is_link else str)(
-                LINE_ENDS.sub("\n", str(placeholder.value(context))).strip()
-            )
-            for placeholder in kind.placeholders
-            if placeholder.name in names
-        }
-        # Organisations' names come into subjects: whatever they hold, a subject is one line.
+        values = _placeholder_values(kind, words, context)
+        # A subject must be one line, even if an organisation's name contains a line break.
         subject = " ".join(filled(words.subject, values).split())[:SUBJECT_LENGTH]
         text = LINE_ENDS.sub("\n", words.text).strip()
-        shown = paragraphs(text, values)
-        said = LINK_TARGET.sub("", " ".join(paragraph.text for paragraph in shown if paragraph.kind != "large")).split()
-        frame = {
+        paragraphs = _render_paragraphs(text, values)
+        layout_context = {
             "subject": subject,
-            # Blanks that count, or the list would go on with the cluster's name and the subject.
-            "beginning": Truncator(" ".join(said)).chars(BEGINNING_LENGTH).ljust(BEGINNING_LENGTH, "\u2007"),
+            "beginning": _inbox_preview(paragraphs),
             "has_greeting": _has_greeting(text, values),
-            "paragraphs": shown,
+            "paragraphs": paragraphs,
             "language": language,
             "site_url": settings.SITE_URL,
             "cluster": identity(),
@@ -161,65 +182,110 @@ def compose(kind: EmailKind, language: str, context: Context, words: Words | Non
         return {
             "language": language,
             "subject": subject,
-            "text": render_to_string("mail/message.txt", frame).strip() + "\n",
-            "html": render_to_string("mail/message.html", frame),
+            "text": render_to_string("mail/message.txt", layout_context).strip() + "\n",
+            "html": render_to_string("mail/message.html", layout_context),
         }
 
 
+def _placeholder_values(kind: EmailKind, words: Words, context: Context) -> dict[str, str]:
+    """Return the value of each placeholder that the subject or text uses, by name."""
+    used = set(PLACEHOLDER.findall(words.subject) + PLACEHOLDER.findall(words.text))
+    values: dict[str, str] = {}
+    for placeholder in kind.placeholders:
+        if placeholder.name not in used:
+            continue
+        value = LINE_ENDS.sub("\n", str(placeholder.value(context))).strip()
+        if placeholder.is_link:
+            value = Url(value)
+        values[placeholder.name] = value
+    return values
+
+
+def _inbox_preview(paragraphs: list[Paragraph]) -> str:
+    """Return the preview text that an inbox shows after the subject. Large text, such as a code, is left out."""
+    text = " ".join(paragraph.text for paragraph in paragraphs if paragraph.kind != "large")
+    text = " ".join(LINK_TARGET.sub("", text).split())
+    # Figure spaces do not collapse. Without this padding, the inbox would add the cluster's name and the subject.
+    return Truncator(text).chars(BEGINNING_LENGTH).ljust(BEGINNING_LENGTH, "\u2007")
+
+
 def _has_greeting(text: str, values: Mapping[str, str]) -> bool:
-    """Whether the email's text, or a passage that is put into it, begins with a greeting. The portal then adds none."""
+    """Return whether the text, or a passage inserted into it, starts with a greeting. The layout then adds none."""
     passages = [text, *(values[name] for name in PASSAGE.findall(text))]
     return any(GREETING.match(passage.lstrip("*_")) for passage in passages)
 
 
 def example(kind: EmailKind, language: str, words: Words) -> dict[str, str]:
-    """The mail as it would look with examples in the place of its placeholders."""
+    """Render an email as `compose` does, but with the example value of each placeholder."""
     with translation.override(language):
         examples = {placeholder.name: str(placeholder.example) for placeholder in kind.placeholders}
     stand_ins = tuple(replace(placeholder, value=itemgetter(placeholder.name)) for placeholder in kind.placeholders)
     return compose(replace(kind, placeholders=stand_ins), language, examples, words)
 
 
-def paragraphs(text: str, values: dict[str, str]) -> list[Paragraph]:
-    """The paragraphs of `text`, filled in; those of empty placeholders alone are left out."""
-    found, has_button = [], False
-    for paragraph in re.split(r"\n\s*\n", as_markdown(text).strip()):
-        paragraph = paragraph.strip()
-        names = PLACEHOLDER.findall(paragraph)
-        if names and not any(values[name] for name in names) and not PLACEHOLDER.sub("", paragraph).strip("># \n"):
+def _render_paragraphs(text: str, values: dict[str, str]) -> list[Paragraph]:
+    """Split an email's text into paragraphs and fill in the placeholders, leaving out what is then empty."""
+    paragraphs = []
+    has_button = False
+    for source in re.split(r"\n\s*\n", as_markdown(text).strip()):
+        source = source.strip()
+        if _has_only_empty_placeholders(source, values):
             continue
-        if link := LINK.fullmatch(paragraph):
-            if address := filled(link[2], values):
-                found.append(Paragraph("link" if has_button else "button", filled(link[1], values), address))
+        if link := LINK.fullmatch(source):
+            url = filled(link[2], values)
+            if url:
+                paragraphs.append(Paragraph("link" if has_button else "button", filled(link[1], values), url=url))
                 has_button = True
-        elif paragraph.startswith(">"):
-            words = filled(re.sub(r"(?m)^> ?", "", paragraph), values)
-            found.append(Paragraph("quotation", as_text(words), html=message(words)))
-        elif paragraph.startswith("# "):
-            found.append(Paragraph("large", filled(paragraph[2:], values)))
+        elif source.startswith(">"):
+            quoted = filled(re.sub(r"(?m)^> ?", "", source), values)
+            paragraphs.append(Paragraph("quotation", as_text(quoted), html=message(quoted)))
+        elif source.startswith("# "):
+            paragraphs.append(Paragraph("large", filled(source.removeprefix("# "), values)))
         else:
-            found.append(sentences(paragraph, values))
-    return found
+            paragraphs.append(_render_ordinary_paragraph(source, values))
+    return paragraphs
 
 
-def sentences(paragraph: str, values: dict[str, str]) -> Paragraph:
-    """Plain text or a list. Addresses come first, so that they can be pressed, and all else last, so that it is never
-    markup.
+def _has_only_empty_placeholders(paragraph: str, values: dict[str, str]) -> bool:
+    """Return whether the paragraph consists of nothing but placeholders whose values are all empty."""
+    names = PLACEHOLDER.findall(paragraph)
+    if not names or any(values[name] for name in names):
+        return False
+    return not PLACEHOLDER.sub("", paragraph).strip("># \n")
+
+
+def _render_ordinary_paragraph(paragraph: str, values: dict[str, str]) -> Paragraph:
+    """Render a paragraph of running text or a list.
+
+    URLs are filled in before the markup is rendered, so that they become links. All other values are filled in
+    afterwards, so that they are never interpreted as markup.
     """
-    addresses = {name: value if isinstance(value, Address) else f"{{{name}}}" for name, value in values.items()}
-    paragraph = LINK.sub(lambda link: link[0] if link[2] else link[1], filled(paragraph, addresses))
-    shown = {name: linebreaksbr(value, autoescape=True) for name, value in values.items()}
-    html = mark_safe(filled(as_html(paragraph), shown))
+    urls_only = {name: "{" + name + "}" for name in values}
+    urls_only.update({name: value for name, value in values.items() if isinstance(value, Url)})
+    paragraph = LINK.sub(_label_if_url_is_empty, filled(paragraph, urls_only))
+    escaped = {name: linebreaksbr(value, autoescape=True) for name, value in values.items()}
+    html = mark_safe(filled(as_html(paragraph), escaped))
     return Paragraph("paragraph", filled(as_text(paragraph), values), html=html)
 
 
-def filled(words: str, values: Mapping[str, str]) -> str:
-    """The words with the values in their places. A full stop that follows one („gruodžio 9 d.“, “Alfa Inc.”) is not
-    doubled.
+def _label_if_url_is_empty(link: re.Match[str]) -> str:
+    """Return a matched Markdown link unchanged, or only its label if its URL is empty."""
+    if link[2]:
+        return link[0]
+    return link[1]
+
+
+def filled(text: str, values: Mapping[str, str]) -> str:
+    """Return `text` with each {placeholder} replaced by its value.
+
+    If a value ends in a full stop ("gruodžio 9 d.", "Alfa Inc."), a full stop after the placeholder is dropped.
     """
 
-    def value(match: re.Match[str]) -> str:
-        found, stop = values[match[1]], match[2]
-        return found if found.endswith(".") else found + stop
+    def replacement(match: re.Match[str]) -> str:
+        name, full_stop = match.groups()
+        value = values[name]
+        if value.endswith("."):
+            return value
+        return value + full_stop
 
-    return re.sub(rf"{PLACEHOLDER.pattern}(\.(?!\.)|)", value, words)
+    return re.sub(rf"{PLACEHOLDER.pattern}(\.(?!\.)|)", replacement, text)

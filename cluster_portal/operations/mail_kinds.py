@@ -1,4 +1,4 @@
-"""The email about the month: what it is called at the desk, and what its words may name."""
+"""The monthly report email, with its title at the desk and its placeholders."""
 
 from django.utils import timezone
 from django.utils.formats import date_format
@@ -8,12 +8,16 @@ from cluster_portal.mail.kinds import Context, EmailKind, Placeholder
 from cluster_portal.mail.topics import Topics
 
 
-def counts(context: Context) -> str:
-    return "\n".join(f"{words}: {count}" for words, count in context["counts"])
+def count_lines(context: Context) -> str:
+    """Return the month's figures as text, with one "label: count" per line."""
+    return "\n".join(f"{label}: {count}" for label, count in context["counts"])
 
 
 def command(value: str) -> str:
-    """In groups, so that it is read, compared and broken into lines."""
+    """Return the shell command that verifies the seal with the checksum `value`.
+
+    The checksum is split into groups of eight characters, so that it is easy to compare and can wrap.
+    """
     groups = " ".join(value[start : start + 8] for start in range(0, len(value), 8))
     return f"portal doctor --seal {groups}"
 
@@ -29,7 +33,7 @@ KINDS = [
                 _("May 2027"),
                 lambda context: date_format(context["month"], "YEAR_MONTH_FORMAT"),
             ),
-            Placeholder("counts", _("the month in numbers"), _("Applications received: 3"), counts),
+            Placeholder("counts", _("the month in numbers"), _("Applications received: 3"), count_lines),
             Placeholder(
                 "day",
                 _("the day of the checksum"),

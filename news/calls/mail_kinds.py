@@ -1,31 +1,37 @@
-"""The emails about calls: what each is called at the desk, and what its words may name."""
-
-from dataclasses import replace
+"""The kinds of email about calls for partners, with their titles at the desk and their placeholders."""
 
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.kinds import SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
-from members.mail_kinds import given
-from news.mail_kinds import EXAMPLE, LINK, SUMMARY, page
+from cluster_portal.mail.placeholders import link_placeholder, main_link, text_placeholder
+from news.mail_kinds import LINK, SUMMARY, post_url
 
 ANSWERED = _("You received this email because your organisation responded to this partner search.")
 
 
-def offers(context: Context) -> str:
+def wanted_offers(context: Context) -> str:
+    """Return a line listing the offers that the call is looking for, or an empty string if it names none."""
     names = ", ".join(map(str, context["post"].tags()))
-    return names and " ".join([gettext("Wanted:"), names])
+    if not names:
+        return ""
+    return gettext("Wanted:") + " " + names
 
 
-def whole_call(context: Context) -> str:
-    """The person's own page has the text of a public call, so whoever reads first can still answer without a log-in."""
-    return page(context) if context["post"].members_only else LINK(context)
+def full_text_url(context: Context) -> object:
+    """Return the URL at which the recipient can read the whole call.
+
+    For a public call this is their personal link, so that they can read it and then answer without logging in.
+    """
+    if context["post"].members_only:
+        return post_url(context)
+    return LINK(context)
 
 
-TITLE = given("title", _("the call’s title"), _("A joint stand at the fair"), "post.title")
-DAY = given("day", _("its last day"), _("10 May 2027"), "post.answer_by")
-PAGE = Placeholder("post", _("link: the call’s page"), EXAMPLE, page, is_link=True)
+TITLE = text_placeholder("title", _("the call’s title"), _("A joint stand at the fair"), "post.title")
+DAY = text_placeholder("day", _("its last day"), _("10 May 2027"), "post.answer_by")
+PAGE = link_placeholder("post", _("link: the call’s page"), post_url)
 
 KINDS = [
     EmailKind(
@@ -35,17 +41,20 @@ KINDS = [
             TITLE,
             SUMMARY,
             DAY,
-            replace(PAGE, value=whole_call),
+            link_placeholder("post", PAGE.meaning, full_text_url),
             Placeholder(
-                "offers", _("the offers that it concerns, where it names any"), _("Wanted: laser cutting"), offers
+                "offers",
+                _("the offers that it concerns, where it names any"),
+                _("Wanted: laser cutting"),
+                wanted_offers,
             ),
-            given(
+            text_placeholder(
                 "readers",
                 _("who sees the answers"),
                 _("The coordinator and the other members will see your answer."),
                 "post.who_reads",
             ),
-            Placeholder("link", _("link: to answer"), EXAMPLE, LINK, is_link=True, required=True),
+            main_link(_("link: to answer"), LINK),
         ),
         reason=SUBSCRIBED,
         announcement=Announcement.NEWS,
@@ -53,7 +62,11 @@ KINDS = [
     EmailKind(
         "news/emails/call_message",
         _("Call for partners: the coordinator writes to those who answered"),
-        (TITLE, PAGE, given("text", _("what the coordinator wrote"), _("We meet on Monday."), "text", required=True)),
+        (
+            TITLE,
+            PAGE,
+            text_placeholder("text", _("what the coordinator wrote"), _("We meet on Monday."), "text", required=True),
+        ),
         reason=ANSWERED,
     ),
     EmailKind(
@@ -62,8 +75,8 @@ KINDS = [
         (
             TITLE,
             DAY,
-            given("count", _("how many members are interested"), "3", "count"),
-            Placeholder("link", _("link: the call at the desk"), EXAMPLE, LINK, is_link=True),
+            text_placeholder("count", _("how many members are interested"), "3", "count"),
+            link_placeholder("link", _("link: the call at the desk"), LINK),
         ),
     ),
 ]

@@ -1,8 +1,8 @@
-"""What is said to those who have registered: one email to an address, however many people it has named. The caller
-holds the post.
+"""The emails to people who have registered for an event. The caller must hold the post's row lock.
 
-The outbox keeps a person's emails in their order. Where a new email says all that still matters of an earlier one, the
-earlier one is recalled here; otherwise both are sent.
+An email address gets one email, however many people it has registered. The outbox delivers a person's emails in order.
+If a new email contains everything that still matters from an earlier one, the earlier one is cancelled here. Otherwise
+both are sent.
 """
 
 from collections.abc import Collection, Iterable
@@ -16,29 +16,35 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail, OutgoingMailQuerySet
-from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails
+from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails, queue_notification
 from news.emails import UNCONFIRMED_REGISTRATION
 from news.events.calendar import CANCELLED, CONFIRMED, for_attendee
 from news.events.outsiders import addresses_of_outsiders
 from news.models import Post, Registration
 from news.respondents import Respondent
 
-# What a cancellation does not replace. An earlier one names another person, or takes the entry out of the calendar.
+# A cancellation does not replace unsent emails of these kinds. Besides personal messages, they are earlier
+# cancellations, which may name another person or remove the event from the recipient's calendar.
 _NEVER_REPLACED = [LETTER, "registration_cancelled", "place_withdrawn"]
 
 
 def key_of(post: Post) -> str:
-    """The series of these emails, with which their keys begin too. Announcements have the post's topic as theirs."""
+    """Return the `OutgoingMail.series` of the emails to an event's participants, such as "event:12".
+
+    Invitations belong to a different series, which is the post's topic.
+    """
     return f"event:{post.pk}"
 
 
 def mails_to_registered(post: Post) -> OutgoingMailQuerySet:
+    """Return all emails to the event's participants, whether sent or not."""
     return OutgoingMail.objects.filter(series=key_of(post))
 
 
 def ask_to_confirm(post: Post, person: Respondent, language: str) -> None:
-    """To whoever owns the address. The name that was typed is in the link alone: strangers put no words into our
-    emails.
+    """Email the link that confirms a registration to the email address that a visitor entered.
+
+    The name that was entered appears only in the signed link, so that strangers cannot put their text into our emails.
     """
     queue_mails(
         key=f"{UNCONFIRMED_REGISTRATION}:{uuid4()}",
@@ -51,7 +57,7 @@ def ask_to_confirm(post: Post, person: Respondent, language: str) -> None:
 
 
 def by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
-    """Without those whose address is not known."""
+    """Group registrations by email address, leaving out those that have none."""
     found: dict[str, list[Registration]] = {}
     for row in rows:
         found.setdefault(row.email, []).append(row)
@@ -59,98 +65,124 @@ def by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
     return found
 
 
-def tell(post: Post, kind: str, addresses: Collection[str], entry: str = "", key: str = "", **context: Any) -> None:
-    """Each gets their own link, and the people whom they have named. `entry`: the status of the calendar's entry that
-    is attached.
+def notify_participants(
+    post: Post, kind: str, addresses: Collection[str], calendar_status: str = "", key: str = "", **context: Any
+) -> None:
+    """Queue the email `news/emails/<kind>` to registered addresses, each with its personal link and its people.
+
+    With a `calendar_status`, a calendar entry of that status is attached. Addresses that have lost access to the event
+    are skipped. Without a `key`, every call sends a new email.
     """
-    people = by_address(post.registrations.filter(email__in={*addresses} - addresses_of_outsiders(post)))
+    people = by_address(post.registrations.filter(email__in=set(addresses) - addresses_of_outsiders(post)))
     if not people:
         return
-    if entry:
-        post.raise_sequence()  # whoever cancels and comes back needs a higher one too
-    queue_mails(
-        key=key or f"{key_of(post)}:{kind}:{uuid4()}",
-        recipients=[
-            Recipient(address, rows[-1].language, alone={"people": rows, "link": Respondent(address).link(post)})
-            for address, rows in people.items()
-        ],
-        template=f"news/emails/{kind}",
-        context={"post": post, "has_entry": bool(entry), **context},
+    attach = None
+    if calendar_status:
+        # Calendars ignore an entry unless its sequence number is higher, even after cancelling and registering again.
+        post.raise_sequence()
+        attach = partial(calendar_attachment, post, calendar_status)
+    recipients = [
+        Recipient(address, rows[-1].language, alone={"people": rows, "link": Respondent(address).link(post)})
+        for address, rows in people.items()
+    ]
+    queue_notification(
+        f"news/emails/{kind}",
+        recipients,
+        context={"post": post, "has_entry": bool(calendar_status), **context},
         topic=post.topic,
         series=key_of(post),
+        key=key,
         kind=REMINDER if kind == "event_reminder" else kind,
         confidential=True,
-        attach=partial(attached, post, entry) if entry else None,
+        attach=attach,
     )
 
 
-def attached(post: Post, status: str, language: str) -> AttachedFile:
+def calendar_attachment(post: Post, status: str, language: str) -> AttachedFile:
+    """Return the event as an .ics attachment with this iCalendar status, in `language`."""
     with translation.override(language):
         return AttachedFile(pgettext("file name", "event") + ".ics", for_attendee(post, status))
 
 
-def with_a_place(post: Post) -> set[str]:
+def addresses_with_a_place(post: Post) -> set[str]:
+    """Return the email addresses that have at least one confirmed place at the event."""
     return {row.email for row in post.registrations.listed() if row.has_place}
 
 
-def tell_all(post: Post, kind: str, entry: str, **context: Any) -> None:
-    """Those who have a place get the entry, those who wait the words alone."""
+def notify_everybody(post: Post, kind: str, calendar_status: str, **context: Any) -> None:
+    """Email all participants and the waiting list, and cancel unsent reminders.
+
+    Only those who have a place get the calendar entry.
+    """
     mails_to_registered(post).filter(kind=REMINDER).recall()
-    holders = with_a_place(post)
+    holders = addresses_with_a_place(post)
     everybody = set(post.registrations.listed().values_list("email", flat=True))
-    tell(post, kind, holders, entry, **context)
-    tell(post, kind, everybody - holders, **context)
+    notify_participants(post, kind, holders, calendar_status, **context)
+    notify_participants(post, kind, everybody - holders, **context)
 
 
 def registered(post: Post, rows: list[Registration]) -> None:
-    """Confirm these registrations, which all have the same address."""
+    """Email a confirmation of these registrations, or say that they are on the waiting list.
+
+    They must all have the same email address.
+    """
     if any(row.has_place for row in rows):
-        tell(post, "registered", [rows[0].email], CONFIRMED)
+        notify_participants(post, "registered", [rows[0].email], CONFIRMED)
     else:
-        tell(post, "waiting", [rows[0].email], _missed_entry(post, rows[0].email))
+        notify_participants(post, "waiting", [rows[0].email], _missed_entry(post, rows[0].email))
 
 
 def _missed_entry(post: Post, address: str) -> str:
-    """The entry for an email that usually has none, if the address has a place and an email with its entry failed.
+    """Return CONFIRMED if the address has a place but may have missed its calendar entry, or else an empty string.
 
-    That one cannot be sent again after this one, and the entry has the link to join.
+    The next email then attaches the entry, which contains the link for joining online. The earlier email that failed
+    cannot be resent once a later one has been sent.
     """
     trouble = [OutgoingMail.Status.FAILED, OutgoingMail.Status.UNCERTAIN]
     missed = mails_to_registered(post).filter(to=address, status__in=trouble, content__file__isnull=False)
-    return CONFIRMED if missed.exists() and address in with_a_place(post) else ""
+    if missed.exists() and address in addresses_with_a_place(post):
+        return CONFIRMED
+    return ""
 
 
 def moved_up(post: Post, rows: list[Registration]) -> None:
+    """Email these people that they have moved from the waiting list to a place, and cancel unsent waiting notices."""
     addresses = {row.email for row in rows}
     mails_to_registered(post).filter(to__in=addresses, kind="waiting").recall()
-    tell(post, "moved_up", addresses, CONFIRMED, moved_up=rows)
+    notify_participants(post, "moved_up", addresses, CONFIRMED, moved_up=rows)
 
 
 def registration_cancelled(post: Post, row: Registration) -> None:
-    """`row` is as it was. The entry leaves the calendar with the last place that the address had."""
-    was_last = row.status == Registration.State.COMING and row.email not in with_a_place(post)
+    """Email that a registration has been cancelled. `row` must have the values from before the cancellation.
+
+    If it was the last place of that email address, the email also removes the event from the recipient's calendar.
+    """
+    was_last = row.status == Registration.State.COMING and row.email not in addresses_with_a_place(post)
     if not post.registrations.active().filter(email=row.email).exists():
         mails_to_registered(post).filter(to=row.email).exclude(kind__in=_NEVER_REPLACED).recall()
     entry = CANCELLED if was_last else _missed_entry(post, row.email)
-    tell(post, "registration_cancelled", [row.email], entry, name=row.name)
+    notify_participants(post, "registration_cancelled", [row.email], entry, name=row.name)
 
 
 def places_withdrawn(post: Post, rows: list[Registration]) -> None:
-    """Tell those who are out, so that they do not come in vain. `rows` are as they were before they were cancelled."""
+    """Email people that their registrations were cancelled because they no longer represent a member.
+
+    `rows` must have the values from before the cancellation.
+    """
     for address, theirs in by_address(rows).items():
         entry = CANCELLED if any(row.has_place for row in theirs) else ""
-        tell(post, "place_withdrawn", [address], entry, names=", ".join(row.name for row in theirs))
+        notify_participants(post, "place_withdrawn", [address], entry, names=", ".join(row.name for row in theirs))
 
 
 def reminder(post: Post, addresses: set[str]) -> None:
-    """Once for each day on which the event was to begin."""
+    """Email a reminder of the event to these addresses. Each gets only one, unless the event moves to another day."""
     key = f"{key_of(post)}:reminder:{timezone.localdate(post.starts_at)}"
     reminded = OutgoingMail.objects.filter(occasion=key).values_list("to", flat=True)
-    tell(post, "event_reminder", addresses.difference(reminded), key=key)
+    notify_participants(post, "event_reminder", addresses.difference(reminded), key=key)
 
 
 def differences(before: Post, post: Post) -> list[str]:
-    """What people who come must know of a change, a sentence each, in the current language."""
+    """Return one sentence for each change to the event's time, venue or online link, in the active language."""
     found = []
     if before.when != post.when:
         found.append(_("The time has changed. It was: %(before)s") % {"before": before.when})
@@ -162,6 +194,7 @@ def differences(before: Post, post: Post) -> list[str]:
 
 
 def _link_change(before: Post, post: Post) -> str:
+    """Return a sentence that says whether the link for joining online was added, removed or changed."""
     if not before.online_url:
         return _("The link to join online is now available.")
     if not post.online_url:
@@ -170,17 +203,22 @@ def _link_change(before: Post, post: Post) -> str:
 
 
 def event_changed(post: Post, before: Post) -> list[Registration]:
-    """Tell everybody whom the change concerns, and return them. A new link alone is no news to those who wait."""
-    changes = lazy(lambda: "\n".join(differences(before, post)), str)()  # in each recipient's language
+    """Email the people affected by a change to the event, and return their registrations.
+
+    If only the online link changed, the waiting list is not emailed.
+    """
+    # The text is lazy, so that it is rendered in each recipient's language.
+    changes = lazy(lambda: "\n".join(differences(before, post)), str)()
     concerned = list(post.registrations.listed())
     if before.when == post.when and before.address == post.address:
         mails_to_registered(post).filter(kind=REMINDER).recall()
-        tell(post, "event_changed", with_a_place(post), CONFIRMED, changes=changes)
+        notify_participants(post, "event_changed", addresses_with_a_place(post), CONFIRMED, changes=changes)
         return [row for row in concerned if row.has_place]
-    tell_all(post, "event_changed", CONFIRMED, changes=changes)
+    notify_everybody(post, "event_changed", CONFIRMED, changes=changes)
     return concerned
 
 
 def event_cancelled(post: Post, reason: str) -> None:
+    """Email all participants and the waiting list that the event is cancelled, replacing most unsent emails."""
     mails_to_registered(post).exclude(kind__in=_NEVER_REPLACED).recall()
-    tell_all(post, "event_cancelled", CANCELLED, reason=reason)
+    notify_everybody(post, "event_cancelled", CANCELLED, reason=reason)

@@ -1,60 +1,62 @@
-"""The emails about events: what each is called at the desk, and what its words may name."""
+"""The kinds of email about events, with their titles at the desk and their placeholders."""
 
 from typing import Any
 
+from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
-from members.mail_kinds import given
-from news.mail_kinds import EXAMPLE, LINK, SUMMARY, page
+from cluster_portal.mail.placeholders import link_placeholder, main_link, text_placeholder
+from news.mail_kinds import LINK, SUMMARY, post_url
 from news.models import Registration
 
 REGISTERED = _("You received this email because this address was used to register for the event.")
 NEW_ENTRY = _("Open the attached file to update your calendar. If it then shows the event twice, delete the old entry.")
 
 
-def people(context: Context) -> str:
+def registered_people(context: Context) -> str:
+    """List the people registered with the recipient's email address and their statuses, except cancelled ones."""
     rows = [row for row in context["people"] if row.status != Registration.State.CANCELLED]
     return "\n".join(f"{row} – {row.get_status_display()}" for row in rows)
 
 
-def moved_up(context: Context) -> str:
+def names_moved_up(context: Context) -> str:
+    """Return the names of the recipient's people who have just moved from the waiting list to a place."""
     return ", ".join(row.name for row in context["people"] if row in context["moved_up"])
 
 
 def link_to_join(context: Context) -> str:
-    """For those who have a place."""
-    has_place = any(row.has_place for row in context["people"])
-    return context["post"].online_url if has_place else ""
+    """Return the URL for joining the event online, or an empty string if the recipient has no place."""
+    if any(row.has_place for row in context["people"]):
+        return context["post"].online_url
+    return ""
 
 
 EVENT = (
-    given("title", _("the event’s title"), _("Lean production for foremen"), "post.title"),
-    given("when", _("its day and hours"), _("14 May 2027, 10:00–13:00"), "post.when"),
-    given("where", _("its venue"), "Kaunas, Savanorių pr. 1", "post.where"),
-    Placeholder(
-        "post",
-        _("link: the event’s page"),
-        EXAMPLE,
-        page,
-        is_link=True,
-    ),
+    text_placeholder("title", _("the event’s title"), _("Lean production for foremen"), "post.title"),
+    text_placeholder("when", _("its day and hours"), _("14 May 2027, 10:00–13:00"), "post.when"),
+    text_placeholder("where", _("its venue"), "Kaunas, Savanorių pr. 1", "post.where"),
+    link_placeholder("post", _("link: the event’s page"), post_url),
 )
-OWN_PAGE = Placeholder("link", _("link: to register or cancel"), EXAMPLE, LINK, is_link=True, required=True)
-TERMS = given("terms", _("who may register, how many and until when"), _("Register by 10 May 2027."), "post.terms")
+OWN_PAGE = main_link(_("link: to register or cancel"), LINK)
+TERMS = text_placeholder(
+    "terms", _("who may register, how many and until when"), _("Register by 10 May 2027."), "post.terms"
+)
 OF_REGISTERED = (
     OWN_PAGE,
-    Placeholder("people", _("who is registered by this address"), _("Ona Onaitė – place confirmed"), people),
-    Placeholder("online", _("link: to join online, where there is one"), EXAMPLE, link_to_join, is_link=True),
+    Placeholder("people", _("who is registered by this address"), _("Ona Onaitė – place confirmed"), registered_people),
+    link_placeholder("online", _("link: to join online, where there is one"), link_to_join),
 )
 
 
-def kind(name: str, title: Any, *placeholders: Placeholder, **fields: Any) -> EmailKind:
-    return EmailKind(f"news/emails/{name}", title, (*EVENT, *placeholders), **{"reason": REGISTERED, **fields})
+def kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
+    """Declare a kind of email about an event. It also gets the `EVENT` placeholders."""
+    fields.setdefault("reason", REGISTERED)
+    return EmailKind(f"news/emails/{name}", title, (*EVENT, *placeholders), **fields)
 
 
-# Only the stranger's link is urgent: all that follows leaves in the order in which it happened.
+# Only the confirmation link is urgent, so that all later emails are sent in the order in which things happened.
 KINDS = [
     kind(
         "invitation",
@@ -74,25 +76,27 @@ KINDS = [
         "moved_up",
         _("Event: a place has become free"),
         *OF_REGISTERED,
-        Placeholder("names", _("the names of those given a place"), "Ona Onaitė", moved_up),
+        Placeholder("names", _("the names of those given a place"), "Ona Onaitė", names_moved_up),
     ),
     kind(
         "registration_cancelled",
         _("Event: a registration is cancelled"),
         OWN_PAGE,
-        given("name", _("whose registration it was"), "Ona Onaitė", "name"),
+        text_placeholder("name", _("whose registration it was"), "Ona Onaitė", "name"),
     ),
     kind(
         "place_withdrawn",
         _("Event: a registration is cancelled, because the person no longer represents a member"),
-        given("names", _("whose registration it was"), "Ona Onaitė", "names"),
+        text_placeholder("names", _("whose registration it was"), "Ona Onaitė", "names"),
     ),
     kind("event_reminder", _("Event: the reminder on the day before"), *OF_REGISTERED),
     kind(
         "event_changed",
         _("Event: another time or venue"),
         *OF_REGISTERED,
-        given("changes", _("what has changed"), _("The link to join online has changed."), "changes", required=True),
+        text_placeholder(
+            "changes", _("what has changed"), _("The link to join online has changed."), "changes", required=True
+        ),
         Placeholder(
             "calendar",
             _("how to correct the calendar, where an entry is attached"),
@@ -103,11 +107,11 @@ KINDS = [
     kind(
         "event_cancelled",
         _("Event: it is cancelled"),
-        given("reason", _("what the coordinator wrote"), _("The speaker is ill."), "reason"),
+        text_placeholder("reason", _("what the coordinator wrote"), _("The speaker is ill."), "reason"),
     ),
     kind(
         "event_message",
         _("Event: the coordinator writes to the participants"),
-        given("text", _("what the coordinator wrote"), _("Please bring a laptop."), "text", required=True),
+        text_placeholder("text", _("what the coordinator wrote"), _("Please bring a laptop."), "text", required=True),
     ),
 ]

@@ -15,7 +15,7 @@ from django.utils import timezone
 
 from cluster_portal.base.required import required
 from cluster_portal.mail import claims, delivery, outbox, pace
-from cluster_portal.mail.conversation import About, Refusal, Unknown
+from cluster_portal.mail.conversation import About, DeliveryUnknown, Refusal
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace
 from cluster_portal.mail.stoppage import growing_pause
 from tests.mail.sink import queued, state
@@ -237,7 +237,7 @@ def test_a_rate_too_slow_for_this_run_leaves_the_rest_for_later(sink, settings):
 def test_a_clock_put_back_stops_neither_mail_nor_rate(sink, settings):
     settings.MAIL_RATE = 6000
     Pace.objects.create(pk=1, next_at=timezone.now() + timedelta(hours=2))
-    assert required(pace.reserve_moment(60)) < 10
+    assert required(pace.reserve_slot(60)) < 10
     Pace.objects.update(next_at=timezone.now())
     mail = queued(due_at=timezone.now() + timedelta(hours=2))
     OutgoingMail.objects.update(created_at=timezone.now() + timedelta(hours=2))
@@ -275,7 +275,7 @@ def test_what_is_taken_back_while_it_is_on_its_way_is_not_tried_again(sink, monk
     assert state(mail)[0] == {"451 later": "discarded", "250 OK": "sent", "550 no": "discarded"}[answer]
 
 
-@pytest.mark.parametrize("late", [None, Refusal(About.ADDRESS, 550, b"no"), Unknown("gone")])
+@pytest.mark.parametrize("late", [None, Refusal(About.ADDRESS, 550, b"no"), DeliveryUnknown("gone")])
 def test_a_late_outcome_does_not_touch_what_another_worker_has_claimed_since(sink, monkeypatch, late):
     mail = queued()
 
@@ -305,7 +305,7 @@ def test_whoever_sent_it_knows_best_even_after_the_lease(sink, monkeypatch, late
 
 def test_a_claim_whose_answer_the_database_could_not_give_is_taken_up(sink, monkeypatch):
     cuts: list[Any] = []
-    mail, take = queued(), claims.take
+    mail, take = queued(), claims.claim_first_due
 
     def cut_after_the_first(*asked):
         claimed = take(*asked)
@@ -314,7 +314,7 @@ def test_a_claim_whose_answer_the_database_could_not_give_is_taken_up(sink, monk
             raise OperationalError("gone")
         return claimed
 
-    monkeypatch.setattr(claims, "take", cut_after_the_first)
+    monkeypatch.setattr(claims, "claim_first_due", cut_after_the_first)
     monkeypatch.setattr(claims, "connection", SimpleNamespace(close=lambda: None))  # the test's transaction stays
     assert delivery.deliver_due() == 1
     assert state(mail) == ("sent", 1)

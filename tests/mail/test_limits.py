@@ -4,7 +4,7 @@ import pytest
 from django.utils import timezone
 
 from cluster_portal.mail import delivery
-from cluster_portal.mail.conversation import About, meant
+from cluster_portal.mail.conversation import About, classify_refusal
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
 from tests.mail.sink import queued, state
 
@@ -60,7 +60,7 @@ def test_a_single_email_waits_however_long_the_limit_lasts(sink, settings, answe
     ],
 )
 def test_limits_in_other_words_are_recognised(stage, answer):
-    assert meant(stage, int(answer[:3]), answer[4:].encode()) is About.SESSION
+    assert classify_refusal(stage, int(answer[:3]), answer[4:].encode()) is About.SESSION
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_limits_in_other_words_are_recognised(stage, answer):
     ],
 )
 def test_other_refusals_are_no_sending_limit(stage, answer):
-    assert meant(stage, int(answer[:3]), answer[4:].encode()) is stage
+    assert classify_refusal(stage, int(answer[:3]), answer[4:].encode()) is stage
 
 
 def test_the_refused_email_lets_the_others_try_first(sink):

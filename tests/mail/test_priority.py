@@ -78,11 +78,11 @@ def test_however_many_codes_strangers_ask_for_every_fifth_place_is_the_others_an
         assert [place for place, to in enumerate(sink.recipients) if to.startswith("a")] == [4, 9, 14]
         return
     delivery.deliver_due()
-    assert len(sink.recipients) == pace.AHEAD + 1
+    assert len(sink.recipients) == pace.MAX_SLOTS_EARLY + 1
     for _turn in range(4):  # a moment of the rate later each time
         Pace.objects.update(next_at=F("next_at") - pace.interval())
         delivery.deliver_due()
-    assert len(sink.recipients) == pace.AHEAD + 5
+    assert len(sink.recipients) == pace.MAX_SLOTS_EARLY + 5
     assert [place for place, to in enumerate(sink.recipients) if to.startswith("a")] == [4, 9, 14]
 
 
@@ -103,13 +103,13 @@ def test_a_code_that_is_asked_for_while_a_worker_waits_for_its_moment_has_that_m
     monkeypatch.setattr(delivery, "RUN_SECONDS", 3.5)
     delivery.deliver_due()
     assert sink.recipients[0] == "laukia@example.org"
-    assert max(pauses) <= delivery.LOOK
+    assert max(pauses) <= delivery.POLL_SECONDS
     assert state(announcement)[1] <= 1
 
 
 def test_a_code_leaves_while_the_server_takes_its_time_over_another_email(sink, monkeypatch):
     code_came, take = threading.Event(), sink.handle_DATA
-    go = delivery.DeliveryRun.let_urgent_go
+    go = delivery.DeliveryRun.send_urgent_meanwhile
 
     async def slowly(server, session, envelope):
         if envelope.rcpt_tos == ["laukia@example.org"]:
@@ -124,12 +124,12 @@ def test_a_code_leaves_while_the_server_takes_its_time_over_another_email(sink, 
         go(run)
 
     monkeypatch.setattr(sink, "handle_DATA", slowly)
-    monkeypatch.setattr(delivery.DeliveryRun, "let_urgent_go", asked_for_meanwhile)
+    monkeypatch.setattr(delivery.DeliveryRun, "send_urgent_meanwhile", asked_for_meanwhile)
     slow = queued()
     delivery.deliver_due()
     assert sink.recipients == ["laukia@example.org", slow.to]
     assert (state(slow), OutgoingMail.objects.get(urgent=True).status) == (("sent", 1), "sent")
-    assert claims.LEASE.total_seconds() > 2 * conversation.TO_TAKE >= 240
+    assert claims.LEASE.total_seconds() > 2 * conversation.DATA_TIMEOUT >= 240
 
 
 def test_a_code_lives_as_long_as_its_mail_says_longer_than_the_slowest_queue():

@@ -6,7 +6,7 @@ import pytest
 from django.utils import timezone
 
 from cluster_portal.mail import delivery, stoppage
-from cluster_portal.mail.conversation import About, meant
+from cluster_portal.mail.conversation import About, classify_refusal
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Stoppage
 from tests.mail.sink import queued, state
 
@@ -88,15 +88,15 @@ def test_one_refused_mail_among_others_fails_alone(sink):
 
 def test_a_confidential_mail_that_is_doubted_keeps_its_words_until_it_has_failed(sink, settings):
     settings.DEMO = False
-    mails = [queued(f"g{number}@example.org", confidential=True) for number in range(delivery.DOUBTS)]
+    mails = [queued(f"g{number}@example.org", confidential=True) for number in range(delivery.MAX_HELD_BACK)]
     sink.at_data = "554 no"
     delivery.deliver_due()
     for mail in mails:
         mail.refresh_from_db()
-    assert [bool(mail.text) for mail in mails] == [True] * delivery.DOUBTS
+    assert [bool(mail.text) for mail in mails] == [True] * delivery.MAX_HELD_BACK
     sink.at_data = "250 OK"
     wait()
-    assert delivery.deliver_due() == delivery.DOUBTS
+    assert delivery.deliver_due() == delivery.MAX_HELD_BACK
 
 
 def test_an_email_that_is_refused_while_all_is_stopped_lets_the_others_try_before_it(sink):
@@ -140,7 +140,7 @@ def test_an_address_that_is_refused_stops_nothing(sink):
     ],
 )
 def test_what_a_refusal_is_about(moment, code, answer, about):
-    assert meant(moment, code, answer) is about
+    assert classify_refusal(moment, code, answer) is about
 
 
 def test_the_desk_says_that_the_server_takes_nothing_and_why(client, coordinator, sink):

@@ -1,6 +1,4 @@
-"""What about the mail waits for the coordinator: on the first page of the desk, and on the pages of people
-and members.
-"""
+"""Template tags that warn the coordinator of delivery problems and link to the emails sent to somebody."""
 
 from collections.abc import Iterable
 from datetime import timedelta
@@ -8,6 +6,7 @@ from typing import Any
 
 from django import template
 from django.db.models import Count, Q, QuerySet
+from django.template import Context
 from django.utils.timezone import now
 
 from cluster_portal.mail.delivery import can_send
@@ -20,36 +19,47 @@ LATE = timedelta(minutes=10)
 
 @register.inclusion_tag("admin/mail/attention.html")
 def mail_attention() -> dict[str, Any]:
-    """Whether emails are late, go anywhere at all, and are taken by the server; nothing is shown where all is well."""
-    numbers = OutgoingMail.objects.filter(status="queued").aggregate(
+    """Render a warning if emails are late, no mail server is configured, or the server accepts nothing."""
+    counts = OutgoingMail.objects.filter(status="queued").aggregate(
         queued=Count("pk"), late=Count("pk", filter=Q(created_at__lt=now() - LATE))
     )
-    stoppage = Stoppage.objects.first() if numbers.pop("queued") else None
-    return {**numbers, "goes_nowhere": not can_send(), "stoppage": stoppage}
+    stoppage = Stoppage.objects.first() if counts["queued"] else None
+    return {"late": counts["late"], "goes_nowhere": not can_send(), "stoppage": stoppage}
 
 
 @register.inclusion_tag("admin/mail/mails_to.html", takes_context=True)
-def mails_to(context: Any, people: QuerySet | str, path: str = "", *others: str) -> dict[str, Any]:
-    """A link to the emails to an address, or to all those that `path` leads to and `others`; and which of them take no
-    email.
+def mails_to(context: Context, people: QuerySet | str, path: str = "", *others: str) -> dict[str, Any]:
+    """Render a link to the emails sent to some addresses, and list those that a server has permanently rejected.
+
+    `people` is either one email address or a queryset. For a queryset, `path` is the lookup of its email address
+    field, and `others` are additional email addresses.
     """
-    is_one = isinstance(people, str)
-    found = {people} if isinstance(people, str) else {*people.values_list(path, flat=True), *others}
+    found = set(others)
+    if isinstance(people, str):
+        found.add(people)
+    else:
+        found.update(people.values_list(path, flat=True))
     addresses = sorted(found - {""})
+    may_see_emails = "settings" in context["areas"]
     return {
-        "is_one": is_one,
-        "addresses": ",".join(addresses) if "settings" in context["areas"] else "",
-        "bad": refusing(addresses),
+        "is_one": isinstance(people, str),
+        "addresses": ",".join(addresses) if may_see_emails else "",
+        "bad": _bad_addresses_among(addresses),
         "areas": context["areas"],
     }
 
 
 @register.inclusion_tag("admin/mail/bad_addresses.html", takes_context=True)
-def bad_addresses(context: Any, recipients: Iterable[Recipient | str]) -> dict[str, Any]:
-    """Which of those who are about to get an email have an address that takes none."""
-    bad = refusing(to if isinstance(to, str) else to.email for to in recipients)
-    return {"bad": bad, "warns": True, "areas": context["areas"]}
+def bad_addresses(context: Context, recipients: Iterable[Recipient | str]) -> dict[str, Any]:
+    """Render a warning about the recipients whose email address a server has permanently rejected."""
+    addresses = []
+    for recipient in recipients:
+        if isinstance(recipient, str):
+            addresses.append(recipient)
+        else:
+            addresses.append(recipient.email)
+    return {"bad": _bad_addresses_among(addresses), "warns": True, "areas": context["areas"]}
 
 
-def refusing(addresses: Iterable[str]) -> QuerySet[BadAddress]:
+def _bad_addresses_among(addresses: Iterable[str]) -> QuerySet[BadAddress]:
     return BadAddress.objects.filter(address__in=[address.lower() for address in addresses])
