@@ -9,7 +9,7 @@ from django.utils import timezone
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from members.files.downloads import workbook
 from members.models import Member
-from news import emails
+from news import audiences, emails
 from news.models import CallAnswer, Document, Post, Registration
 
 ATTENDEES = ("Rūta", "Jonas", "Eglė", "Tomas", "Ieva", "Šarūnas", "Austėja", "Mantas")
@@ -36,7 +36,7 @@ def example_post(days_ago: int, **fields: Any) -> Post:
 def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -> None:
     answers, last_day = entry.pop("answers"), timezone.localdate() + timedelta(entry.pop("in_days"))
     post = example_post(slug=slug, is_call=True, answer_by=last_day, mailed_at=timezone.now(), **entry)
-    emails.to_matching(post)
+    emails.send_post(post, audiences.matching_members(post))
     CallAnswer.objects.bulk_create(
         CallAnswer(
             post=post,

@@ -21,7 +21,7 @@ from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, User
 from members.reach import Reach
-from news import emails, publishing
+from news import audiences, emails, publishing
 from news.forms import DAY_AND_TIME
 from news.kinds import NewsKind, registered_kinds
 from news.models import TEXTS, Post, PostQuerySet
@@ -89,7 +89,7 @@ class PublishStep(PostsStep):
 
     def set_up_subscribers_field(self) -> None:
         """Put the number of subscribers into the label of their checkbox, or remove it if there are none."""
-        count = sum(emails.to_be_mailed(post, is_mailed=True, to_members=False) for post in self.emailed)
+        count = sum(audiences.count_recipients(post, to_subscribers=True, to_members=False) for post in self.emailed)
         if not count:
             del self.fields["is_mailed"]
             return
@@ -103,11 +103,11 @@ class PublishStep(PostsStep):
             return
         if any(post.offers and post.takes_answers for post in self.emailed):
             label = gettext("Email it to all members, whatever they offer (recipients: %(count)d)")
-        elif any(emails.goes_to_everybody(post) for post in self.emailed):
+        elif any(audiences.goes_to_everybody(post) for post in self.emailed):
             label = gettext("Email it to the representatives of all members (recipients: %(count)d)")
         else:
             label = gettext("Email it to the members too, one person of each (recipients: %(count)d)")
-        count = sum(emails.to_be_mailed(post, is_mailed=False, to_members=True) for post in self.emailed)
+        count = sum(audiences.count_recipients(post, to_subscribers=False, to_members=True) for post in self.emailed)
         self.fields["to_members"].label = label % {"count": count}
 
     def state(self) -> str:
@@ -192,7 +192,7 @@ class PublishStep(PostsStep):
                 groups[gettext("All members")] = Member.objects.public()
             prefix = f"{post}. " if len(self.unpublished) > 1 else ""
             for caption, members in groups.items():
-                reaches.append((prefix + caption, emails.reach_of(post, members)))
+                reaches.append((prefix + caption, audiences.reach_of(post, members)))
         return reaches
 
     def take(self, by: User) -> str:
@@ -280,7 +280,9 @@ def describe_published(posts: Sequence[Post], at: datetime | None) -> str:
     """Return the message that says how many posts were published, or scheduled for `at`, and whether emails follow."""
     count = len(posts)
     email_count = sum(
-        emails.to_be_mailed(post, is_mailed=post.is_mailed, to_members=bool(post.to_members_by), to_matching=True)
+        audiences.count_recipients(
+            post, to_subscribers=post.is_mailed, to_members=bool(post.to_members_by), to_matching=True
+        )
         for post in posts
         if post.kind.is_news
     )

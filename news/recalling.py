@@ -1,4 +1,4 @@
-"""Emails for members that still wait in the outbox are not sent to somebody who has lost access meanwhile."""
+"""Cancels unsent emails that are meant for members when their recipient loses access."""
 
 from django.db.models import Q
 from django.db.models.functions import Lower
@@ -6,19 +6,25 @@ from django.db.models.functions import Lower
 from cluster_portal.mail.models import LETTER, TEST, Announcement, OutgoingMail
 from members.people.represented import represented_by
 from members.people.shutting_out import Loss
-from news.emails import give_up
+from news.emails import recall_and_free_keys
 from news.models import Post
 
 
 def recall_mails_for_members(loss: Loss) -> None:
-    """Emails to the participants of an event follow the registration instead (see `events/freeing.py`)."""
-    outside = [one for one in loss.addresses if not represented_by(one).exclude(pk=loss.member.pk).exists()]
-    closed_topics = [post.topic for post in Post.objects.filter(members_only=True).only("pk")]
+    """Cancel the unsent emails for members to the people in `loss`, unless they still act for another member.
+
+    Emails to an event's participants are not touched here. `events/freeing.py` handles them with the registrations.
+    """
+    without_access = []
+    for address in loss.addresses:
+        if not represented_by(address).exclude(pk=loss.member.pk).exists():
+            without_access.append(address)
+    members_only_topics = [post.topic for post in Post.objects.filter(members_only=True).only("pk")]
     for_members = (
         Q(announcement=Announcement.MAILINGS)
         | Q(topic__startswith="mailing:")
-        | Q(announcement=Announcement.NEWS, topic__in=closed_topics)
+        | Q(announcement=Announcement.NEWS, topic__in=members_only_topics)
         | Q(series__startswith="call:", kind=LETTER)
     )
-    theirs = OutgoingMail.objects.alias(address=Lower("to")).filter(for_members, address__in=outside)
-    give_up(theirs.exclude(kind=TEST))
+    theirs = OutgoingMail.objects.alias(address=Lower("to")).filter(for_members, address__in=without_access)
+    recall_and_free_keys(theirs.exclude(kind=TEST))

@@ -1,4 +1,4 @@
-"""Asking for the news by email, and confirming it."""
+"""The pages on which a visitor subscribes to the news by email and confirms the subscription."""
 
 from django import forms
 from django.contrib.auth.decorators import login_not_required
@@ -14,7 +14,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, by_emailed_link
 from cluster_portal.base.requests.rate_limits import client
 from cluster_portal.mail.models import Announcement, Subscription
-from news import emails
+from news import confirmations
 
 
 class SubscribeForm(Prompts, forms.Form):
@@ -25,36 +25,39 @@ class SubscribeForm(Prompts, forms.Form):
     )
 
 
+# Like the other public pages, this one sets no cookie, so there is no CSRF token.
 @login_not_required
-@csrf_exempt  # anonymous, like the public pages: no cookie is needed to ask for an email
+@csrf_exempt
 def subscribe(request: HttpRequest) -> HttpResponse:
-    """Ask for the news. The answer is the same for every address, subscribed or not, so none can be probed."""
+    """Show the subscription form, and email a confirmation link to the submitted email address.
+
+    The response is the same for every email address, so that it does not reveal who has subscribed.
+    """
     form = SubscribeForm(request.POST if request.method == "POST" else None)
-    if request.method == "POST" and form.is_valid():
-        if emails.may_ask(client(request)):
-            emails.confirm_subscription(form.cleaned_data["email"], get_language())
+    if form.is_valid():
+        if confirmations.allow_confirmation_request(client(request)):
+            confirmations.ask_to_confirm_subscription(form.cleaned_data["email"], get_language())
             return redirect(f"{reverse('news:subscribe')}?asked=1")
         form.add_error(None, _("Too many people are subscribing just now. Please try again in an hour."))
     context = {"form": form, "asked": "asked" in request.GET}
     return render(request, "news/subscribe.html", context, status=422 if form.errors else 200)
 
 
-@csrf_exempt  # the token is the proof
+# The signed token authorises the request.
+@csrf_exempt
 @by_emailed_link
 def confirm(request: HttpRequest, token: str) -> HttpResponse:
-    """The link in the email leads here; only the button subscribes, for mail programs look at links by themselves."""
+    """Confirm a subscription by its emailed link. Only a POST subscribes, because email clients prefetch links."""
     try:
-        address, language = signing.loads(token, salt=emails.SALT, max_age=emails.LINK_VALID)
-    except signing.BadSignature as fault:
-        why = _("This link was not copied in full, or it is more than seven days old.") if token else OPEN_AGAIN
-        return render(
-            request,
-            "news/confirm.html",
-            {"why": why},
-            status=410 if isinstance(fault, signing.SignatureExpired) else 404,
-        )
+        address, language = signing.loads(token, salt=confirmations.SALT, max_age=confirmations.LINK_VALID)
+    except signing.BadSignature as error:
+        why = OPEN_AGAIN
+        if token:
+            why = _("This link was not copied in full, or it is more than seven days old.")
+        status = 410 if isinstance(error, signing.SignatureExpired) else 404
+        return render(request, "news/confirm.html", {"why": why}, status=status)
     if request.method == "POST":
-        Subscription.objects.choose(address, Announcement.NEWS, True, language)
+        Subscription.objects.choose(address, Announcement.NEWS, wanted=True, language=language)
         return redirect(request.path)
     subscribed = Subscription.objects.filter(address=address, announcement=Announcement.NEWS, wanted=True).exists()
     return render(request, "news/confirm.html", {"address": address, "subscribed": subscribed})

@@ -7,7 +7,7 @@ from django.db import transaction
 from django.db.models import Q
 from django.utils import timezone
 
-from news import emails
+from news import audiences, confirmations, emails
 from news.calls import emails as call_emails
 from news.events import freeing, registering
 from news.kinds import registered_kinds
@@ -31,11 +31,11 @@ def mail_new_posts() -> int:
         with transaction.atomic():
             post = fresh.select_for_update(skip_locked=True, of=("self",)).filter(pk=pk).first()
             if post:
-                emails.to_matching(post)
+                emails.send_post(post, audiences.matching_members(post))
                 if post.to_members_by:
-                    emails.to_members(post, post.to_members_by)
+                    emails.send_post(post, audiences.all_members(post, ordered_by=post.to_members_by))
                 if post.is_mailed:
-                    emails.to_subscribers(post)
+                    emails.send_post(post, audiences.subscribers(post))
                 Post.objects.filter(pk=pk).update(mailed_at=timezone.now(), to_members_by=None)
                 mailed += 1
     return mailed
@@ -62,4 +62,4 @@ def remind_of_calls() -> None:
 @shared_task
 def forget_unconfirmed() -> int:
     """Erase the email addresses that asked for the news or a registration and never confirmed it."""
-    return emails.forget_unconfirmed()
+    return confirmations.forget_unconfirmed()

@@ -39,7 +39,7 @@ from members.organisation import confirming
 from members.people import invitations
 from members.people.invitations import ask_for_access, token_of
 from members.people.voters import create_voter
-from news.emails import SALT
+from news.confirmations import SALT
 from news.events.registering import register
 from news.models import Post
 from news.respondents import Respondent

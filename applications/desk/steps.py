@@ -33,7 +33,8 @@ from members.mailings import people_by_member
 from members.models import Member
 from members.reach import Reach, reach_among
 from news.announcement import announcement
-from news.emails import news_post
+from news.audiences import subscribers
+from news.emails import send_post
 from news.models import Post
 
 if TYPE_CHECKING:
@@ -628,7 +629,7 @@ class Admit(ApplicationStep):
             self.cleaned_data.get("words") if self.is_bound and not any(one.errors for one in self.announced) else None
         )
         emails.member_admitted(self.record, member, post, words, put=preview)
-        news_post(post, put=preview)
+        send_post(post, subscribers(post), put=preview)
         return preview.letters
 
 

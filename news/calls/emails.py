@@ -1,4 +1,4 @@
-"""What is said about a call once it is out; the call itself is emailed as invitations are (`news/emails.py`)."""
+"""The emails that follow a published call for partners. The call itself is sent by `news.emails.send_post`."""
 
 from datetime import datetime, time, timedelta
 
@@ -8,24 +8,32 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.desk.permissions import DeskArea, staff
 from cluster_portal.mail.outbox import queue_mails
+from cluster_portal.mail.placeholders import lazy_url
 from members.emails import to_people
 from members.mailings import people_by_member
 from members.models import Member
 from members.reach import Reach, reach_among
-from news.emails import absolute, not_yet_told
+from news.audiences import not_yet_emailed
 from news.models import Post
 
+# The staff are reminded this long before a call's last day, at this local time.
 NOTICE = timedelta(days=7)
 MORNING = time(9)
 
 
 def key_of(post: Post) -> str:
-    """The series of these emails, with which their keys begin too. Announcements have the post's topic as theirs."""
+    """Return the `OutgoingMail.series` of the emails that follow a call, such as "call:12".
+
+    The invitations to the call belong to a different series, which is the post's topic.
+    """
     return f"call:{post.pk}"
 
 
 def interested(post: Post) -> Reach:
-    """One person of each interested member: whoever answered, or a colleague if that person cannot be emailed."""
+    """Return one recipient for each member that answered the call.
+
+    That is the person who answered, or a colleague if that person cannot be emailed.
+    """
     answered_by = dict(post.answers.standing().values_list("member", "email"))
     people = people_by_member(Member.objects.filter(pk__in=answered_by))
     for member, its_people in people.items():
@@ -38,21 +46,25 @@ def interested(post: Post) -> Reach:
 
 @transaction.atomic
 def remind() -> None:
-    """Tell those who work on the news a week before each last day that a call has; not of one that appeared since."""
+    """Remind the staff who work on news of each call that closes within a week.
+
+    The reminder is sent again if the last day is moved. A call that was published within that last week gets none.
+    """
     for post in Post.objects.live().open_calls().filter(answer_by__lte=timezone.localdate() + NOTICE):
-        morning = datetime.combine(post.answer_by - NOTICE, MORNING, timezone.get_default_timezone())
-        if post.published_at < morning <= timezone.now():
-            key = f"{key_of(post)}:closes:{post.answer_by}"
-            queue_mails(
-                key=key,
-                recipients=not_yet_told(key, to_people(staff(DeskArea.NEWS))),
-                template="news/emails/call_closes",
-                context={
-                    "post": post,
-                    "count": post.answers.standing().count(),
-                    "link": absolute("admin:news_post_change", post.pk),
-                },
-                topic=post.topic,
-                series=key_of(post),
-                kind="closes",
-            )
+        remind_at = datetime.combine(post.answer_by - NOTICE, MORNING, timezone.get_default_timezone())
+        if not post.published_at < remind_at <= timezone.now():
+            continue
+        key = f"{key_of(post)}:closes:{post.answer_by}"
+        queue_mails(
+            key=key,
+            recipients=not_yet_emailed(key, to_people(staff(DeskArea.NEWS))),
+            template="news/emails/call_closes",
+            context={
+                "post": post,
+                "count": post.answers.standing().count(),
+                "link": lazy_url("admin:news_post_change", post.pk),
+            },
+            topic=post.topic,
+            series=key_of(post),
+            kind="closes",
+        )

@@ -12,9 +12,10 @@ from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.models import Announcement
 from members.models import Member, User
 from members.reach import Reach
+from news.audiences import Audience, reach_of
 from news.calls import emails
 from news.calls.answering import give
-from news.emails import invite, reach_of
+from news.emails import send_post
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.writing import WriteToRespondents
@@ -79,7 +80,7 @@ class SendCall(CallStep):
         if self.cleaned_data["to"] == "all" and not works_on(by, DeskArea.MEMBERS):
             raise StepRefused(gettext("Only a colleague who works on the members can email all of them."))
         people = self.reach[self.cleaned_data["to"]].recipients
-        invite(self.record, people, Announcement.MAILINGS)
+        send_post(self.record, Audience(people, Announcement.MAILINGS))
         return gettext("Emails being sent: %(count)d.") % {"count": len(people)}
 
 

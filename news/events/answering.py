@@ -20,7 +20,7 @@ from cluster_portal.base.requests.rate_limits import client, count_and_allow
 from cluster_portal.base.text.cleaning import clean_line, mailbox
 from cluster_portal.desk.admin import parse_pk
 from members.people.represented import represented_by
-from news.emails import DAY, may_ask, to_strangers
+from news.confirmations import DAY, allow_confirmation_request, confirmation_mails
 from news.events import emails, registering
 from news.events.namesakes import is_same_name
 from news.events.outsiders import addresses_of_outsiders
@@ -36,7 +36,7 @@ HOURLY = 30  # registrations of one address: each is an email
 # Anybody can ask for a link to be emailed to any address, so these limits protect third parties.
 LINKS_TO_MAILBOX = 5  # in a day
 LINKS_BY_CLIENT = 100  # in a day; a whole office may share one IP address
-BUSY = 300  # emails to strangers in an hour, from which on the stricter limits of `may_ask` apply
+BUSY = 300  # emails to strangers in an hour, from which on the stricter limits of `allow_confirmation_request` apply
 
 
 class AskForLinkForm(Prompts, forms.Form):
@@ -140,8 +140,8 @@ def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
 
 def _why_no_link(address: str, ip_address: str) -> str:
     """Count this request against the rate limits. Returns why it is refused, or an empty string."""
-    last_hour = to_strangers().filter(created_at__gte=timezone.now() - timedelta(hours=1))
-    if last_hour.count() >= BUSY and not may_ask(ip_address):
+    last_hour = confirmation_mails().filter(created_at__gte=timezone.now() - timedelta(hours=1))
+    if last_hour.count() >= BUSY and not allow_confirmation_request(ip_address):
         return gettext("Too many emails have been asked for. Please try again in an hour.")
     if not count_and_allow("links asked for", ip_address, LINKS_BY_CLIENT, DAY):
         return gettext("Too many emails have been asked for today. Try again tomorrow, or write to the coordinator.")

@@ -17,7 +17,7 @@ from django.utils.translation import pgettext
 
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails, queue_notification
-from news.emails import UNCONFIRMED_REGISTRATION
+from news.confirmations import REGISTRATION_TOPIC
 from news.events.calendar import CANCELLED, CONFIRMED, for_attendee
 from news.events.outsiders import addresses_of_outsiders
 from news.models import Post, Registration
@@ -47,11 +47,11 @@ def ask_to_confirm(post: Post, person: Respondent, language: str) -> None:
     The name that was entered appears only in the signed link, so that strangers cannot put their text into our emails.
     """
     queue_mails(
-        key=f"{UNCONFIRMED_REGISTRATION}:{uuid4()}",
+        key=f"{REGISTRATION_TOPIC}:{uuid4()}",
         recipients=[Recipient(person.email, language)],
         template="news/emails/confirm_registration",
         context={"post": post, "link": person.link(post)},
-        topic=UNCONFIRMED_REGISTRATION,
+        topic=REGISTRATION_TOPIC,
         confidential=True,
     )
 

@@ -17,7 +17,8 @@ from members import emails
 from members.models import Departure, MembershipStep, Representative
 from members.people.invitations import owner_of
 from members.people.roles import set_roles
-from news.emails import news_post
+from news.audiences import subscribers
+from news.emails import send_post
 from news.models import Post
 from tests import factories
 
@@ -74,7 +75,8 @@ def test_the_emails_of_an_admission_lead_where_each_recipient_may_go(applicant, 
     for founder in founders[:3]:
         voting.cast_vote(application, founder.voter, "for")
     admission.admit(Application.objects.get(pk=application.pk), coordinator)
-    news_post(Post.objects.get())
+    post = Post.objects.get()
+    send_post(post, subscribers(post))
     follow()
     admitted = OutgoingMail.objects.filter(key__startswith="post:")
     assert {mail.to for mail in admitted} == {

@@ -150,7 +150,7 @@ def test_a_failed_confirmation_can_be_sent_again_and_is_wiped_then(sink, event, 
 
 
 def test_a_failed_invitation_is_not_sent_again_to_a_cancelled_event(sink, event):
-    emails.invite(event, [Recipient(ONA, "en")])
+    emails.queue_invitations(event, [Recipient(ONA, "en")], "news")
     deliver(sink, REFUSED)
     registering.call_off(event, "")
     assert outbox.resend(OutgoingMail.objects.all()) == 0
@@ -158,7 +158,7 @@ def test_a_failed_invitation_is_not_sent_again_to_a_cancelled_event(sink, event)
 
 @pytest.mark.parametrize("outcome", ["queued", "failed"])
 def test_an_invitation_that_is_being_sent_during_a_change_is_replaced(sink, event, outcome):
-    emails.invite(event, [Recipient(ONA, "en")])
+    emails.queue_invitations(event, [Recipient(ONA, "en")], "news")
     mail = claims.claim()
     move(event, "Utena")
     assert claims.claim() is None
@@ -171,7 +171,7 @@ def test_an_invitation_that_is_being_sent_during_a_change_is_replaced(sink, even
 
 def test_a_closed_call_is_neither_sent_nor_reminded_of(sink, clock_in_may, coordinator):
     call = factories.call()
-    emails.invite(call, [Recipient(ONA, "en")])
+    emails.queue_invitations(call, [Recipient(ONA, "en")], "news")
     clock_in_may(at(7, 9))
     remind_of_calls()
     assert OutgoingMail.objects.count() == 2

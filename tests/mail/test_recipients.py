@@ -9,7 +9,8 @@ from cluster_portal.mail import delivery
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.models import Representative
-from news import emails as news_emails
+from news.audiences import subscribers
+from news.emails import send_post
 from news.models import Post
 from tests import factories
 from tests.mail.sink import queued, state
@@ -71,7 +72,8 @@ def test_subscribers_whose_accounts_are_closed_get_no_news(applicant):
     for address in (applicant.email, "skaitytoja@example.org"):
         Subscription.objects.choose(address, "news", True, "lt")
     close(applicant)
-    news_emails.news_post(Post.objects.create(slug="x", title_lt="X", title_en="X", body_lt="x"))
+    post = Post.objects.create(slug="x", title_lt="X", title_en="X", body_lt="x")
+    send_post(post, subscribers(post))
     assert recipients() == ["skaitytoja@example.org"]
 
 

@@ -9,7 +9,8 @@ from members.mailings import people_of
 from members.models import Member, MemberInvitation, Representative, User
 from members.people.contact_persons import invite_contacts
 from members.people.represented import members_addresses, represented_by
-from news.emails import to_members
+from news.audiences import all_members
+from news.emails import send_post
 from tests import factories
 from tests.forms import filled_in
 from tests.news.calls.answers import logged_in
@@ -64,7 +65,7 @@ def test_a_removed_person_whom_the_record_still_names_stays_out_after_moving_the
     represent(alfa, "ona")
     alfa.representatives.all().delete()
     call = factories.call(members_only=True)
-    to_members(call, coordinator)
+    send_post(call, all_members(call, coordinator))
     assert mails("ona") + mails("Ona") == []
     move_account("ona", "nauja")
     factories.person("ona@example.org")

@@ -6,7 +6,7 @@ from lxml import html
 
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Member, Representative, User
-from news import emails
+from news import audiences
 from news.models import CallAnswer, Post
 from news.tasks import mail_new_posts
 from tests import factories
@@ -111,7 +111,7 @@ def test_a_subscriber_from_outside_who_was_told_of_a_call_is_not_counted_again()
     Subscription.objects.choose("kitas@example.org", "news", True, "lt")
     call = factories.call(is_mailed=True)
     assert emailed() == ["kitas"]
-    assert emails.to_be_mailed(call, is_mailed=True, to_members=False) == 0
+    assert audiences.count_recipients(call, to_subscribers=True, to_members=False) == 0
 
 
 def test_an_admission_names_the_members_that_its_announcement_misses(desk, applicant, coordinator, founders):

@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Subscription
-from news import emails
+from news import confirmations
 from news.models import Post
 from news.tasks import forget_unconfirmed, mail_new_posts
 
@@ -67,17 +67,17 @@ def ask(client, address: str, come_from: str = "203.0.113.1") -> int:
 
 def test_one_client_that_asks_230_times_leaves_the_page_to_everybody_else(client):
     answers = [ask(client, f"a{number}@example.org") for number in range(230)]
-    assert answers == [302] * emails.BY_CLIENT + [422] * (230 - emails.BY_CLIENT)
+    assert answers == [302] * confirmations.BY_CLIENT + [422] * (230 - confirmations.BY_CLIENT)
     assert ask(client, "skaitytoja@example.org", "203.0.113.2") == 302
-    assert OutgoingMail.objects.count() == emails.BY_CLIENT + 1
+    assert OutgoingMail.objects.count() == confirmations.BY_CLIENT + 1
     refused = client.post(PAGE, {"email": "dar@example.org"}, REMOTE_ADDR="203.0.113.1").content.decode()
     assert "Pabandykite po valandos" in refused
     assert 'value="dar@example.org"' in refused
 
 
 def test_an_attacker_with_dozens_of_addresses_leaves_room_for_others(client, monkeypatch):
-    monkeypatch.setattr(emails, "MANY", 20)
-    monkeypatch.setattr(emails, "HOURLY", 100)  # a fifth of what it is, and so is MANY
+    monkeypatch.setattr(confirmations, "MANY", 20)
+    monkeypatch.setattr(confirmations, "HOURLY", 100)  # a fifth of what it is, and so is MANY
     for number in range(30):
         for time in range(4):
             ask(client, f"a{number}-{time}@example.org", f"198.51.100.{number}")
@@ -87,7 +87,7 @@ def test_an_attacker_with_dozens_of_addresses_leaves_room_for_others(client, mon
 
 
 def test_strangers_cannot_make_us_write_to_everybody(client, monkeypatch):
-    monkeypatch.setattr(emails, "HOURLY", 1)
+    monkeypatch.setattr(confirmations, "HOURLY", 1)
     assert [ask(client, "a@example.org"), ask(client, "b@example.org", "203.0.113.2")] == [302, 422]
     assert OutgoingMail.objects.count() == 1
 
@@ -108,8 +108,8 @@ def test_what_is_no_address_is_refused_and_stays_in_the_field(client, address):
 
 
 def test_a_broken_or_old_link_leads_on(client, monkeypatch):
-    monkeypatch.setattr(emails, "LINK_VALID", -1)
-    for token, status in (("abc", 404), (signing.dumps(["ona@example.org", "lt"], salt=emails.SALT), 410)):
+    monkeypatch.setattr(confirmations, "LINK_VALID", -1)
+    for token, status in (("abc", 404), (signing.dumps(["ona@example.org", "lt"], salt=confirmations.SALT), 410)):
         page = client.get(f"{PAGE}{token}/", follow=True)
         assert page.status_code == status
         assert f'href="{PAGE}"' in page.content.decode()

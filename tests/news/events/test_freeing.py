@@ -18,7 +18,8 @@ from members.people.shutting_out import preview_of_removal
 from members.permissions import keeps_vote
 from members.privacy.erasure import anonymise
 from members.tasks import forget_account_changes
-from news.emails import to_members
+from news.audiences import all_members
+from news.emails import send_post
 from news.events import emails, registering
 from news.models import Post, Registration
 from news.tasks import free_places_left_over
@@ -305,7 +306,8 @@ def test_a_waiting_email_for_members_is_not_sent_to_somebody_who_is_out(step, is
     represent(gama, "jonas")
     delta = factories.member("Delta")
     represent(delta, "jonas")
-    to_members(factories.call(members_only=True, is_closed_early=is_closed_early), coordinator)
+    call = factories.call(members_only=True, is_closed_early=is_closed_early)
+    send_post(call, all_members(call, coordinator))
     assert len(mails("benas")) == 1
     for member in (beta, gama):
         page = reverse(f"admin:{step}", args=[member.pk])

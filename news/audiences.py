@@ -1,0 +1,127 @@
+"""Chooses who is emailed about a post. `emails.send_post` sends it to the chosen `Audience`."""
+
+from dataclasses import dataclass
+
+from django.db.models import QuerySet
+from django.db.models.functions import Lower
+from django.utils.translation import gettext as _
+
+from cluster_portal.mail.models import Announcement, OutgoingMail, OutgoingMailQuerySet, Subscription
+from cluster_portal.mail.outbox import Recipient, deliverable_recipients, without_repeats
+from members.mailings import people_by_member
+from members.models import Member, User
+from members.people.represented import members_addresses
+from members.reach import Reach, reach_among
+from news.models import Post
+
+
+@dataclass(frozen=True)
+class Audience:
+    """The people to whom a post is emailed, and on what grounds."""
+
+    people: list[Recipient]
+    # This is NEWS for subscribers and MAILINGS for members. It decides what the email's unsubscribe link stops.
+    announcement: str
+    # The staff member who chose to email all members. It is None for every other audience.
+    ordered_by: User | None = None
+
+
+def subscribers(post: Post) -> Audience:
+    """Return the news subscribers who may read the post. Those who have an account get it in the account's language."""
+    languages = dict(Subscription.objects.wanting(Announcement.NEWS).values_list("address", "language"))
+    languages |= dict(User.objects.filter(email__in=languages).values_list("email", "language"))
+    people = [Recipient(address, language) for address, language in languages.items()]
+    if post.members_only:
+        people = _with_member_access(people)
+    return Audience(people, Announcement.NEWS)
+
+
+def all_members(post: Post, ordered_by: User) -> Audience:
+    """Return the people of all active members who should get the post and do not have it yet."""
+    people = reach_of(post, Member.objects.public()).recipients
+    return Audience(people, Announcement.MAILINGS, ordered_by=ordered_by)
+
+
+def matching_members(post: Post) -> Audience:
+    """Return the people of the members that the post singles out, such as those that offer what a call needs."""
+    members = post.kind.matching_members()
+    if members is None:
+        return Audience([], Announcement.MAILINGS)
+    return Audience(reach_of(post, members).recipients, Announcement.MAILINGS)
+
+
+def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
+    """Return which people of these members would get an email about the post now, and which members would not.
+
+    People who already have the email and members that have already responded are left out.
+    """
+    kind = post.kind
+    key = kind.invitation_key if kind.is_inviting else post.topic
+    return reach_among(
+        people_by_member(members),
+        Announcement.MAILINGS,
+        one_of_each=not goes_to_everybody(post),
+        excluded=dict.fromkeys(kind.responded_member_ids(), _("They have answered already:")),
+        already_emailed=_emailed_addresses(key),
+    )
+
+
+def goes_to_everybody(post: Post) -> bool:
+    """Return whether all of a member's people get the post. Ordinary public news goes to one person per member."""
+    return post.kind.is_inviting or post.members_only
+
+
+def split_by_email(post: Post, people: list[Recipient]) -> tuple[list[Recipient], list[Recipient]]:
+    """Split the people into those who get a personal invitation and those who get the ordinary news email.
+
+    Everybody who may respond to the post is invited. People who already have their email are in neither list.
+    """
+    kind = post.kind
+    invited = []
+    if kind.is_inviting:
+        may_respond = people if kind.invites_guests else _with_member_access(people)
+        invited = not_yet_emailed(kind.invitation_key, may_respond)
+    invited_addresses = {person.email.lower() for person in invited}
+    others = [person for person in people if person.email.lower() not in invited_addresses]
+    return invited, not_yet_emailed(post.topic, others)
+
+
+def count_recipients(post: Post, *, to_subscribers: bool, to_members: bool, to_matching: bool = False) -> int:
+    """Return how many people of the selected audiences will get an email when the post appears."""
+    if post.cancelled_at:
+        return 0
+    people: list[Recipient] = []
+    if to_subscribers:
+        readers = deliverable_recipients(Announcement.NEWS, subscribers(post).people)
+        invited, others = split_by_email(post, readers)
+        people += invited + others
+    if to_members:
+        people += reach_of(post, Member.objects.public()).recipients
+    if to_matching:
+        people += matching_members(post).people
+    return len(without_repeats(people))
+
+
+def mails_with_key(key: str) -> OutgoingMailQuerySet:
+    """Return the emails that were queued with this key.
+
+    For a post's key this includes the invitations to its call, because their recipients know of the post too.
+    """
+    return OutgoingMail.objects.filter(occasion__in=[key, f"{key}:call"])
+
+
+def not_yet_emailed(key: str, people: list[Recipient]) -> list[Recipient]:
+    """Return the people who have no email with this key yet, without duplicates."""
+    emailed = _emailed_addresses(key)
+    return [person for person in without_repeats(people) if person.email.lower() not in emailed]
+
+
+def _emailed_addresses(key: str) -> set[str]:
+    """Return the lower-case email addresses for which an email with this key has been queued."""
+    return set(mails_with_key(key).values_list(Lower("to"), flat=True))
+
+
+def _with_member_access(people: list[Recipient]) -> list[Recipient]:
+    """Return the people who act for an active member."""
+    addresses = members_addresses()
+    return [person for person in people if person.email.lower() in addresses]

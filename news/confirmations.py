@@ -1,0 +1,83 @@
+"""Emails that ask the holder of an unverified email address to confirm a subscription or a registration.
+
+Any visitor can cause such an email, so they are rate-limited, and they are deleted after a week.
+"""
+
+from datetime import timedelta
+
+from django.core import signing
+from django.utils import timezone
+
+from cluster_portal.base.requests.rate_limits import count_and_allow
+from cluster_portal.base.text.cleaning import mailbox
+from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, OutgoingMailQuerySet, Subscription
+from cluster_portal.mail.outbox import Recipient, queue_mails
+from cluster_portal.mail.placeholders import lazy_url
+from members.models import User
+
+SALT = "news.subscription"
+SUBSCRIPTION_TOPIC = "subscription"
+REGISTRATION_TOPIC = "registration"
+
+# These durations are in seconds.
+HOUR = 3600
+DAY = 24 * HOUR
+LINK_VALID = 7 * DAY
+
+# The portal sends at most HOURLY confirmation emails in an hour, so that it cannot be used to send spam.
+HOURLY = 500
+# One client may request BY_CLIENT of them in an hour. Once MANY have been sent in all, that limit drops to
+# BY_CLIENT_OF_MANY, so that a few abusive clients cannot use up the allowance of everybody else.
+BY_CLIENT = 10
+MANY = 100
+BY_CLIENT_OF_MANY = 2
+
+
+def confirmation_mails() -> OutgoingMailQuerySet:
+    """Return all emails that ask to confirm a subscription or a registration."""
+    return OutgoingMail.objects.filter(topic__in=[SUBSCRIPTION_TOPIC, REGISTRATION_TOPIC])
+
+
+def allow_confirmation_request(client: str) -> bool:
+    """Count a client's request for a confirmation email against the rate limits, and return whether it is allowed."""
+    hour_ago = timezone.now() - timedelta(hours=1)
+    sent = confirmation_mails().filter(created_at__gte=hour_ago).count()
+    if sent >= HOURLY:
+        return False
+    limit = BY_CLIENT if sent < MANY else BY_CLIENT_OF_MANY
+    return count_and_allow(SUBSCRIPTION_TOPIC, client, limit, HOUR)
+
+
+def ask_to_confirm_subscription(address: str, language: str) -> None:
+    """Email the link that confirms a news subscription, at most once a day to each mailbox.
+
+    No subscription is stored until the link is used.
+    """
+    if not count_and_allow(f"{SUBSCRIPTION_TOPIC} mailbox", mailbox(address), 1, DAY):
+        return
+    token = signing.dumps([address.lower(), language], salt=SALT)
+    queue_mails(
+        key=f"{SUBSCRIPTION_TOPIC}:{timezone.localdate():%Y-%m-%d}",
+        recipients=[Recipient(address, language)],
+        template="news/emails/confirm_subscription",
+        context={"link": lazy_url("news:confirm", token)},
+        topic=SUBSCRIPTION_TOPIC,
+        confidential=True,
+    )
+
+
+def forget_unconfirmed() -> int:
+    """Delete the confirmation emails older than `LINK_VALID`, and return how many.
+
+    The subscription page promises that an unconfirmed email address is forgotten. So its `BadAddress` row is deleted
+    too, unless the address has an account or a subscription.
+    """
+    expired = confirmation_mails().filter(created_at__lt=timezone.now() - timedelta(seconds=LINK_VALID))
+    strangers = {address.lower() for address in expired.values_list("to", flat=True)}
+    strangers -= set(User.objects.filter(email__in=strangers).values_list("email", flat=True))
+    strangers -= set(Subscription.objects.filter(address__in=strangers).values_list("address", flat=True))
+    BadAddress.objects.filter(address__in=strangers).delete()
+    contents = list(expired.exclude(content=None).values_list("content", flat=True))
+    deleted, _by_model = expired.delete()
+    Content.objects.filter(pk__in=contents, mails=None).delete()
+    return deleted
