@@ -62,7 +62,7 @@ def queue(
 
 
 def discard(application: Application, *mails: str) -> None:
-    """Cancel the application's unsent emails of the kinds named in `mails`."""
+    """Cancel the application's unsent emails of the named kinds."""
     OutgoingMail.objects.filter(series=application.topic, kind__in=mails).recall()
 
 
@@ -161,9 +161,6 @@ def admission_recipients(application: Application) -> list[Recipient]:
     welcomed, *others = applicant(application)
     others += [*map(recipient, representatives), *contacts]
     return without_repeats([welcomed, *deliverable_recipients(Announcement.MEMBERS, others)])
-
-
-# Recipients
 
 
 def recipient(user: User, **alone: Any) -> Recipient:

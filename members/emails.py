@@ -71,7 +71,10 @@ def record_change_decided(change: RecordChange) -> None:
 
 def confirmation_asked(asked: YearlyConfirmation, owner: User, path: str) -> None:
     """Ask or remind a main representative to confirm the member's data, on the page at `path`."""
-    kind = "confirmation_asked" if asked.times_asked == 1 else "confirmation_reminder"
+    if asked.times_asked == 1:
+        kind = "confirmation_asked"
+    else:
+        kind = "confirmation_reminder"
     notify(kind, [owner], asked.member, link=translate_url(settings.SITE_URL + path, owner.language))
 
 
@@ -101,7 +104,9 @@ def voters_changed(founder: Member, changes: list[Any]) -> None:
         if change.pgh_label == "appointed" and change.user.is_active:
             notify("voter_appointed", [change.user], founder, votes_from=change.votes_from)
     user_pk = user_key(changes[0])
-    by = User.objects.filter(pk=user_pk).first() if user_pk else None
+    by = None
+    if user_pk:
+        by = User.objects.filter(pk=user_pk).first()
     _announce_voter_changes(founder, by, changes)
 
 

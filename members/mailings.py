@@ -45,7 +45,10 @@ def people_of(member: Member, roles: list[str], listed: Mapping[int, str] | None
     if roles:
         return without_repeats(to_people(row.user for row in rows if row.role in roles))
     people = to_people(row.user for row in rows)
-    address = listed_address(member) if listed is None else listed.get(member.pk)
+    if listed is None:
+        address = listed_address(member)
+    else:
+        address = listed.get(member.pk, "")
     if address:
         people.append(Recipient(address.lower(), settings.LANGUAGE_CODE))
     return without_repeats(people)

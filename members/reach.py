@@ -47,7 +47,9 @@ def reach_among(
         also_refuse: A function that returns a further reason to skip a person, or an empty string.
     """
     closed = closed_addresses()
-    opted_out = Subscription.objects.refused(announcement) if announcement else set()
+    opted_out: set[str] = set()
+    if announcement:
+        opted_out = Subscription.objects.refused(announcement)
     bad = set(BadAddress.objects.values_list("address", flat=True))
 
     def reason_to_skip(person: Recipient) -> str:

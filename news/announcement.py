@@ -89,12 +89,15 @@ def announcement_text(member: Member, joined: date, language: str) -> str:
     if language != "lt":
         name = member.name
         summary = member.summary_en
+    legal_name = ""
+    if member.legal_name != member.name:
+        legal_name = member.legal_name
     with translation.override(language):
         context = {
             "name": escape_markdown(name),
             "noun": noun,
             "cluster": escape_markdown(identity().genitive),
-            "legal_name": escape_markdown(member.legal_name) if member.legal_name != member.name else "",
+            "legal_name": escape_markdown(legal_name),
             "date": formats.date_format(joined, "DATE_FORMAT"),
             "municipality": escape_markdown(member.municipality.name) if member.municipality else "",
             "summary": escape_markdown(summary),

@@ -104,7 +104,9 @@ def _mailing_fields(post: Post) -> dict[str, str]:
 
 def send_test(post: Post, person: User) -> None:
     """Email a test of the post to one user, in both languages. Its links lead to the post's preview at the desk."""
-    template = post.kind.invitation_template if post.kind.is_inviting else NEWS_POST
+    template = NEWS_POST
+    if post.kind.is_inviting:
+        template = post.kind.invitation_template
     for language, words in sendable(KINDS[template], dict(settings.LANGUAGES)).items():
         with translation.override(language):
             subject = _("Test: %(subject)s") % {"subject": words.subject}
@@ -149,7 +151,7 @@ def recall_from_outsiders(post: Post) -> int:
 
 
 def recall_and_free_keys(mails: OutgoingMailQuerySet) -> int:
-    """Cancel the unsent emails among `mails` so that they can be queued again later, and return how many."""
+    """Cancel those of the emails that are unsent, allow them to be queued again, and return how many."""
     count = mails.recall()
     mails.filter(status=OutgoingMail.Status.DISCARDED).free_keys()
     return count

@@ -211,7 +211,7 @@ class OutgoingMailAdmin(StaffReads):
         return redirect("admin:mail_outgoingmail_changelist")
 
     def permitted_mails(self, request: HttpRequest, mails: QuerySet, verb: str) -> QuerySet:
-        """Filter `mails` to those that the current user may resend or discard, as `verb` says.
+        """Return those of the emails that the current user may resend or discard, as `verb` says.
 
         Only a superuser may discard a queued email that is not an announcement. Such an email may be notifying
         founders or the holder of an account of something that the staff have done.
@@ -360,7 +360,10 @@ class WordingAdmin(StaffReads):
                 form.save()
             self.message_user(request, _("Saved: the new text applies from the next email."), messages.SUCCESS)
             return redirect("admin:mail_wording_changelist")
-        wording = form.instance if form.instance.pk else None
+        # The page gets no `wording` while the default text applies.
+        wording = None
+        if form.instance.pk:
+            wording = form.instance
         return self.show(
             request,
             "admin/mail/wording/edit.html",

@@ -48,6 +48,8 @@ def _without_password(answer: bytes, user: str, password: str) -> bytes:
 
 
 class EmailBackend(smtp.EmailBackend):
+    """Django's SMTP backend, with connections that report the server's own reason for a failed log-in."""
+
     @property
     def connection_class(self) -> type[smtplib.SMTP]:
         if self.use_ssl:

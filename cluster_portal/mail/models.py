@@ -181,7 +181,7 @@ class OutgoingMail(models.Model):
             ),
         ]
         constraints = [
-            # The operator class serves earlier versions, which find a key by its beginning.
+            # The operator class is for older releases, which look keys up by prefix.
             models.UniqueConstraint(fields=["key"], name="mail_once", opclasses=["varchar_pattern_ops"]),
             models.CheckConstraint(
                 condition=models.Q(status__in=["queued", "sending", "sent", "failed", "uncertain", "discarded"]),
@@ -341,8 +341,10 @@ class Wording(models.Model):
         constraints = [models.UniqueConstraint(fields=["template", "language"], name="wording_once")]
 
     def __str__(self) -> str:
-        title = KINDS[self.template].title if self.template in KINDS else self.template
-        return f"{title} ({self.get_language_display()})"
+        language = self.get_language_display()
+        if self.template in KINDS:
+            return f"{KINDS[self.template].title} ({language})"
+        return f"{self.template} ({language})"
 
 
 class Pace(models.Model):

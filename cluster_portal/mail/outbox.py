@@ -130,7 +130,10 @@ def queue_mails(
     if announcement:
         email_kind = replace(email_kind, announcement=announcement)
     now = timezone.now()
-    addressed = deliverable_recipients("" if is_asked_for else email_kind.announcement, recipients)
+    if is_asked_for:
+        addressed = deliverable_recipients("", recipients)
+    else:
+        addressed = deliverable_recipients(email_kind.announcement, recipients)
     if not addressed:
         return
     with read_once():
@@ -281,7 +284,7 @@ def wake_up(after: timedelta = timedelta()) -> None:
 
 
 def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
-    """Filter `mails` to those that staff may resend: failed, uncertain or queued ones that still have a body.
+    """Return those of the emails that staff may resend: failed, uncertain or queued ones with a body.
 
     Recalled and overtaken emails are excluded, because they are out of date.
     """
@@ -290,7 +293,7 @@ def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
 
 
 def discardable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
-    """Filter `mails` to those that staff may discard: failed, uncertain or queued ones."""
+    """Return those of the emails that staff may discard: failed, uncertain or queued ones."""
     return mails.filter(status__in=[Status.FAILED, Status.UNCERTAIN, Status.QUEUED])
 
 

@@ -79,7 +79,10 @@ def framed_faults(request: HttpRequest, form: BaseForm) -> HttpResponseBase:
     """Return a response that lists the form's errors in the iframe, in place of the email's preview."""
     faults = []
     for name, errors in form.errors.items():
-        label = form[name].label if name in form.fields else _("Words")
+        if name in form.fields:
+            label = form[name].label
+        else:
+            label = _("Words")
         faults += [(label, error) for error in errors]
     return framed(request, format_html("<ul>{}</ul>", format_html_join("", "<li>{}: {}</li>", faults)))
 

@@ -160,7 +160,10 @@ def registration_cancelled(post: Post, row: Registration) -> None:
     was_last = row.status == Registration.State.COMING and row.email not in addresses_with_a_place(post)
     if not post.registrations.active().filter(email=row.email).exists():
         mails_to_registered(post).filter(to=row.email).exclude(kind__in=_NEVER_REPLACED).recall()
-    entry = CANCELLED if was_last else _missed_entry(post, row.email)
+    if was_last:
+        entry = CANCELLED
+    else:
+        entry = _missed_entry(post, row.email)
     notify_participants(post, "registration_cancelled", [row.email], entry, name=row.name)
 
 
@@ -170,7 +173,9 @@ def places_withdrawn(post: Post, rows: list[Registration]) -> None:
     `rows` must have the values from before the cancellation.
     """
     for address, theirs in by_address(rows).items():
-        entry = CANCELLED if any(row.has_place for row in theirs) else ""
+        entry = ""
+        if any(row.has_place for row in theirs):
+            entry = CANCELLED
         notify_participants(post, "place_withdrawn", [address], entry, names=", ".join(row.name for row in theirs))
 
 
