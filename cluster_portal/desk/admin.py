@@ -1,6 +1,6 @@
 """The base classes for the model admins of the desk, which all apps use."""
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
@@ -31,7 +31,7 @@ from cluster_portal.desk.filters import filter_of
 from cluster_portal.desk.models import Note, SavedFilter
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.desk.steps import Preview, Step, StepRefused
+from cluster_portal.desk.steps import Step, StepRefused
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -426,24 +426,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             self.log_change(request, step.record, step.log_message)
         messages.add_message(request, step.message_level, str(message))
         return redirect(step.success_url())
-
-    def confirm(
-        self,
-        request: HttpRequest,
-        record: models.Model,
-        title: Any,
-        sentences: Iterable[str],
-        template: str = "admin/step.html",
-        **context: Any,
-    ) -> TemplateResponse:
-        """The page before a step that is no `Step`: its button posts to the same address."""
-        usual = {
-            "record": record,
-            "step": context.get("form"),
-            "preview": None if context.get("obstacles") else Preview([*sentences]),
-            "back": Subject(self.model, record.pk).address,
-        }
-        return self.show(request, template, title, **{**usual, **context})
 
     def show(self, request: HttpRequest, template: str, title: str | Promise, **context: Any) -> TemplateResponse:
         """Render a custom page of this admin in the desk's layout. The keyword `status` sets the HTTP status."""

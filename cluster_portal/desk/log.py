@@ -311,8 +311,7 @@ def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records)
     subject = Subject(trail.record, row.log_record)
     record = records[trail.record].get(row.log_record)
     if trail.is_history:
-        user_pk = user_key(row)
-        user = records[get_user_model()].get(user_pk)
+        user = records[get_user_model()].get(user_key(row))
     else:
         user = getattr(row, trail.by)
     name = historical_name(row, model_admin)
