@@ -225,6 +225,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return str(record)
 
     def get_action_choices(self, request: HttpRequest, default_choices: Any = None) -> list[tuple[str, str]]:
+        """Label the empty choice "Choose an action" instead of showing dashes."""
         return super().get_action_choices(request, [("", gettext("Choose an action"))])
 
     def history_of(self, record: Any) -> list[HistoryEntry]:
@@ -355,6 +356,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         raise Http404
 
     def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
+        """Lock the record before deleting it."""
         if request.method == "POST":
             self.lock(object_id)
         return super().delete_view(request, object_id, extra_context)

@@ -38,6 +38,7 @@ class SavedFilterForm(Prompts, forms.Form):
     query = forms.CharField(max_length=2000)
 
     def clean_query(self) -> str:
+        """Return the query string in its canonical form."""
         return filter_of(QueryDict(self.cleaned_data["query"]))
 
 

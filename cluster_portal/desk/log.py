@@ -204,6 +204,7 @@ class LogForm(Prompts, forms.Form):
         return choices
 
     def clean_of(self) -> Subject | None:
+        """Return the chosen model or record, or None for everything."""
         return self.subjects.get(self.cleaned_data["of"])
 
     def clean(self) -> None:

@@ -79,6 +79,7 @@ class Change:
 
     @property
     def label(self) -> str:
+        """Return the capitalised verbose name of the field."""
         return str(capfirst(self.field.verbose_name))
 
     @property

@@ -24,4 +24,5 @@ class Messages(FallbackStorage):
     storage_classes = (MessagesCookie, SessionStorage)
 
     def add(self, level: int, message: Any, extra_tags: str | None = "") -> None:
+        """Queue the message with any doubled quotation marks collapsed."""
         super().add(level, single_marks(message), extra_tags)

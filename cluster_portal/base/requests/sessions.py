@@ -55,6 +55,7 @@ class SessionEndMiddleware(MiddlewareMixin):
     """
 
     def process_view(self, request: HttpRequest, view: Callable[..., HttpResponseBase], *_arguments: Any) -> None:
+        """Log the user out if the session is too old or, for staff, has been idle for too long."""
         if not getattr(view, "login_required", True) or not request.user.is_authenticated:
             return
         now = time.time()

@@ -157,6 +157,7 @@ class CheckedFileField(forms.FileField):
     widget: forms.FileInput = KeepsFiles(attrs=ACCEPT)
 
     def clean(self, data: Any, initial: Any = None) -> Any:
+        """Raise the error that `checked_files` found, or remember the accepted file in the widget and return it."""
         if isinstance(data, ValidationError):
             raise data
         if data and isinstance(self.widget, KeepsFiles):

@@ -101,6 +101,7 @@ def drop_unless_committed(storage: Storage, name: str) -> None:
     """
 
     def committed() -> None:
+        """Cancel the deletion of the file, because the transaction has been committed."""
         undo.detach()
 
     undo = weakref.finalize(committed, drop_file, storage, name)
@@ -133,6 +134,7 @@ class UnstoredContent(BytesIO):
     """The content of an upload that could not be stored. Reading it raises a ValidationError that says so."""
 
     def read(self, *size: Any) -> NoReturn:
+        """Raise the ValidationError that says that files cannot be stored at the moment."""
         raise ValidationError(
             _(
                 "The portal cannot store files at the moment. Everything else you entered is still here. Choose the"
