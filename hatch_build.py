@@ -1,4 +1,4 @@
-"""What hatchling does for a package of the portal besides copying files: see pyproject.toml."""
+"""Hatchling hooks for building the portal as a Python package. They are enabled in pyproject.toml."""
 
 import re
 import subprocess
@@ -11,7 +11,7 @@ from hatchling.metadata.plugin.interface import MetadataHookInterface
 
 
 class PinnedPackages(MetadataHookInterface):
-    """The package needs what the portal's requirements name, without the tools that install it."""
+    """Takes the package's dependencies from the requirements files, leaving out pip and setuptools."""
 
     def update(self, metadata: dict[str, Any]) -> None:
         files = (Path(self.root, name) for name in ("requirements.txt", "requirements-servers.txt"))
@@ -20,7 +20,7 @@ class PinnedPackages(MetadataHookInterface):
 
 
 class Catalogues(BuildHookInterface[Any]):
-    """Compiles the translations."""
+    """Compiles the translations before the package is built."""
 
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         catalogues = Path(self.root, "cluster_portal", "locale").glob("*/LC_MESSAGES/*.po")

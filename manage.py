@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Django's command line. Beside a running `make run` it works on the same data by itself."""
+"""Django's command-line utility. While `make run` is running, it uses that portal's database automatically."""
 
 from cluster_portal.__main__ import manage
 

@@ -1,1 +1,4 @@
-"""What a server needs beside the portal's code. It runs with Debian's Python alone, before there are any packages."""
+"""The installer and the `portal` command for production servers.
+
+They run on Debian's Python before any dependencies are installed, so they use only the standard library.
+"""

@@ -1,4 +1,4 @@
-"""What must be right before anything is installed. Each check changes nothing; what is wrong it raises as a Refusal."""
+"""Checks that run before the installation. They change nothing, and raise Refusal if they fail."""
 
 import os
 import re
@@ -7,6 +7,7 @@ import smtplib
 import socket
 import ssl
 import tomllib
+from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -17,31 +18,36 @@ from deploy.mail_server import Connection, SslConnection
 from deploy.server import ENVIRONMENT_FILE, SITE, Refusal, has_systemd, say
 
 DEBIANS = ("12", "13")
-MEMORY, DISK = 1_800_000, 4_000_000  # kB: a server of 2 GB tells a little less
+# Both minimums are in kB. A server sold with 2 GB of memory reports slightly less.
+MEMORY = 1_800_000
+DISK = 4_000_000
 HOST_NAME = re.compile(r"(?=.{4,253}$)([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+[a-z0-9-]*[a-z][a-z0-9-]*")
-ADDRESS = re.compile(r"[^\s@]+@[^\s@]+\.[^\s@]+")
+EMAIL_ADDRESS = re.compile(r"[^\s@]+@[^\s@]+\.[^\s@]+")
+TCP_LISTEN = "0A"  # This is the state of a listening socket in /proc/net/tcp.
+IMPLICIT_TLS_PORT = 465
 
 
 def check_system(without_systemd: bool) -> None:
-    """Debian, with systemd unless we are to do without, and large enough."""
+    """Check the Debian version, the memory, the free disk space and, unless it is not wanted, systemd."""
     system = read_environment(Path("/etc/os-release"))
     if system.get("ID") != "debian" or system.get("VERSION_ID") not in DEBIANS:
         raise Refusal(f"The portal is installed on Debian {' or '.join(DEBIANS)}; this is {system.get('PRETTY_NAME')}.")
     if not without_systemd and not has_systemd():
         raise Refusal("systemd does not run this machine: add --no-systemd and start the processes yourself.")
-    memory = int(re.search(r"MemTotal: +(\d+)", Path("/proc/meminfo").read_text())[1])  # type: ignore[index]
+    memory = int(re.findall(r"MemTotal: +(\d+)", Path("/proc/meminfo").read_text())[0])
     if memory < MEMORY:
         raise Refusal(f"The portal needs 2 GB of memory; this machine has {memory / 1e6:.1f} GB.")
     for folder in ("/srv", "/var"):
-        if (free := shutil.disk_usage(folder).free // 1000) < DISK:
+        free = shutil.disk_usage(folder).free // 1000
+        if free < DISK:
             raise Refusal(f"The portal needs 4 GB of disk; {folder} has {free / 1e6:.1f} GB left.")
 
 
 def check_names(host: str, coordinator: str) -> None:
-    """A host name and an email address; that the first is not known in DNS yet is only said."""
+    """Validate the host name and the coordinator's email address. A missing DNS record is only a warning."""
     if not HOST_NAME.fullmatch(host):
         raise Refusal(f"“{host}” is no host name: write it as in klasteris.example.org.")
-    if not ADDRESS.fullmatch(coordinator):
+    if not EMAIL_ADDRESS.fullmatch(coordinator):
         raise Refusal(f"“{coordinator}” is no email address.")
     try:
         socket.getaddrinfo(host, 443)
@@ -50,7 +56,7 @@ def check_names(host: str, coordinator: str) -> None:
 
 
 def check_environment(host: str) -> None:
-    """An environment file that is there already is kept, so it must be readable and of the same host."""
+    """Check that an existing environment file is valid and is for this host, because the installer keeps it."""
     if not ENVIRONMENT_FILE.exists():
         return
     site = urlsplit(read_environment(ENVIRONMENT_FILE).get("SITE_URL", "")).hostname
@@ -62,31 +68,38 @@ def check_environment(host: str) -> None:
 
 
 def check_ports(*ports: int) -> None:
-    """They are free, or taken by what an earlier installation has started."""
+    """Check that each port is free, or used by a program that an earlier installation started."""
     for port in ports:
-        if (program := listener(port)) not in ("", "nginx", "systemd", "gunicorn"):
+        program = listener(port)
+        if program not in ("", "nginx", "systemd", "gunicorn"):
             raise Refusal(
                 f"Port {port} is taken by {program}: stop that program first, and keep it from starting again."
             )
 
 
 def listener(port: int) -> str:
-    """The name of the program that listens at the port; empty where none does."""
+    """Return the name of the program that listens on the TCP port, or "" if the port is free."""
     sockets = set()
     for table in ("tcp", "tcp6"):
         for line in Path("/proc/net", table).read_text().splitlines()[1:]:
-            _number, local, _remote, state, *_rest = fields = line.split()
-            if state == "0A" and int(local.rpartition(":")[2], 16) == port:
-                sockets.add(f"socket:[{fields[9]}]")
-    for descriptor in Path("/proc").glob("[0-9]*/fd/*") if sockets else ():
-        with suppress(OSError):  # it has ended meanwhile
+            fields = line.split()
+            local_port = int(fields[1].rpartition(":")[2], 16)
+            state = fields[3]
+            inode = fields[9]
+            if state == TCP_LISTEN and local_port == port:
+                sockets.add(f"socket:[{inode}]")
+    if not sockets:
+        return ""
+    for descriptor in Path("/proc").glob("[0-9]*/fd/*"):
+        # The process may have ended in the meantime.
+        with suppress(OSError):
             if os.readlink(descriptor) in sockets:
                 return (descriptor.parents[1] / "comm").read_text().strip()
-    return "another program" if sockets else ""
+    return "another program"
 
 
 def check_redis(port: int) -> None:
-    """A Redis that is here already takes a write."""
+    """Check that Redis accepts writes, if it is already running on this machine."""
     try:
         with socket.create_connection(("127.0.0.1", port), timeout=5) as redis:
             redis.sendall(b"SET portal-installation 1 EX 1\r\n")
@@ -100,7 +113,7 @@ def check_redis(port: int) -> None:
 
 
 def check_cluster(file: Path) -> None:
-    """It is there and is TOML; what it says the portal checks itself, and loads all of it or nothing."""
+    """Check that the cluster file is readable TOML. The portal validates its contents when it loads the file."""
     try:
         tomllib.loads(file.read_text("utf-8-sig"))
     except UnicodeDecodeError as error:
@@ -111,30 +124,41 @@ def check_cluster(file: Path) -> None:
 
 
 def mail_settings(file: Path) -> dict[str, str]:
-    """EMAIL_URL and DEFAULT_FROM_EMAIL, made of the file's HOST, PORT, USER, PASSWORD and FROM, with which we have
-    logged in.
-    """
+    """Read the installer's SMTP file, test the log-in, and return EMAIL_URL and DEFAULT_FROM_EMAIL."""
     try:
         given = read_environment(file)
     except OSError as error:
         raise Refusal(f"{file} cannot be read: {error.strerror}.") from None
-    host, port = given.get("HOST", ""), given.get("PORT", "587")
-    user, password = given.get("USER", ""), given.get("PASSWORD", "")
+    host = given.get("HOST", "")
+    port = given.get("PORT", "587")
+    user = given.get("USER", "")
+    password = given.get("PASSWORD", "")
     sender = given.get("FROM", user)
     if not host or not port.isdecimal() or "@" not in sender:
         raise Refusal(
             f"{file} needs HOST=, PORT= (a number) and USER= and PASSWORD=, and FROM= unless USER is an address."
         )
     scheme = log_in(host, int(port), user, password, file)
-    account = f"{quote(user, safe='')}:{quote(password, safe='')}@" if user else ""
+    account = ""
+    if user:
+        account = f"{quote(user, safe='')}:{quote(password, safe='')}@"
     return {"EMAIL_URL": f"{scheme}://{account}{host}:{port}", "DEFAULT_FROM_EMAIL": sender}
 
 
 def log_in(host: str, port: int, user: str, password: str, file: Path) -> str:
-    """Logs in to the mail server as the portal will; returns the scheme of EMAIL_URL that says how."""
+    """Log in to the mail server as the portal will, and return the scheme to use in EMAIL_URL.
+
+    `file` is the SMTP file. It is only named in error messages.
+    """
     context = ssl.create_default_context()
-    is_tls, scheme = port == 465, "smtp+ssl" if port == 465 else "smtp"
-    connect = partial(SslConnection, context=context) if is_tls else Connection
+    is_tls = port == IMPLICIT_TLS_PORT
+    connect: Callable[..., Connection]
+    if is_tls:
+        scheme = "smtp+ssl"
+        connect = partial(SslConnection, context=context)
+    else:
+        scheme = "smtp"
+        connect = Connection
     try:
         with connect(host, port, timeout=20) as server:
             server.ehlo()
@@ -150,7 +174,9 @@ def log_in(host: str, port: int, user: str, password: str, file: Path) -> str:
             f"Letters such as “ą” cannot be sent to a mail server: change USER or PASSWORD in {file}."
         ) from None
     except smtplib.SMTPAuthenticationError as error:
-        answer = error.smtp_error.decode(errors="replace") if isinstance(error.smtp_error, bytes) else error.smtp_error
+        answer = error.smtp_error
+        if isinstance(answer, bytes):
+            answer = answer.decode(errors="replace")
         raise Refusal(
             f"{host} refuses the log-in of {user}, saying “{error.smtp_code} {answer}”. Correct USER and PASSWORD in "
             f"{file}, or ask the provider to allow this mailbox to log in by SMTP with a password."

@@ -1,4 +1,4 @@
-"""What `portal` does: management commands and processes of one release, each as the right user; upgrades."""
+"""The `portal` command, which runs a release's processes and management commands as the right user."""
 
 import ast
 import fcntl
@@ -14,42 +14,46 @@ from deploy.environment_file import read_environment
 from deploy.server import ENVIRONMENT_FILE, Refusal, end_with_refusal
 
 RELEASE = Path(__file__).resolve().parents[1]
-# These work on the tables themselves; all else is done by the user that the portal runs as.
+# These commands run as the owner of the tables. All others run as the user `portal`.
 COMMANDS_OF_THE_OWNER = ("migrate", "backup", "restore")
+STDIN = 0
 
 
 def main() -> None:
-    """Does what the command line says."""
-    end_with_refusal(lambda: do(sys.argv[1:]))
+    """Run the `portal` command with the arguments of this process."""
+    end_with_refusal(lambda: dispatch(sys.argv[1:]))
 
 
-def do(words: list[str]) -> None:
-    """Raises Refusal where it cannot be done."""
-    match words:
+def dispatch(arguments: list[str]) -> None:
+    """Run the subcommand that the arguments name. Raise Refusal if it fails."""
+    match arguments:
         case [] | ["help" | "-h" | "--help"]:
             print(overview())
         case ["run", process]:
-            become("portal")
+            switch_user("portal")
             os.chdir(RELEASE)
             os.execvp("sh", ["sh", "-c", f"exec {process_line(process)}"])
         case ["upgrade" | "rollback" | "reload" as command, *options]:
             upgrading.main(command, options)
         case [command, *options]:
-            become("portal-owner" if command in COMMANDS_OF_THE_OWNER else "portal")
-            # The folder stays: files are named from there.
+            if command in COMMANDS_OF_THE_OWNER:
+                switch_user("portal-owner")
+            else:
+                switch_user("portal")
+            # The working directory is not changed, because the options may contain relative paths.
             os.execvp("python", ["python", f"{RELEASE}/manage.py", command.replace("-", "_"), *options])
 
 
 def process_line(process: str) -> str:
-    """How Procfile starts the process."""
+    """Return the shell command that the Procfile gives for the process."""
     lines = dict(line.split(": ", 1) for line in (RELEASE / "Procfile").read_text().splitlines())
     if process not in lines:
         raise Refusal(f"There is no process “{process}”: {', '.join(lines)}.")
     return lines[process]
 
 
-def become(user: str) -> None:
-    """Makes this process one of the user's, with the portal's environment."""
+def switch_user(user: str) -> None:
+    """Make this process run as the given system user, with the portal's environment variables."""
     account = pwd.getpwnam(user)
     try:
         os.environ |= read_environment(ENVIRONMENT_FILE)
@@ -64,39 +68,47 @@ def become(user: str) -> None:
         os.setuid(account.pw_uid)
     os.environ |= {"HOME": account.pw_dir, "USER": user, "LOGNAME": user}
     os.environ["PATH"] = f"{RELEASE}/.venv/bin:{os.environ['PATH']}"
-    os.umask(0o007)  # the group `portal` reads uploads for the backup
+    os.umask(0o007)  # The backup runs as another user in the group `portal`, and must be able to read the uploads.
 
 
 def leave_terminal(user: str) -> None:
-    """Leaves root's terminal. By it whoever has broken into the portal could type what root's shell runs next
-    (TIOCSTI), and read what root types, also when this command has ended.
+    """Detach this process from root's terminal before it switches to `user`.
 
-    Whoever sits before it gets another terminal in between, where `runuser` begins all again as the user; else nothing
-    is read from it. A process that leads its session has no such shell around it.
+    Otherwise an attacker who has compromised the portal could inject commands into root's shell (TIOCSTI) and read what
+    root types, even after this command has ended.
+
+    An interactive command is started again by `runuser`, as `user` and on a new pseudo-terminal. Any other command can
+    still write to the terminal, but not read from it. A session leader has no parent shell on its terminal, so it needs
+    no protection.
     """
     if os.getsid(0) == os.getpid():
         return
     terminals = [stream for stream in range(3) if os.isatty(stream)]
     if len(terminals) == 3 and is_in_foreground():
-        # By its whole path: a plain `su` leaves /usr/sbin out of PATH.
+        # The path is absolute because a plain `su` leaves /usr/sbin out of PATH.
         os.execv("/usr/sbin/runuser", ["runuser", "--pty", "-u", user, "--", *sys.orig_argv])
     for stream in terminals:
-        way = (f"/proc/self/fd/{stream}", os.O_WRONLY | os.O_NOCTTY) if stream else (os.devnull, os.O_RDONLY)
-        os.dup2(os.open(*way), stream)
-    with suppress(OSError), open("/dev/tty", "rb") as terminal:  # there may be none
+        if stream == STDIN:
+            replacement = os.open(os.devnull, os.O_RDONLY)
+        else:
+            replacement = os.open(f"/proc/self/fd/{stream}", os.O_WRONLY | os.O_NOCTTY)
+        os.dup2(replacement, stream)
+    # The process may have no controlling terminal.
+    with suppress(OSError), open("/dev/tty", "rb") as terminal:
         fcntl.ioctl(terminal, termios.TIOCNOTTY)
 
 
 def is_in_foreground() -> bool:
-    """Whether what is typed in the terminal is for us."""
+    """Return whether this process is in the foreground of the terminal on standard input."""
     try:
-        return os.tcgetpgrp(0) == os.getpgrp()
-    except OSError:  # it is that of another session
+        return os.tcgetpgrp(STDIN) == os.getpgrp()
+    except OSError:
+        # The terminal belongs to another session.
         return False
 
 
 def overview() -> str:
-    """All commands, each with the first line of its module."""
+    """Return the help text, which describes each management command by the first line of its module docstring."""
     commands = {
         "run web|worker|beat": "Starts one of the portal's processes, as Procfile says.",
         "upgrade VERSION": "Brings another version: a tag, a branch or a commit.",
@@ -104,7 +116,8 @@ def overview() -> str:
         "reload": "Starts the processes again, with a changed environment file; no request is lost.",
     }
     for file in sorted(RELEASE.glob("**/management/commands/[!_]*.py")):
-        commands[file.stem.replace("_", "-")] = (ast.get_docstring(ast.parse(file.read_text())) or "").split("\n")[0]
+        docstring = ast.get_docstring(ast.parse(file.read_text())) or ""
+        commands[file.stem.replace("_", "-")] = docstring.split("\n")[0]
     width = max(map(len, commands))
     lines = [f"  portal {command:{width}}  {does}".rstrip() for command, does in commands.items()]
     return "\n".join(["The cluster portal's commands:", *lines, "“portal COMMAND --help” tells more."])

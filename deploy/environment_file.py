@@ -1,4 +1,4 @@
-"""The portal's environment file, read as systemd reads an EnvironmentFile."""
+"""A parser for the portal's environment file, compatible with systemd's EnvironmentFile."""
 
 import re
 from pathlib import Path
@@ -6,21 +6,23 @@ from pathlib import Path
 from deploy.server import Refusal
 
 LINE = re.compile(r"([A-Za-z_]\w*)=(.*)", re.A)
-# What a value may begin with, several times; between double quotes a backslash stands for itself but before these
-# characters.
+# A value may begin with any number of quoted strings.
 QUOTED = re.compile(r"""\s*(?:'([^']*)'|"((?:[^"\\]|\\.)*)")""")
-ESCAPED_IN_QUOTES, ESCAPED = re.compile(r'\\(["\\`$])'), re.compile(r"\\(.)")
+# Inside double quotes, a backslash escapes only these four characters. Outside quotes, it escapes any character.
+ESCAPED_IN_QUOTES = re.compile(r'\\(["\\`$])')
+ESCAPED = re.compile(r"\\(.)")
 
 
 def read_environment(file: Path) -> dict[str, str]:
-    """The variables that the file sets. Blanks and `<` need no quotes: `DEFAULT_FROM_EMAIL=Cluster <info@example.org>`.
+    """Return the variables that a file of `NAME=value` lines sets.
 
-    Raises Refusal for a line that is none of `NAME=value`, a comment or empty, and OSError where the file cannot be
-    read.
+    Spaces and `<` need no quotes, as in `DEFAULT_FROM_EMAIL=Cluster <info@example.org>`. Comments and empty lines are
+    skipped. Raise Refusal for a malformed line, and OSError if the file cannot be read.
     """
     variables = {}
-    for number, line in enumerate(file.read_text().splitlines(), 1):
-        if not (line := line.strip()) or line[0] in "#;":
+    for number, raw_line in enumerate(file.read_text().splitlines(), start=1):
+        line = raw_line.strip()
+        if not line or line.startswith(("#", ";")):
             continue
         setting = LINE.fullmatch(line)
         if not setting:
@@ -29,7 +31,8 @@ def read_environment(file: Path) -> dict[str, str]:
         name, rest = setting.groups()
         value = ""
         while quoted := QUOTED.match(rest):
-            value += quoted[1] or ESCAPED_IN_QUOTES.sub(r"\1", quoted[2] or "")
+            single_quoted, double_quoted = quoted.groups(default="")
+            value += single_quoted + ESCAPED_IN_QUOTES.sub(r"\1", double_quoted)
             rest = rest[quoted.end() :]
         rest = rest.strip()
         if rest[:1] in ("'", '"'):

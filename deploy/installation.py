@@ -1,5 +1,6 @@
-"""`deploy/install`: from a bare Debian to the coordinator's first page. What is there already stays, so it is safe to
-repeat.
+"""The `deploy/install` command, which sets the portal up on a bare Debian server.
+
+Every step keeps what already exists, so the command is safe to run again.
 """
 
 import os
@@ -21,8 +22,8 @@ from deploy.server import (
     ENVIRONMENT_FILE,
     PORT,
     SITE,
-    alone,
     end_with_refusal,
+    installation_lock,
     link,
     must_be_root,
     run,
@@ -46,7 +47,7 @@ Nothing is changed where a check fails, and nothing that is there already is ove
 
 
 def main() -> None:
-    """Does what the command line says."""
+    """Parse the command line and run the installation."""
     parser = ArgumentParser(
         "deploy/install",
         description="Installs the portal on this server (Debian 12 or 13) and prints the coordinator's way in.",
@@ -64,7 +65,7 @@ def main() -> None:
 
 
 def install(options: Namespace) -> None:
-    """All checks, then all steps."""
+    """Run all checks and then, if they pass, all installation steps."""
     must_be_root("deploy/install …")
     os.umask(0o022)
     checks.check_system(options.no_systemd)
@@ -75,8 +76,8 @@ def install(options: Namespace) -> None:
     if options.cluster:
         checks.check_cluster(options.cluster)
     mail = checks.mail_settings(options.smtp_file)
-    with alone():
-        install_packages(() if options.self_signed else ("certbot",))
+    with installation_lock():
+        install_packages(with_certbot=not options.self_signed)
         make_users()
         make_database()
         write_environment(options.host, mail)
@@ -84,8 +85,10 @@ def install(options: Namespace) -> None:
         if CURRENT.exists():
             releases.give_environment(CURRENT.resolve())
         else:
-            releases.git("fetch", "--quiet", CLONE, "HEAD")  # it may be newer than at a first try
-            releases.make_current(releases.make_release(run("git", "-C", CLONE, "rev-parse", "HEAD").strip()))
+            # The clone may have newer commits than it had during an earlier, failed installation.
+            releases.git("fetch", "--quiet", CLONE, "HEAD")
+            commit = run("git", "-C", CLONE, "rev-parse", "HEAD").strip()
+            releases.make_current(releases.make_release(commit))
         if not COMMAND.exists():
             link(COMMAND, CURRENT / "deploy/portal")
         fill_database(options.cluster)
@@ -96,9 +99,11 @@ def install(options: Namespace) -> None:
     finish(options)
 
 
-def install_packages(more: tuple[str, ...]) -> None:
-    """Debian's packages; where all are there Debian is not asked."""
-    names = [*PACKAGES, *more]
+def install_packages(*, with_certbot: bool) -> None:
+    """Install the required Debian packages if any is missing, and start PostgreSQL, Redis and nginx."""
+    names = list(PACKAGES)
+    if with_certbot:
+        names.append("certbot")
     states = subprocess.run(
         ["dpkg-query", "--show", "--showformat=${db:Status-Status}\n", *names], capture_output=True, text=True
     )
@@ -112,10 +117,9 @@ def install_packages(more: tuple[str, ...]) -> None:
 
 
 def make_users() -> None:
-    """The user that the portal runs as and the one that owns its tables, each with a folder of its own.
+    """Create the system users `portal` and `portal-owner`, each with its own home folder.
 
-    The folder is its home, where many programs look for settings: those of the owner are not for the web server to
-    write.
+    Many programs read settings from the home folder, so the web server must not be able to write to the owner's.
     """
     for user, folder, mode, group in (
         ("portal", DATA_DIR, 2770, ["--group"]),
@@ -126,27 +130,27 @@ def make_users() -> None:
             run("install", "--directory", f"--owner={user}", "--group=portal", f"--mode={mode}", folder)
 
 
-def ask(statement: str, database: str = "postgres") -> str:
-    """What PostgreSQL answers its superuser."""
+def run_sql(statement: str, database: str = "postgres") -> str:
+    """Run an SQL statement as the PostgreSQL superuser and return its output."""
     return run("runuser", "-u", "postgres", "--", "psql", "-XAtqc", statement, database, cwd="/")
 
 
 def make_database() -> None:
-    """The database, its owner, and the role that the portal runs as: it owns nothing."""
-    roles = ask("SELECT rolname FROM pg_roles").split()
+    """Create the database, the role that owns it, and the portal's role, which owns nothing."""
+    roles = run_sql("SELECT rolname FROM pg_roles").split()
     if "portal" not in roles:
-        ask("CREATE ROLE portal LOGIN")
-    # With a statement that fails PostgreSQL would log the links in an email.
-    ask("ALTER ROLE portal SET log_min_error_statement = panic")
+        run_sql("CREATE ROLE portal LOGIN")
+    # By default PostgreSQL logs failed statements, which can contain the secret links from emails.
+    run_sql("ALTER ROLE portal SET log_min_error_statement = panic")
     if "portal-owner" not in roles:
-        # A restore makes a new database, and ends the portal's connections to the old one.
-        ask('CREATE ROLE "portal-owner" LOGIN CREATEDB IN ROLE portal')
-    if "portal" not in ask("SELECT datname FROM pg_database").split():
-        ask("CREATE DATABASE portal OWNER \"portal-owner\" TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C.UTF-8'")
+        # A restore needs these privileges to create a new database and to end the portal's connections to the old one.
+        run_sql('CREATE ROLE "portal-owner" LOGIN CREATEDB IN ROLE portal')
+    if "portal" not in run_sql("SELECT datname FROM pg_database").split():
+        run_sql("CREATE DATABASE portal OWNER \"portal-owner\" TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C.UTF-8'")
 
 
 def write_environment(host: str, mail: dict[str, str]) -> None:
-    """The portal's configuration; one that is there is kept as it is."""
+    """Write the portal's environment file with new secret keys, unless the file already exists."""
     if ENVIRONMENT_FILE.exists():
         say(f"{ENVIRONMENT_FILE} is kept as it is.")
         return
@@ -163,31 +167,35 @@ def write_environment(host: str, mail: dict[str, str]) -> None:
         **mail,
     }
     lines = "".join(f"{name}={shlex.quote(value)}\n" for name, value in variables.items())
-    aside = ENVIRONMENT_FILE.with_suffix(".new")
-    aside.touch(0o640)
-    shutil.chown(aside, "root", "portal")
-    aside.write_text(f"# All variables: {CURRENT}/.env.example. After a change: portal reload\n{lines}")
-    aside.rename(ENVIRONMENT_FILE)
+    temporary = ENVIRONMENT_FILE.with_suffix(".new")
+    temporary.touch(0o640)
+    shutil.chown(temporary, "root", "portal")
+    temporary.write_text(f"# All variables: {CURRENT}/.env.example. After a change: portal reload\n{lines}")
+    temporary.rename(ENVIRONMENT_FILE)
 
 
 def fill_database(cluster: Path | None) -> None:
-    """Tables, static files and the cluster's data; each of them stays where it is there already."""
+    """Run the migrations, collect the static files and load the cluster's data. Existing data is kept."""
     say("Preparing the database …")
     run("portal", "migrate", "--verbosity", "0")
     run("portal", "collectstatic", "--no-input", "--verbosity", "0")
     if cluster:
-        with tempfile.TemporaryDirectory() as folder:  # the portal need not see into the folder of the file
+        # The user `portal` may be unable to read the original file, so it gets a copy.
+        with tempfile.TemporaryDirectory() as folder:
             Path(folder).chmod(0o755)
             run("portal", "load-cluster", shutil.copyfile(cluster, Path(folder, cluster.name)))
-    elif ask("SELECT count(*) FROM identity_identity", "portal") == "0\n":
+    elif run_sql("SELECT count(*) FROM identity_identity", database="portal") == "0\n":
         run("portal", "seed-cluster")
 
 
 def put_behind_nginx(host: str, coordinator: str, self_signed: bool) -> None:
-    """The site with a certificate: our own at first, so that nginx starts; then that of Let's Encrypt, which asks the
-    site.
+    """Set up the nginx site and its TLS certificate.
+
+    The site starts with a self-signed certificate, because Let's Encrypt can verify the host name only once nginx is
+    running.
     """
-    chain, key = CERTIFICATE / "fullchain.pem", CERTIFICATE / "privkey.pem"
+    chain = CERTIFICATE / "fullchain.pem"
+    key = CERTIFICATE / "privkey.pem"
     if not chain.exists():
         CERTIFICATE.mkdir(exist_ok=True)
         names = ["-subj", f"/CN={host}", "-addext", f"subjectAltName=DNS:{host}"]
@@ -202,13 +210,17 @@ def put_behind_nginx(host: str, coordinator: str, self_signed: bool) -> None:
         SITE.write_text(site)
     run("nginx", "-t")
     run("service", "nginx", "reload")
-    if not self_signed and chain.resolve().parent.name != host:
+    has_lets_encrypt_certificate = chain.resolve().parent.name == host
+    if not self_signed and not has_lets_encrypt_certificate:
         say("Asking Let’s Encrypt for a certificate …")
-        certify(host, coordinator, chain, key)
+        request_certificate(host, coordinator, chain, key)
 
 
-def certify(host: str, coordinator: str, chain: Path, key: Path) -> None:
-    """Replaces our own certificate by that of Let's Encrypt, which certbot's timer renews; else says what to do."""
+def request_certificate(host: str, coordinator: str, chain: Path, key: Path) -> None:
+    """Replace the self-signed certificate with one from Let's Encrypt, or print advice if that fails.
+
+    Certbot's own timer renews the certificate.
+    """
     where = ["--webroot", "--webroot-path", "/var/www/html", "--domain", host]
     who = ["--non-interactive", "--agree-tos", "--email", coordinator]
     command = ["certbot", "certonly", *who, *where, "--deploy-hook", "service nginx reload"]
@@ -224,7 +236,7 @@ def certify(host: str, coordinator: str, chain: Path, key: Path) -> None:
 
 
 def finish(options: Namespace) -> None:
-    """How the portal is, and the coordinator's way in."""
+    """Print the portal's health and the coordinator's one-time log-in link, and exit."""
     if options.no_systemd:
         say(f"Start these processes, and keep them running:\n{start_lines()}")
         say("Let “portal backup” run each night. “portal doctor” says how the portal is, once it runs.")

@@ -1,6 +1,7 @@
-"""Connections to a mail server that report a refused log-in with the server's own reason.
+"""SMTP connections that report a refused log-in with the server's own reason.
 
-`cluster_portal/mail/backend.py` does the same for the portal and explains why. The installer runs without Django.
+`cluster_portal/mail/backend.py` does the same for the portal and explains why. The code is repeated here because the
+installer runs without Django.
 """
 
 import smtplib
@@ -8,6 +9,8 @@ from base64 import b64encode
 
 
 class Connection(smtplib.SMTP):
+    """An SMTP connection whose `login` raises the server's first refusal, even if the server then hangs up."""
+
     _refusal: tuple[int, bytes] | None = None
 
     def getreply(self) -> tuple[int, bytes]:
@@ -29,11 +32,11 @@ class Connection(smtplib.SMTP):
 
 
 class SslConnection(Connection, smtplib.SMTP_SSL):
-    """The same over a connection that is encrypted from the start."""
+    """A `Connection` that uses TLS from the start."""
 
 
 def _without_password(answer: bytes, user: str, password: str) -> bytes:
-    """Some servers quote what they were sent, as it was typed or in Base64."""
+    """Mask the password in a server's reply. Some servers quote it, in plain text or in Base64."""
     for secret in (b64encode(f"\0{user}\0{password}".encode()), b64encode(password.encode()), password.encode()):
         answer = answer.replace(secret, b"***")
     return b" ".join(answer.split())

@@ -1,4 +1,4 @@
-"""The portal's processes under systemd: bringing their units, replacing them without losing a request, pausing them."""
+"""Install, restart and pause the portal's systemd services."""
 
 import shutil
 import subprocess
@@ -8,50 +8,59 @@ from pathlib import Path
 from deploy.checks import listener
 from deploy.server import CURRENT, HOME, PORT, Refusal, has_systemd, run, say
 
-UNITS = Path("/usr/local/lib/systemd/system")  # an administrator's changes go to /etc/systemd/system, which wins
-SOCKET, WEB, INTERIM = "portal-web.socket", "portal-web", "portal-web-interim"
-WORK = "portal-worker", "portal-beat"  # what acts by itself
-PAUSED = HOME / "paused"  # while it is there no unit starts, not even with the machine
+# An administrator's overrides go to /etc/systemd/system, which takes precedence over this folder.
+UNITS = Path("/usr/local/lib/systemd/system")
+SOCKET = "portal-web.socket"
+WEB = "portal-web"
+# This second web server answers requests while the main one restarts.
+INTERIM = "portal-web-interim"
+# These services act without a request: they send emails and close ballots.
+WORK = "portal-worker", "portal-beat"
+# While this file exists, none of the portal's units starts, even after a reboot.
+PAUSED = HOME / "paused"
 
 
 def start_lines() -> str:
-    """How to start the processes without systemd."""
+    """Return the commands that start the portal's processes without systemd, one per line."""
     return "\n".join(f"  portal run {process}" for process in ("web", "worker", "beat"))
 
 
-def copy_whole(source: str, target: str) -> None:
-    """Copies a file so that there is never half of it."""
-    aside = shutil.copy(source, f"{target}.new")
-    Path(aside).rename(target)
+def copy_atomically(source: str, target: str) -> None:
+    """Copy a file under a temporary name and rename it, so that the target is never partly written."""
+    temporary = shutil.copy(source, f"{target}.new")
+    Path(temporary).rename(target)
 
 
 def copy_units() -> None:
-    """Lets systemd know the units of the current release."""
-    shutil.copytree(CURRENT / "deploy/systemd", UNITS, dirs_exist_ok=True, copy_function=copy_whole)
-    copy_whole(str(UNITS / "portal-web.service"), str(UNITS / f"{INTERIM}.service"))
+    """Copy the current release's unit files to systemd's folder and reload systemd."""
+    shutil.copytree(CURRENT / "deploy/systemd", UNITS, dirs_exist_ok=True, copy_function=copy_atomically)
+    copy_atomically(str(UNITS / "portal-web.service"), str(UNITS / f"{INTERIM}.service"))
     run("systemctl", "daemon-reload")
 
 
 def install_units() -> None:
-    """Starts the processes, now and with the machine."""
+    """Install the systemd units, start them and enable them at boot."""
     copy_units()
     run("systemctl", "enable", "--now", SOCKET, WEB, *WORK, "portal-backup.timer")
 
 
 def restart(check_web: Callable[[], None] = lambda: None) -> None:
-    """Starts the processes again, with the current release and environment file, after a pause too.
+    """Restart the services with the current release and environment file, and end any pause.
 
-    Requests come by a socket that systemd holds. A second web server on it answers them while the first one is
-    replaced. The worker and beat follow last: what fails before has sent no email and closed no ballot.
+    No request is lost: systemd owns the listening socket, and an interim web server answers on it while the main one
+    restarts. `check_web` is called once the main one is back, and may raise to abort. The worker and beat restart last,
+    so a release that fails earlier has sent no email and closed no ballot.
     """
-    run(CURRENT / "deploy/portal", "check")  # it names a wrong variable
+    # This fails, and names the variable, if the environment file has an invalid value.
+    run(CURRENT / "deploy/portal", "check")
     PAUSED.unlink(missing_ok=True)
     if not has_systemd():
         say(f"Start these processes again:\n{start_lines()}")
         return
     copy_units()
     run("systemctl", "start", SOCKET)
-    if not subprocess.run(["systemctl", "--quiet", "is-active", WEB]).returncode:
+    web_is_active = subprocess.run(["systemctl", "--quiet", "is-active", WEB]).returncode == 0
+    if web_is_active:
         run("systemctl", "restart", INTERIM)
     run("systemctl", "restart", WEB)
     check_web()
@@ -62,8 +71,9 @@ def restart(check_web: Callable[[], None] = lambda: None) -> None:
 
 
 def pause() -> None:
-    """Stops the processes; nginx says meanwhile that the portal comes back. Raises Refusal where nobody can
-    stop them.
+    """Stop the services until the next `restart`. In the meantime nginx shows a maintenance page.
+
+    Without systemd the administrator must stop them, so raise Refusal if the web server is still running.
     """
     if not has_systemd() and listener(PORT):
         raise Refusal("The portal must not run meanwhile: stop web, worker and beat, then run this again.")

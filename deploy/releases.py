@@ -1,4 +1,4 @@
-"""Releases of the portal on a server: the code of one commit each, with the environment of its packages."""
+"""Releases on a server. A release is a folder with the code of one commit and a link to its virtualenv."""
 
 import hashlib
 import re
@@ -15,28 +15,27 @@ ENVIRONMENTS = HOME / "environments"
 
 
 def git(*words: str | Path) -> str:
-    """What git says of the repository that all releases are taken from."""
+    """Run git on the server's bare repository, from which all releases are built, and return its output."""
     return run("git", f"--git-dir={REPOSITORY}", *words).strip()
 
 
 def keep_repository(clone: Path) -> None:
-    """Makes the repository from the clone that the installation runs from; later versions come from where that came
-    from.
+    """Create the server's bare repository from the installer's clone, unless it already exists.
+
+    It gets the same `origin` as the clone, and upgrades are fetched from there.
     """
     if not REPOSITORY.exists():
-        aside = REPOSITORY.with_suffix(".new")
-        shutil.rmtree(aside, ignore_errors=True)
-        run("git", "clone", "--quiet", "--bare", "--no-hardlinks", clone, aside)
+        temporary = REPOSITORY.with_suffix(".new")
+        shutil.rmtree(temporary, ignore_errors=True)
+        run("git", "clone", "--quiet", "--bare", "--no-hardlinks", clone, temporary)
         source = run("git", "-C", clone, "remote", "get-url", "origin").strip()
-        aside.chmod(0o700)  # the address may have a password in it
-        run("git", f"--git-dir={aside}", "remote", "set-url", "origin", source)
-        aside.rename(REPOSITORY)
+        temporary.chmod(0o700)  # The URL of the origin may contain a password.
+        run("git", f"--git-dir={temporary}", "remote", "set-url", "origin", source)
+        temporary.rename(REPOSITORY)
 
 
 def commit_of(version: str) -> str:
-    """The commit that a tag, a branch or the beginning of a commit's id names, after asking the source for
-    what is new.
-    """
+    """Fetch from the origin, and return the full hash of a tag, branch or abbreviated commit."""
     git("fetch", "--quiet", "--force", "--tags", "origin", "+refs/heads/*:refs/heads/*")
     try:
         return git("rev-parse", "--verify", "--quiet", "--end-of-options", f"{version}^{{commit}}")
@@ -45,45 +44,53 @@ def commit_of(version: str) -> str:
 
 
 def is_older(commit: str, release: Path) -> bool:
-    """Whether the release has all that is in the commit, and more."""
-    served = release.name.rpartition("-")[2]
-    if commit.startswith(served):
+    """Return whether the commit is an ancestor of the release's commit, and not that commit itself."""
+    release_commit = release.name.rpartition("-")[2]
+    if commit.startswith(release_commit):
         return False
-    return not subprocess.run(
-        ["git", f"--git-dir={REPOSITORY}", "merge-base", "--is-ancestor", commit, served]
-    ).returncode
+    command = ["git", f"--git-dir={REPOSITORY}", "merge-base", "--is-ancestor", commit, release_commit]
+    return subprocess.run(command).returncode == 0
 
 
 def make_release(commit: str) -> Path:
-    """The folder with the code of the commit, ready to run; made aside, so that none is ever half there."""
-    version = re.search(r'__version__ = "(.+)"', git("show", f"{commit}:cluster_portal/__init__.py"))
-    folder = RELEASES / f"{version[1] if version else 0}-{commit[:10]}"
+    """Build the release of a commit, unless it already exists, and return its folder.
+
+    It is built under a temporary name, so an interruption never leaves an incomplete release.
+    """
+    match = re.search(r'__version__ = "(.+)"', git("show", f"{commit}:cluster_portal/__init__.py"))
+    version = match[1] if match else "0"
+    folder = RELEASES / f"{version}-{commit[:10]}"
     if not folder.exists():
         say(f"Making the release {folder.name} …")
-        aside = folder.with_name(f"{folder.name}.new")
-        shutil.rmtree(aside, ignore_errors=True)
-        aside.mkdir(parents=True)
-        run("sh", "-c", f'git --git-dir="{REPOSITORY}" archive {commit} | tar --extract --directory="{aside}"')
-        give_environment(aside)
-        python = aside / ".venv/bin/python"
-        run(python, aside / "deploy/catalogues.py", *aside.glob("cluster_portal/locale/*/LC_MESSAGES/*.po"))
-        run(python, "-m", "compileall", "-q", "-s", aside, "-p", folder, aside)
-        aside.rename(folder)
+        temporary = folder.with_name(f"{folder.name}.new")
+        shutil.rmtree(temporary, ignore_errors=True)
+        temporary.mkdir(parents=True)
+        run("sh", "-c", f'git --git-dir="{REPOSITORY}" archive {commit} | tar --extract --directory="{temporary}"')
+        give_environment(temporary)
+        python = temporary / ".venv/bin/python"
+        run(python, temporary / "deploy/catalogues.py", *temporary.glob("cluster_portal/locale/*/LC_MESSAGES/*.po"))
+        run(python, "-m", "compileall", "-q", "-s", temporary, "-p", folder, temporary)
+        temporary.rename(folder)
     return folder
 
 
 def give_environment(release: Path) -> None:
-    """Lets the release have its packages, for the Python that is here now: an upgrade of Debian brings another."""
+    """Link the release to a virtualenv for the installed Python version, which a Debian upgrade changes."""
     link(release / ".venv", make_environment(release / "deploy"))
 
 
 def make_environment(deploy: Path) -> Path:
-    """The virtual environment of a release's packages: one for all releases that have the same."""
+    """Build the virtualenv for a release's `deploy` folder, unless it already exists, and return its path.
+
+    Releases share a virtualenv if their lock file, their build script and the Python version are the same.
+    """
     wanted = hashlib.sha256(str(sys.version_info[:2]).encode())
     for file in ("requirements.lock", "environment"):
         wanted.update((deploy / file).read_bytes())
     folder = ENVIRONMENTS / wanted.hexdigest()[:16]
-    complete = folder / "complete"  # written last; an environment cannot be made aside, as its programs name its folder
+    # A virtualenv cannot be built under a temporary name, because its scripts contain its path. This marker file is
+    # written last instead.
+    complete = folder / "complete"
     if not complete.exists():
         say("Installing its packages (about a minute) …")
         run(deploy / "environment", folder)
@@ -92,18 +99,19 @@ def make_environment(deploy: Path) -> Path:
 
 
 def remove_others(*kept: Path) -> None:
-    """Deletes all releases but these, and the environments that none of these has: they would fill the disk."""
-    for folder in {*RELEASES.iterdir()} - {*kept}:
+    """Free disk space by deleting all releases except the given ones, and the virtualenvs that those do not use."""
+    for folder in set(RELEASES.iterdir()) - set(kept):
         remove(folder)
-    for folder in {*ENVIRONMENTS.iterdir()} - {(release / ".venv").resolve() for release in kept}:
+    environments_in_use = {(release / ".venv").resolve() for release in kept}
+    for folder in set(ENVIRONMENTS.iterdir()) - environments_in_use:
         remove(folder)
 
 
 def remove(folder: Path) -> None:
-    """Deletes a folder so that there is never half of it under its name."""
+    """Rename a folder and then delete it, so that a partly deleted folder is never mistaken for a complete one."""
     shutil.rmtree(folder.rename(f"{folder}.old"))
 
 
 def make_current(release: Path) -> None:
-    """Lets the release serve from the next start of the processes on; the link always leads to one."""
+    """Point the `current` link at the release. The services use it from their next start."""
     link(CURRENT, release)

@@ -1,4 +1,4 @@
-"""Where everything of the portal is on a server, and running the programs that set it up."""
+"""The portal's paths on a server, and the helpers that the installer and the upgrade share."""
 
 import fcntl
 import os
@@ -9,38 +9,46 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-HOME = Path("/srv/portal").resolve()  # it may be a link to another disk
-CURRENT = HOME / "current"  # → the release that serves
+# The path is resolved because it may be a symbolic link to another disk.
+HOME = Path("/srv/portal").resolve()
+# This symbolic link points to the active release.
+CURRENT = HOME / "current"
 ENVIRONMENT_FILE = Path("/etc/cluster-portal.env")
 DATA_DIR = Path("/var/lib/cluster-portal")
 BACKUPS = Path("/var/backups/cluster-portal")
 SITE = Path("/etc/nginx/sites-available/cluster-portal")
-PORT = 8000  # where nginx finds the portal
+PORT = 8000  # nginx forwards requests to this port.
 
 
 class Refusal(Exception):
-    """What is wrong and what to do, in one sentence; nothing was changed, or it says what was."""
+    """An expected failure, whose message tells the administrator what is wrong and what to do.
+
+    If anything was changed before the failure, the message says so.
+    """
 
 
 def end_with_refusal(main: Callable[[], None]) -> None:
-    """Runs the program; a refusal ends it with status 2 and without a traceback."""
+    """Call `main`. If it raises Refusal or OSError, print the message without a traceback and exit with status 2."""
     try:
         main()
     except Refusal as refusal:
-        sys.exit(print(refusal, file=sys.stderr) or 2)
-    except OSError as error:  # a full disk above all
-        sys.exit(print(f"It failed: {error}. Run it again once that is solved.", file=sys.stderr) or 2)
+        print(refusal, file=sys.stderr)
+        sys.exit(2)
+    except OSError as error:
+        # The usual cause is a full disk.
+        print(f"It failed: {error}. Run it again once that is solved.", file=sys.stderr)
+        sys.exit(2)
     except KeyboardInterrupt:
         sys.exit(130)
 
 
 def say(text: str) -> None:
-    """Tells whoever waits what happens now."""
+    """Print a progress message immediately."""
     print(text, flush=True)
 
 
 def run(*command: str | Path, **options: Any) -> str:
-    """What a program that must succeed writes; raises Refusal with the end of what it wrote where it does not."""
+    """Run a program and return its output. If it fails, raise Refusal with the last lines of the output."""
     done = subprocess.run(
         [str(word) for word in command], text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, **options
     )
@@ -51,29 +59,30 @@ def run(*command: str | Path, **options: Any) -> str:
 
 
 def link(place: Path, target: Path) -> None:
-    """Lets the place lead to the target, whatever was there; there is always something."""
-    aside = place.with_name(f"{place.name}.new")
-    aside.unlink(missing_ok=True)
-    aside.symlink_to(target)
-    aside.rename(place)
+    """Atomically make `place` a symbolic link to `target`, replacing any file or link that is there."""
+    temporary = place.with_name(f"{place.name}.new")
+    temporary.unlink(missing_ok=True)
+    temporary.symlink_to(target)
+    temporary.rename(place)
 
 
 def has_systemd() -> bool:
-    """Whether systemd runs this machine."""
+    """Return whether this machine was booted with systemd."""
     return Path("/run/systemd/system").exists()
 
 
 def must_be_root(what: str) -> None:
-    """Raises Refusal for everybody else."""
+    """Raise Refusal unless this process runs as root. The message suggests running `what` with sudo."""
     if os.geteuid():
         raise Refusal(f"Only root may do this: sudo {what}")
 
 
 @contextmanager
-def alone() -> Iterator[None]:
-    """Lets one installation or upgrade work at a time; raises Refusal while another does."""
+def installation_lock() -> Iterator[None]:
+    """Take the lock that allows one installation or upgrade at a time. Raise Refusal if it is already taken."""
     HOME.mkdir(exist_ok=True)
-    (HOME / ".lock").touch(0o600)  # whoever can open it can keep it, and us from bringing a safer version
+    # Only root may open the file. Otherwise an attacker could take the lock and block a security upgrade.
+    (HOME / ".lock").touch(mode=0o600)
     with open(HOME / ".lock", "w") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

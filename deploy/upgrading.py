@@ -1,8 +1,7 @@
-"""`portal upgrade`, `rollback` and `reload`: another release in the place of the one that serves, without losing a
-request.
+"""The commands `portal upgrade`, `portal rollback` and `portal reload`.
 
-Each can be cut short anywhere and run again. Until then the portal serves with code that works on the tables as they
-are, or it pauses.
+Each can be interrupted at any point and run again. Until then, the portal either runs code that works with the current
+database schema, or is paused.
 """
 
 import http.client
@@ -12,21 +11,30 @@ import subprocess
 from argparse import ArgumentParser
 from functools import partial
 from pathlib import Path
+from typing import NamedTuple
 
 from deploy import processes, releases
-from deploy.server import CURRENT, HOME, PORT, Refusal, alone, must_be_root, run, say
+from deploy.server import CURRENT, HOME, PORT, Refusal, installation_lock, must_be_root, run, say
 
 RELEASE = Path(__file__).resolve().parents[1]
-# What it takes to go back: the release and, where its code does not work on the tables as they are now, the backup. An
-# upgrade or rollback that is under way, was cut short or has failed has its note here; that of an upgrade which has
-# ended well is in the folder of its release.
+# A rollback plan is a JSON file that names the release to return to. It also names a backup if that release cannot run
+# on the migrated database. UNFINISHED is the plan of an upgrade or rollback that is running, was interrupted or has
+# failed. After a successful upgrade, the plan moves into the new release's folder under the name BEFORE.
 UNFINISHED = HOME / "unfinished.json"
 BEFORE = "before.json"
-MUST_PAUSE = 3  # the exit status of `migrate --while-serving`
+# `migrate --while-serving` exits with this status if the old code cannot run on the migrated database.
+MUST_PAUSE = 3
+
+
+class RollbackPlan(NamedTuple):
+    """The release to return to, and the path of the backup that it needs, or "" if it needs none."""
+
+    release: Path
+    backup: str
 
 
 def main(command: str, words: list[str]) -> None:
-    """Does what the command line says. Raises Refusal."""
+    """Parse the options of `upgrade`, `rollback` or `reload`, and run that command under the installation lock."""
     parser = ArgumentParser(f"portal {command}")
     if command == "upgrade":
         parser.add_argument("version", help="a tag, a branch or a commit")
@@ -40,7 +48,7 @@ def main(command: str, words: list[str]) -> None:
     options = parser.parse_args(words)
     must_be_root(f"portal {command}")
     os.umask(0o022)
-    with alone():
+    with installation_lock():
         match command:
             case "upgrade":
                 upgrade(**vars(options))
@@ -53,49 +61,65 @@ def main(command: str, words: list[str]) -> None:
 
 
 def upgrade(version: str, anyway: bool, yes: bool) -> None:
-    """Brings the version; raises Refusal where it does not serve in the end, and says what does."""
+    """Upgrade to a git tag, branch or commit. On failure, raise Refusal saying what state the portal is in.
+
+    `anyway` skips the health check. `yes` allows a failed upgrade to restore its backup without asking.
+    """
     is_repeated = UNFINISHED.exists()
-    old = noted(UNFINISHED)[0] if is_repeated else CURRENT.resolve()
+    if is_repeated:
+        old = read_plan(UNFINISHED).release
+    else:
+        old = CURRENT.resolve()
     commit = releases.commit_of(version)
     if releases.is_older(commit, old):
         raise Refusal(f"{version} is older than {old.name}, which serves: “portal rollback” goes back.")
     if not anyway and not is_repeated:
-        diagnose()
+        check_health()
     new = releases.make_release(commit)
     if new == old:
         if is_repeated:
             raise Refusal(f"An upgrade from {old.name} has not ended: “portal rollback” goes back to it.")
         say(f"{old.name} serves already.")
         return
-    if new != RELEASE:  # a version knows best how it is brought
-        os.execv(new / "deploy/portal", ["portal", "upgrade", "--anyway", *["--yes"] * yes, commit])
-    run(new / "deploy/portal", "collectstatic", "--no-input", "--verbosity", "0")  # beside those of the old one
+    if new != RELEASE:
+        # The new release's own code continues the upgrade, because it may need steps that this code does not know.
+        arguments = ["portal", "upgrade", "--anyway"]
+        if yes:
+            arguments.append("--yes")
+        os.execv(new / "deploy/portal", [*arguments, commit])
+    # The new static files are added next to those of the old release, which is still serving.
+    run(new / "deploy/portal", "collectstatic", "--no-input", "--verbosity", "0")
     if not is_repeated:
-        note(old)
+        write_plan(old)
     elif not processes.PAUSED.exists():
-        yes = False  # it was cut short as it started to serve: what people have done since then is not in the backup
+        # The interrupted upgrade may have served requests already. Restoring the backup would lose that data.
+        yes = False
     backup = make_backup(old, new)
     try:
         change_over(new)
     except (Refusal, OSError) as failure:
         say(str(failure))
-        needed = noted(UNFINISHED)[1]
+        needed = read_plan(UNFINISHED).backup
         if needed and (not yes or is_encrypted(needed)):
             processes.pause()
             releases.make_current(old)
             raise Refusal(
                 f"{new.name} does not serve, and its tables may be half made: the portal pauses. To restore {backup}"
-                f" and let {old.name} serve again: {way_back(backup)}"
+                f" and let {old.name} serve again: {rollback_command(backup)}"
             ) from None
-        go_back(old, needed, *["--stood-still"] * (not is_repeated))
+        restore_options = []
+        if not is_repeated:
+            # No worker has run since the backup, so the restored portal does not have to wait for `portal resume`.
+            restore_options.append("--stood-still")
+        go_back(old, needed, *restore_options)
         raise Refusal(f"{new.name} does not serve; {old.name} does. The backup from before is {backup}.") from None
     releases.remove_others(new, old)
     UNFINISHED.rename(new / BEFORE)
     say(f"{new.name} serves.")
 
 
-def diagnose() -> None:
-    """Raises Refusal where the portal has a fault already."""
+def check_health() -> None:
+    """Raise Refusal if `portal doctor` reports a fault. Warnings are ignored."""
     doctor = subprocess.run([CURRENT / "deploy/portal", "doctor"], stdout=subprocess.PIPE, text=True)
     if doctor.returncode not in (0, 1):
         faults = "\n".join(line for line in doctor.stdout.splitlines() if line.startswith("fault"))
@@ -103,43 +127,51 @@ def diagnose() -> None:
 
 
 def make_backup(old: Path, new: Path) -> str:
-    """The backup from before the upgrade. Where the old code does not work on the new tables, the portal pauses from
-    before it on.
+    """Make the backup that precedes an upgrade, and return its path.
+
+    If the old code cannot run on the migrated database, the portal is paused first, so that the backup misses nothing.
     """
-    if backup := noted(UNFINISHED)[1]:  # of an upgrade that was cut short, from before all changes
+    backup = read_plan(UNFINISHED).backup
+    if backup:
+        # An interrupted upgrade made this backup before it changed anything.
         return backup
-    plan = subprocess.run([new / "deploy/portal", "migrate", "--while-serving", "--plan"], capture_output=True)
-    if must_pause := plan.returncode == MUST_PAUSE or processes.PAUSED.exists():
+    dry_run = subprocess.run([new / "deploy/portal", "migrate", "--while-serving", "--plan"], capture_output=True)
+    must_pause = dry_run.returncode == MUST_PAUSE or processes.PAUSED.exists()
+    if must_pause:
         say("This version changes tables that the present one works with: the portal pauses.")
         processes.pause()
     say("Making a backup …")
     try:
-        backup = run(old / "deploy/portal", "backup").splitlines()[-1].partition(": ")[0]
+        last_line = run(old / "deploy/portal", "backup").splitlines()[-1]
+        backup = last_line.partition(": ")[0]
     except Refusal:
         if must_pause:
             processes.restart()
-        if CURRENT.resolve() == old:  # else one that was cut short has changed over already
+        # The plan is still needed if an interrupted upgrade has already switched to the new release.
+        if CURRENT.resolve() == old:
             UNFINISHED.unlink()
         raise
     if must_pause:
-        note(old, backup)
+        write_plan(old, backup)
     return backup
 
 
 def change_over(release: Path) -> None:
-    """From the tables to the processes; raises Refusal where one step fails."""
+    """Migrate the database, activate the release and restart the services. Raise Refusal if a step fails."""
     say("Preparing the database …")
-    # Whoever waits for a table's lock holds up all others.
-    impatient = {**os.environ, "PGOPTIONS": "-c lock_timeout=5s"}
-    beside = ["--while-serving"] * (not processes.PAUSED.exists())
-    run(release / "deploy/portal", "migrate", *beside, "--verbosity", "0", env=impatient)
+    # A migration that waits for a table lock blocks all other queries on that table, so it must give up quickly.
+    environment = {**os.environ, "PGOPTIONS": "-c lock_timeout=5s"}
+    options = []
+    if not processes.PAUSED.exists():
+        options.append("--while-serving")
+    run(release / "deploy/portal", "migrate", *options, "--verbosity", "0", env=environment)
     say("Changing over …")
     releases.make_current(release)
     processes.restart(partial(smoke_test, release))
 
 
 def smoke_test(release: Path) -> None:
-    """Raises Refusal unless the release answers at the portal's port."""
+    """Raise Refusal unless the web server answers and reports that it runs this release."""
     connection = http.client.HTTPConnection("127.0.0.1", PORT, timeout=30)
     try:
         connection.request("GET", "/healthz/full")
@@ -151,33 +183,43 @@ def smoke_test(release: Path) -> None:
 
 
 def rollback(yes: bool, identity: str) -> None:
-    """Lets the release before serve again; after an upgrade that has failed or was cut short, the one that served."""
-    current, is_repeated = CURRENT.resolve(), UNFINISHED.exists()
-    way = UNFINISHED if is_repeated else current / BEFORE
-    if not way.exists() or not noted(way)[0].exists():
+    """Return to the release that was active before the last upgrade, even if that upgrade did not finish.
+
+    `yes` allows restoring a backup if the release needs one. `identity` is the path of the private key for an encrypted
+    backup, or "".
+    """
+    current = CURRENT.resolve()
+    is_repeated = UNFINISHED.exists()
+    plan_file = UNFINISHED if is_repeated else current / BEFORE
+    if not plan_file.exists() or not read_plan(plan_file).release.exists():
         raise Refusal(f"There is no release to go back to from {current.name}.")
-    release, backup = noted(way)
+    release, backup = read_plan(plan_file)
     if backup and (not yes or (is_encrypted(backup) and not identity)):
         raise Refusal(
-            f"{release.name} does not work on the tables as they are now. “{way_back(backup)}” restores {backup}: what"
-            " has come to the portal since then is lost."
+            f"{release.name} does not work on the tables as they are now. “{rollback_command(backup)}” restores"
+            f" {backup}: what has come to the portal since then is lost."
         )
+    restore_options = []
+    if identity:
+        restore_options = ["--identity", identity]
     try:
-        go_back(release, backup, *["--identity", identity] * bool(identity))
+        go_back(release, backup, *restore_options)
     except Refusal:
-        if CURRENT.resolve() == current and not is_repeated:  # the backup could not be restored, so nothing was changed
+        if CURRENT.resolve() == current and not is_repeated:
+            # The backup could not be restored, so nothing has changed and the current release can continue.
             if processes.PAUSED.exists():
                 processes.restart()
             UNFINISHED.unlink()
         raise
-    say(f"{release.name} serves." + " It emails nobody and closes no ballot until “portal resume”." * bool(backup))
+    message = f"{release.name} serves."
+    if backup:
+        message += " It emails nobody and closes no ballot until “portal resume”."
+    say(message)
 
 
 def go_back(release: Path, backup: str, *options: str) -> None:
-    """Lets an earlier release serve, on the tables as they are or on those of the backup; the options are those of
-    `restore`.
-    """
-    note(release, backup)
+    """Activate an earlier release. If `backup` is given, first restore it, passing `options` to `portal restore`."""
+    write_plan(release, backup)
     if backup:
         processes.pause()
         say(f"Restoring {backup} …")
@@ -187,24 +229,26 @@ def go_back(release: Path, backup: str, *options: str) -> None:
     UNFINISHED.unlink()
 
 
-def note(release: Path, backup: str = "") -> None:
-    """Notes what it takes to go back, until the upgrade or rollback has ended."""
-    aside = UNFINISHED.with_suffix(".new")
-    aside.write_text(json.dumps({"release": release.name, "backup": backup}))
-    aside.rename(UNFINISHED)
+def write_plan(release: Path, backup: str = "") -> None:
+    """Save the rollback plan of the running upgrade or rollback."""
+    temporary = UNFINISHED.with_suffix(".new")
+    temporary.write_text(json.dumps({"release": release.name, "backup": backup}))
+    temporary.rename(UNFINISHED)
 
 
-def noted(file: Path) -> tuple[Path, str]:
-    """The release and the backup of such a note."""
-    before = json.loads(file.read_text())
-    return releases.RELEASES / before["release"], before["backup"]
+def read_plan(file: Path) -> RollbackPlan:
+    """Load a rollback plan from its JSON file."""
+    plan = json.loads(file.read_text())
+    return RollbackPlan(release=releases.RELEASES / plan["release"], backup=plan["backup"])
 
 
 def is_encrypted(backup: str) -> bool:
-    """Whether only whoever has its key can restore it."""
+    """Return whether the backup at this path is encrypted with `age`."""
     return backup.endswith(".age")
 
 
-def way_back(backup: str) -> str:
-    """The command that restores the backup."""
-    return "portal rollback --yes" + " --identity FILE" * is_encrypted(backup)
+def rollback_command(backup: str) -> str:
+    """Return the `portal rollback` command line that restores this backup, for use in messages."""
+    if is_encrypted(backup):
+        return "portal rollback --yes --identity FILE"
+    return "portal rollback --yes"

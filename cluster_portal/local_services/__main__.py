@@ -1,6 +1,4 @@
-"""``check``, ``run`` and ``reset``: for the Makefile before anything is installed, and for the portal's own command
-line.
-"""
+"""The commands `check`, `run` and `reset`, which the Makefile and `cluster-portal` call."""
 
 import os
 import shutil
@@ -15,27 +13,34 @@ from cluster_portal.local_services.postgres import socket_dir
 
 
 def reset(data_dir: Path) -> None:
-    """Empties the local data, but for the backups; raises LocalServiceError while it is in use or where the folder is
-    not ours.
+    """Delete the local data except for the backups.
+
+    Raise LocalServiceError if the data is in use, or if the folder does not look like the portal's data folder.
     """
     if not data_dir.exists():
         print(f"There is no local data in {data_dir}.")
         return
     backups = data_dir / "backups"
-    if not (data_dir / "lock").exists() and {*data_dir.iterdir()} - {backups}:
+    if not (data_dir / "lock").exists() and set(data_dir.iterdir()) - {backups}:
         raise LocalServiceError(f"{data_dir} does not hold the portal's local data: nothing was removed.")
     with lock(data_dir):
         shutil.rmtree(socket_dir(data_dir), ignore_errors=True)
-        for entry in {*data_dir.iterdir()} - {backups}:
-            shutil.rmtree(entry) if entry.is_dir() and not entry.is_symlink() else entry.unlink()
-    print(f"The local data in {data_dir} is gone." + f" The backups in {backups} stay." * backups.exists())
+        for entry in set(data_dir.iterdir()) - {backups}:
+            if entry.is_dir() and not entry.is_symlink():
+                shutil.rmtree(entry)
+            else:
+                entry.unlink()
+    message = f"The local data in {data_dir} is gone."
+    if backups.exists():
+        message += f" The backups in {backups} stay."
+    print(message)
 
 
 def main(arguments: list[str]) -> None:
-    """Does what the command line says; every failure ends with one sentence and status 1."""
+    """Run the command that the arguments name. A failure exits with a short message and status 1."""
     parser = ArgumentParser(epilog="“%(prog)s help” lists all other commands while the portal runs.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
-    commands.add_parser("check")  # the Makefile's: what would stop a run
+    commands.add_parser("check")  # Only the Makefile uses `check`, so it has no help text.
     variables = "The variables PORT and DATA_DIR choose another port than 8000 and another folder for its data."
     running = commands.add_parser("run", help="start the whole portal; Ctrl-C stops it", epilog=variables)
     running.add_argument(
@@ -45,10 +50,13 @@ def main(arguments: list[str]) -> None:
     options = parser.parse_args(arguments)
 
     cluster = getattr(options, "cluster", None)
-    if cluster and not cluster.exists():
-        raise LocalServiceError(f"There is no file {cluster}.")
+    if cluster:
+        if not cluster.exists():
+            raise LocalServiceError(f"There is no file {cluster}.")
+        cluster = cluster.absolute()
     read_dotenv()
-    port, data_dir = os.environ.get("PORT") or "8000", default_data_dir()
+    port = os.environ.get("PORT") or "8000"
+    data_dir = default_data_dir()
     if not port.isdecimal() or not 0 < int(port) < 65536:
         raise LocalServiceError(f"PORT must be a number from 1 to 65535, not “{port}”.")
     try:
@@ -56,7 +64,7 @@ def main(arguments: list[str]) -> None:
             case "check":
                 check(data_dir, int(port))
             case "run":
-                run(data_dir, int(port), cluster and cluster.absolute())
+                run(data_dir, int(port), cluster)
             case "reset":
                 reset(data_dir)
     except OSError as error:

@@ -1,4 +1,4 @@
-"""PostgreSQL and Valkey together, for `make run`, the tests and the benchmarks."""
+"""Start and stop a local PostgreSQL and Valkey for `make run`, the tests and the benchmarks."""
 
 import secrets
 import shutil
@@ -13,17 +13,21 @@ from cluster_portal.local_services.processes import Child, port_is_free, server_
 
 
 class BackingServices:
-    """PostgreSQL and Valkey on one data folder, as a context manager or by start() and stop().
+    """A local PostgreSQL and Valkey that share one data folder.
 
-    After the start ``database_url`` and ``redis_url`` hold what was given or what was started here.
-    ``durable=False`` trades safety against a power cut for speed, for tests. Start it from the main thread:
-    the servers end with the thread that started them.
+    Use it as a context manager, or call `start` and `stop`. A server whose URL is passed in is not started. After
+    `start`, `database_url` and `redis_url` are both set. `durable=False` is faster but loses data in a power cut, so it
+    is for tests.
+
+    Start it from the main thread, because the servers are stopped when the thread that started them ends.
     """
 
     def __init__(self, data_dir: Path, *, database_url: str = "", redis_url: str = "", durable: bool = True) -> None:
-        self.data_dir, self.durable = Path(data_dir).absolute(), durable
+        self.data_dir = Path(data_dir).absolute()
+        self.durable = durable
         self.logs = self.data_dir / "logs"
-        self.database_url, self.redis_url = database_url, redis_url
+        self.database_url = database_url
+        self.redis_url = redis_url
         self.children: list[Child] = []
         self._lock: TextIO | None = None
 
@@ -35,7 +39,10 @@ class BackingServices:
         self.stop()
 
     def start(self) -> None:
-        """Locks the data and starts what has no URL; raises LocalServiceError with nothing left running."""
+        """Lock the data folder and start each server that has no URL.
+
+        On failure, stop everything that was started and raise LocalServiceError.
+        """
         self._lock = lock(self.data_dir)
         try:
             self.logs.mkdir(exist_ok=True)
@@ -44,43 +51,43 @@ class BackingServices:
             if not self.database_url:
                 server = start_postgres(self.data_dir, self.logs, durable=self.durable)
                 self.children.append(server)
-                wait_until(partial(is_ready, self.data_dir), [server], 60, "PostgreSQL")
+                wait_until(partial(is_ready, self.data_dir), [server], seconds=60, what="PostgreSQL")
                 self.database_url = database_url(self.data_dir)
         except BaseException:
             self.stop()
             raise
 
     def stop(self) -> None:
-        """Stops what was started, the latest first, and frees the data."""
+        """Stop the servers in reverse order and unlock the data folder."""
         while self.children:
-            stop([self.children.pop()], 2)
+            stop([self.children.pop()], seconds=2)
         if self._lock:
             shutil.rmtree(socket_dir(self.data_dir), ignore_errors=True)
             self._lock.close()
             self._lock = None
 
     def _start_valkey(self) -> None:
-        """A broker on a port of 127.0.0.1, that of the last run if it is free, which asks for a password of its own."""
-        state, folder = read_state(self.data_dir), self.data_dir / "valkey"
-        password, port = state.get("redis_password") or secrets.token_urlsafe(24), state.get("redis_port")
+        """Start a password-protected Valkey on 127.0.0.1, on the same port as last time if that port is free."""
+        state = read_state(self.data_dir)
+        folder = self.data_dir / "valkey"
+        password = state.get("redis_password") or secrets.token_urlsafe(24)
+        port = state.get("redis_port")
         if not port or not port_is_free(port):
             with socket.create_server(("127.0.0.1", 0)) as free:
                 port = free.getsockname()[1]
         keep_state(self.data_dir, redis_password=password, redis_port=port)
         folder.mkdir(exist_ok=True)
-        # By standard input, so that the password does not show in the process list.
-        settings = (
-            f'bind 127.0.0.1\nport {port}\nrequirepass {password}\nsave ""\nappendonly'
-            f" {'yes' if self.durable else 'no'}\n"
-        )
+        append_only = "yes" if self.durable else "no"
+        # The settings go through standard input, so that the password does not appear in the process list.
+        settings = f'bind 127.0.0.1\nport {port}\nrequirepass {password}\nsave ""\nappendonly {append_only}\n'
         valkey = Child("valkey", [str(server_program("valkey-server")), "-"], self.logs, cwd=folder, stdin=settings)
         self.children.append(valkey)
-        wait_until(partial(valkey_answers, port, password), [valkey], 30, "Valkey")
+        wait_until(partial(valkey_answers, port, password), [valkey], seconds=30, what="Valkey")
         self.redis_url = f"redis://:{password}@127.0.0.1:{port}/0"
 
 
 def valkey_answers(port: int, password: str) -> bool:
-    """Whether our own Valkey answers at the port: it knows the password, and has loaded its data."""
+    """Return whether a Valkey on this port accepts the password and has finished loading its data."""
     try:
         with socket.create_connection(("127.0.0.1", port), timeout=2) as connection:
             connection.sendall(f"AUTH {password}\r\nPING\r\nQUIT\r\n".encode())

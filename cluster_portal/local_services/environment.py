@@ -1,4 +1,4 @@
-"""The environment of a portal on local services: what ``make run`` gives it, and how manage.py finds that again."""
+"""The environment variables that `make run` gives the portal, and that manage.py picks up from it."""
 
 import importlib.util
 import os
@@ -15,15 +15,20 @@ SERVICES = {"DATABASE_URL": "database", "REDIS_URL": "broker"}
 
 
 def read_dotenv() -> None:
-    """Takes what the file of variables sets and the environment does not, as the settings do."""
-    if ENV_FILE.exists() and importlib.util.find_spec("environ"):  # before the install there is none
+    """Load the .env file as the Django settings do, without overriding variables that are already set."""
+    # django-environ is missing if the dependencies have not been installed yet.
+    if ENV_FILE.exists() and importlib.util.find_spec("environ"):
         import environ
 
         environ.Env.read_env(ENV_FILE)
 
 
 def environment_of(services: BackingServices, port: int) -> dict[str, str]:
-    """The variables of this run's portal, the caller's where it set them: a demo, run as in production."""
+    """Return the environment variables for a local portal that uses these services.
+
+    By default it is a demo that runs with production settings. Variables that the caller has set override these
+    defaults.
+    """
     secret_key = read_state(services.data_dir).get("secret_key") or secrets.token_urlsafe(48)
     keep_state(services.data_dir, secret_key=secret_key)
     variables = {
@@ -35,7 +40,8 @@ def environment_of(services: BackingServices, port: int) -> dict[str, str]:
     }
     variables = {name: os.environ.get(name) or value for name, value in variables.items()}
     variables["DATABASE_URL"] = services.database_url
-    if services.database_url == database_url(services.data_dir):  # our own server
+    is_local_database = services.database_url == database_url(services.data_dir)
+    if is_local_database:
         variables["DATABASE_OWNER_URL"] = services.database_url
         variables["DATABASE_URL"] = database_url(services.data_dir, RUNTIME_ROLE)
     return {
@@ -47,17 +53,21 @@ def environment_of(services: BackingServices, port: int) -> dict[str, str]:
 
 
 def use_local_environment() -> None:
-    """For manage.py: takes what is not configured from the ``make run`` that runs on the local data.
+    """Fill in missing environment variables from the running `make run`, so that manage.py uses its database.
 
-    Without any configuration that is all of it, with DEBUG the addresses of the services. Every other
-    configuration, be it complete or not, is left to the settings to judge. Raises LocalServiceError where a
-    local service would be needed and does not run.
+    If nothing is configured, all variables are copied. If DEBUG is on, only the missing service URLs are copied. Any
+    other configuration is left for the settings to validate, even if it is incomplete. Raise LocalServiceError if a
+    local service is needed but is not running.
     """
     read_dotenv()
     missing = [name for name in SERVICES if not os.environ.get(name)]
-    untouched = len(missing) == len(SERVICES) and not os.environ.get("SECRET_KEY")
+    if not missing:
+        return
+    is_unconfigured = len(missing) == len(SERVICES) and not os.environ.get("SECRET_KEY")
     debug = os.environ.get("DEBUG", "").lower()
-    if not missing or debug in OFF or not (untouched or debug in ON):
+    if debug in OFF:
+        return
+    if not is_unconfigured and debug not in ON:
         return
     data_dir = default_data_dir()
     environment = read_state(data_dir).get("environment")
@@ -68,8 +78,9 @@ def use_local_environment() -> None:
         )
     if "DATABASE_URL" in missing:
         missing.append("DATABASE_OWNER_URL")
-    for name in environment if untouched else missing:
+    names = list(environment) if is_unconfigured else missing
+    for name in names:
         if name in environment and not os.environ.get(name):
             os.environ[name] = environment[name]
-    # Backups need programs of the server's own version.
+    # Backups need a pg_dump and pg_restore of the same version as the server.
     os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}{os.pathsep}{server_program('postgres').parent}"

@@ -1,4 +1,4 @@
-"""The folder of the local data: where it is, who holds it, and what is kept in it between runs."""
+"""The local data folder: its location, its lock, and the state that is saved between runs."""
 
 import fcntl
 import json
@@ -11,16 +11,22 @@ from cluster_portal.base.folders import ROOT as ROOT
 
 
 class LocalServiceError(SystemExit):
-    """What went wrong, in one sentence. A SystemExit: manage.py too ends with it, without a traceback."""
+    """A failure with a short message for the user.
+
+    It subclasses SystemExit, so that any caller, including manage.py, exits without a traceback.
+    """
 
 
 def default_data_dir() -> Path:
-    """The folder of the local data: DATA_DIR, else the place for them."""
+    """Return the local data folder, which the environment variable DATA_DIR can override."""
     return Path(os.environ.get("DATA_DIR") or DATA_DIR).absolute()
 
 
 def read_state(data_dir: Path) -> dict[str, Any]:
-    """What is kept between runs: the broker's port and password, the secret key, the environment; else empty."""
+    """Return the state saved by earlier runs, or an empty dict if it cannot be read.
+
+    The state contains the broker's port and password, the secret key and the environment variables.
+    """
     try:
         return json.loads((data_dir / "state.json").read_text())
     except (FileNotFoundError, PermissionError, ValueError):
@@ -28,7 +34,7 @@ def read_state(data_dir: Path) -> dict[str, Any]:
 
 
 def keep_state(data_dir: Path, **changes: Any) -> None:
-    """Keeps the changes beside the rest, in a file that only its owner may read, replaced whole."""
+    """Merge the changes into the saved state. The file is replaced atomically, and only its owner can read it."""
     new = data_dir / "state.json.new"
     new.touch(0o600)
     new.write_text(json.dumps(read_state(data_dir) | changes))
@@ -36,7 +42,10 @@ def keep_state(data_dir: Path, **changes: Any) -> None:
 
 
 def lock(data_dir: Path) -> TextIO:
-    """Takes the data folder until the file is closed; raises LocalServiceError where it cannot."""
+    """Lock the data folder and return the lock file. Closing the file releases the lock.
+
+    Raise LocalServiceError if the folder is already locked or is not writable.
+    """
     try:
         data_dir.mkdir(0o700, parents=True, exist_ok=True)
         file = (data_dir / "lock").open("a+")
@@ -57,7 +66,7 @@ def lock(data_dir: Path) -> TextIO:
 
 
 def is_running(data_dir: Path) -> bool:
-    """Whether a supervisor holds the lock of this data."""
+    """Return whether a running process has locked this data folder."""
     try:
         with (data_dir / "lock").open() as file:
             fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -67,5 +76,5 @@ def is_running(data_dir: Path) -> bool:
 
 
 def log_ins_file(data_dir: Path) -> Path:
-    """What a demo's seed said of who may log in, handed on to who started the portal; empty where there is no demo."""
+    """Return the path of the file that lists the demo's log-in details. The file is empty if there is no demo."""
     return data_dir / "log-ins.txt"

@@ -1,4 +1,4 @@
-"""The whole portal: the backing services, then web, worker and beat, under one parent until it is told to stop."""
+"""The supervisor of a local portal, which runs the database, broker, web server, worker and beat."""
 
 import http.client
 import os
@@ -20,7 +20,7 @@ STOPS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 
 
 def check(data_dir: Path, port: int) -> None:
-    """Raises LocalServiceError for what would stop a run, before anything is installed or started."""
+    """Raise LocalServiceError if the data folder is locked or not writable, or if the port is unavailable."""
     lock(data_dir).close()
     try:
         socket.create_server(("127.0.0.1", port)).close()
@@ -29,14 +29,17 @@ def check(data_dir: Path, port: int) -> None:
         reason = f"Only root may use the port {port} here"
     except OSError:
         reason = f"Port {port} is in use by another program"
-    another = port + 1 if 1023 < port < 65535 else 8000
+    another = 8000
+    if 1023 < port < 65535:
+        another = port + 1
     raise LocalServiceError(f"{reason}: choose another one, e.g. “PORT={another} {COMMAND} run”.")
 
 
 def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
-    """Runs the portal until it is told to stop; raises LocalServiceError where it cannot, or a part ends.
+    """Run the portal until it receives a signal to stop.
 
-    With a cluster's file an empty portal begins with that one.
+    If a cluster file is given, it is loaded into the database. Raise LocalServiceError if the portal cannot start or
+    one of its processes dies.
     """
     check(data_dir, port)
     if calling_make():
@@ -51,11 +54,12 @@ def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
         print(f"Starting the database and the broker, with the data in {data_dir} …", flush=True)
         services.start()
         environment = environment_of(services, port)
-        # Compiled once, whatever the caller's setting: these are many processes, and start again and again
+        # Bytecode is cached whatever the caller's setting, because many processes load the same code at every start.
         start(services, port, {**os.environ, **environment, "PYTHONDONTWRITEBYTECODE": ""}, children, cluster)
-        keep_state(data_dir, environment=environment)  # for manage.py
+        keep_state(data_dir, environment=environment)  # manage.py reads the environment from here.
         print(f"\nPortal ready at http://127.0.0.1:{port}/")
-        if log_ins := log_ins_file(data_dir).read_text():
+        log_ins = log_ins_file(data_dir).read_text()
+        if log_ins:
             print(f"{log_ins}The mail it sends: http://127.0.0.1:{port}/demo/mail/")
         print("Ctrl-C stops it.", flush=True)
         while not make_was_interrupted():
@@ -68,39 +72,48 @@ def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
     finally:
         for number in STOPS:
             signal.signal(number, signal.SIG_IGN)
-        stop(children, 6)  # a run of delivering mail takes up to 5 s; with the servers 10 s at most
+        # An email delivery run takes up to 5 s. Together with the two servers, stopping takes at most 10 s.
+        stop(children, seconds=6)
         services.stop()
 
 
 def start(
     services: BackingServices, port: int, env: dict[str, str], children: list[Child], cluster: Path | None
 ) -> None:
-    """Prepares the data, then starts web, beat and worker; each is added to the children before it is waited for."""
+    """Prepare the database, then start the web server, beat and the worker.
 
-    def begin(name: str, words: str, *more: str, orphan: signal.Signals = signal.SIGKILL) -> None:
-        command = [sys.executable, *words.split(), *more]
+    Each process is appended to `children` as soon as it starts, so that the caller can stop it after a failure.
+    """
+
+    def start_python(name: str, arguments: str, *more: str, orphan: signal.Signals = signal.SIGKILL) -> None:
+        """Start a Python child process. `arguments` is split at spaces, and `more` is passed unchanged."""
+        command = [sys.executable, *arguments.split(), *more]
         children.append(Child(name, command, services.logs, orphan=orphan, env=env))
 
-    preparing = [sys.executable, "-m", "cluster_portal.local_services.prepare", *([str(cluster)] if cluster else [])]
-    Child("prepare", preparing, services.logs, orphan=signal.SIGKILL, env=env, stdout=None).finish(600)
+    preparing = [sys.executable, "-m", "cluster_portal.local_services.prepare"]
+    if cluster:
+        preparing.append(str(cluster))
+    Child("prepare", preparing, services.logs, orphan=signal.SIGKILL, env=env, stdout=None).finish(seconds=600)
     print("Starting web, worker and beat …", flush=True)
-    # Loaded once for both workers of the web server, as loading is most of a later start
+    # --preload loads the code once for both gunicorn workers. Loading takes most of the start-up time.
     web = (
         "-m gunicorn cluster_portal.wsgi --config cluster_portal/gunicorn.conf.py --preload --workers 2 --threads 4"
         f" --graceful-timeout 3 --bind 127.0.0.1:{port}"
     )
     if env.get("DEBUG", "").lower() in ON:
-        web = f"-m django runserver 127.0.0.1:{port}"  # each edit of the code and the templates shows at once
-    begin("web", web, orphan=signal.SIGTERM)  # people wait for it; the others load beside their first page
-    wait_until(partial(is_healthy, port), [*children, *services.children], 60, "The portal")
+        # Django's development server picks up changes to code and templates immediately.
+        web = f"-m django runserver 127.0.0.1:{port}"
+    # The web server starts first because the user is waiting for it. The others load while the first page is opened.
+    start_python("web", web, orphan=signal.SIGTERM)
+    wait_until(partial(is_healthy, port), [*children, *services.children], seconds=60, what="The portal")
     beat = "-m celery -A cluster_portal beat --pidfile= --schedule"
-    begin("beat", beat, str(services.data_dir / "beat-schedule"))
+    start_python("beat", beat, str(services.data_dir / "beat-schedule"))
     worker = "-m celery -A cluster_portal worker --concurrency 2 --loglevel INFO --without-mingle --without-gossip"
-    begin("worker", worker)
+    start_python("worker", worker)
 
 
 def is_healthy(port: int) -> bool:
-    """Whether the portal says that it and its database work."""
+    """Return whether the portal's /healthz answers with status 200 on this port."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=5)
     try:
         connection.request("GET", "/healthz")
@@ -112,21 +125,26 @@ def is_healthy(port: int) -> bool:
 
 
 def calling_make() -> dict[str, str]:
-    """What Linux knows of the make that started us; empty where another program did."""
+    """Return the fields of the parent process's /proc status file if the parent is make, or else an empty dict."""
     try:
         parent = Path("/proc", str(os.getppid()), "status").read_text()
     except OSError:
         return {}
     fields = dict(line.split(":", 1) for line in parent.splitlines())
-    return fields if fields["Name"].strip() in ("make", "gmake") else {}
+    if fields["Name"].strip() not in ("make", "gmake"):
+        return {}
+    return fields
 
 
 def make_was_interrupted() -> bool:
-    """Whether SIGINT was sent to the make that started us, and not to its group as Ctrl-C in a terminal does.
+    """Return whether the parent make received a SIGINT that this process did not receive.
 
-    make then puts SIGINT back to its default (it no longer catches it), and waits for us without telling us.
+    Ctrl-C signals the whole process group, but `kill -INT` can signal make alone. make then resets its SIGINT handler
+    and waits for this process without forwarding the signal, so the missing handler is the only sign.
     """
-    if not (fields := calling_make()):
+    fields = calling_make()
+    if not fields:
         return False
-    catches = int(fields["SigCgt"], 16) | int(fields["SigIgn"], 16)
-    return not catches >> (signal.SIGINT - 1) & 1
+    caught_or_ignored = int(fields["SigCgt"], 16) | int(fields["SigIgn"], 16)
+    sigint_bit = 1 << (signal.SIGINT - 1)
+    return not caught_or_ignored & sigint_bit

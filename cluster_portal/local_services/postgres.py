@@ -1,4 +1,4 @@
-"""The local PostgreSQL: a server on a folder of its own, reached by a socket that only its user can open."""
+"""The local PostgreSQL server. It listens only on a Unix socket that other users cannot open."""
 
 import fcntl
 import hashlib
@@ -17,29 +17,38 @@ from cluster_portal.base.folders import COMMAND
 from cluster_portal.local_services.folder import LocalServiceError
 from cluster_portal.local_services.processes import Child, server_program
 
-DATABASE = "cluster_portal"  # and the role that owns it
-STOPPING_SECONDS = 10  # that the server of a portal which was killed may take to end
-RUNTIME_ROLE = "portal"  # as which the portal itself runs; `migrate` makes it
+# This is the name of both the database and the role that owns it.
+DATABASE = "cluster_portal"
+# After a portal was killed, its server may take this long to shut down.
+STOPPING_SECONDS = 10
+# The portal connects as this role, which `migrate` creates.
+RUNTIME_ROLE = "portal"
 
 
 def database_url(data_dir: Path, role: str = DATABASE) -> str:
-    """The URL of the database in this folder, whether its server runs or not."""
+    """Return the URL of the database in this data folder, whether or not its server is running."""
     return f"postgres://{role}@/{DATABASE}?host={socket_dir(data_dir)}"
 
 
 def socket_dir(data_dir: Path) -> Path:
-    """PostgreSQL's socket folder for this data, short because a socket's path is limited to 108 bytes."""
+    """Return the socket folder for this data folder. It is in /tmp because a socket path is limited to 108 bytes."""
     name = hashlib.sha256(os.fsencode(data_dir.resolve())).hexdigest()[:12]
     return Path(f"/tmp/{DATABASE.replace('_', '-')}-{os.geteuid()}-{name}")
 
 
 def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
-    """Starts the server, which takes connections once it `is_ready`."""
-    postgres, folder, sockets = str(server_program("postgres")), data_dir / "postgres", socket_dir(data_dir)
+    """Start the server, creating its database first if necessary. Poll `is_ready` before connecting."""
+    postgres = str(server_program("postgres"))
+    folder = data_dir / "postgres"
+    sockets = socket_dir(data_dir)
     owner = None
-    if not os.geteuid():  # the server refuses root: it is whoever owns the data
-        nobody = pwd.getpwnam("nobody")
-        owner = (folder.stat().st_uid, folder.stat().st_gid) if folder.exists() else (nobody.pw_uid, nobody.pw_gid)
+    if os.geteuid() == 0:
+        # PostgreSQL refuses to run as root. It runs as the owner of its existing data, or else as `nobody`.
+        if folder.exists():
+            owner = (folder.stat().st_uid, folder.stat().st_gid)
+        else:
+            nobody = pwd.getpwnam("nobody")
+            owner = (nobody.pw_uid, nobody.pw_gid)
     env = {**os.environ, "LC_ALL": "C.UTF-8", "LANG": "C.UTF-8", "LANGUAGE": ""}
     run = partial(Child, logs=logs, env=env, cwd=data_dir, owner=owner)
     if folder.exists():
@@ -55,22 +64,23 @@ def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
         "listen_addresses": "",
         "unix_socket_directories": sockets,
         "max_connections": 100,
-        "log_min_error_statement": "panic",  # a statement may hold the links in an email
+        # Failed statements are not logged, because they can contain the secret links from emails.
+        "log_min_error_statement": "panic",
     }
     if not durable:
         options |= {"fsync": "off", "synchronous_commit": "off", "full_page_writes": "off"}
     command = [postgres, "-D", str(folder), *(f"--{name}={value}" for name, value in options.items())]
-    # All processes of the server hold this lock. Those of one whose portal was killed may still be writing: wait for
-    # them.
+    # All processes of the server inherit this lock. If an earlier portal was killed, its server may still be writing,
+    # so wait until the lock is free.
     with (data_dir / "postgres.lock").open("w") as lock:
         wait_for_lock(lock, folder)
-        # Its number may by now belong to any process, which PostgreSQL would take for a server.
+        # The PID in a stale file may have been reused, and PostgreSQL would mistake that process for a running server.
         (folder / "postmaster.pid").unlink(missing_ok=True)
         return run("postgres", command, stop_with=signal.SIGINT, orphan=signal.SIGINT, pass_fds=[lock.fileno()])
 
 
 def wait_for_lock(lock: IO[str], folder: Path) -> None:
-    """Raises LocalServiceError where another server still has it after `STOPPING_SECONDS`."""
+    """Take the server's file lock. Raise LocalServiceError if it is not free within `STOPPING_SECONDS`."""
     deadline = time.monotonic() + STOPPING_SECONDS
     while True:
         try:
@@ -82,23 +92,36 @@ def wait_for_lock(lock: IO[str], folder: Path) -> None:
 
 
 def make_database(folder: Path, postgres: str, owner: tuple[int, int] | None, run: Callable[..., Child]) -> None:
-    """Makes the data in a folder aside, so that a run that is cut short leaves no half of them."""
-    aside = folder.with_name("postgres.new")
-    shutil.rmtree(aside, ignore_errors=True)
-    aside.mkdir(0o700)
+    """Run initdb and create the portal's database in `folder`.
+
+    The work is done under a temporary name, so an interruption leaves no incomplete data folder.
+    """
+    temporary = folder.with_name("postgres.new")
+    shutil.rmtree(temporary, ignore_errors=True)
+    temporary.mkdir(0o700)
     if owner:
-        os.chown(aside, *owner)
-    initdb = [str(Path(postgres).with_name("initdb")), "-D", str(aside), "-U", DATABASE, "--auth=trust", "--no-sync"]
-    run("initdb", [*initdb, "--locale=C.UTF-8", "--encoding=UTF8", "--no-instructions"]).finish(120)
-    single = [postgres, "--single", "-D", str(aside), "postgres"]
-    run("createdb", single, stdin=f"CREATE DATABASE {DATABASE};\n").finish(120)
-    aside.rename(folder)
+        os.chown(temporary, *owner)
+    initdb = [
+        str(Path(postgres).with_name("initdb")),
+        "-D",
+        str(temporary),
+        "-U",
+        DATABASE,
+        "--auth=trust",
+        "--no-sync",
+    ]
+    run("initdb", [*initdb, "--locale=C.UTF-8", "--encoding=UTF8", "--no-instructions"]).finish(seconds=120)
+    single = [postgres, "--single", "-D", str(temporary), "postgres"]
+    run("createdb", single, stdin=f"CREATE DATABASE {DATABASE};\n").finish(seconds=120)
+    temporary.rename(folder)
 
 
 def refuse_other_major(folder: Path, postgres: str) -> None:
-    """Raises LocalServiceError where the data was made by another major version of PostgreSQL."""
+    """Raise LocalServiceError if the data was created by another major version of PostgreSQL."""
     version = folder / "PG_VERSION"
-    made_by = f"PostgreSQL {version.read_text().strip()}" if version.exists() else "another program"
+    made_by = "another program"
+    if version.exists():
+        made_by = f"PostgreSQL {version.read_text().strip()}"
     installed = subprocess.check_output([postgres, "--version"], text=True).split()[-1].split(".")[0]
     if made_by != f"PostgreSQL {installed}":
         raise LocalServiceError(
@@ -108,7 +131,7 @@ def refuse_other_major(folder: Path, postgres: str) -> None:
 
 
 def is_ready(data_dir: Path) -> bool:
-    """PostgreSQL writes "ready" into line 8 of its pid file once it takes connections (pg_ctl reads it)."""
+    """Return whether the server accepts connections. Like pg_ctl, this reads line 8 of the server's PID file."""
     try:
         return (data_dir / "postgres/postmaster.pid").read_text().split("\n")[7].strip() == "ready"
     except (FileNotFoundError, IndexError):

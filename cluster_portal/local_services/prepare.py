@@ -1,6 +1,7 @@
-"""A run brings the database and the files up to date: in a process of its own, since it loads Django.
+"""Bring a local portal's database and static files up to date before it starts.
 
-Only here are the packages of requirements.txt imported. Its argument, if any, is the file of the cluster to begin with.
+The supervisor runs this module in a separate process, because it loads Django and the other dependencies. Its optional
+argument is the path of a cluster file.
 """
 
 import io
@@ -28,21 +29,23 @@ OWN_PACKAGES = ("applications", "cluster_portal", "members", "news")
 
 
 def prepare(cluster: Path | None = None) -> None:
-    """Brings the database and the files up to date; raises LocalServiceError where it cannot."""
+    """Migrate and seed the database and collect the static files. Raise LocalServiceError on failure."""
     django.setup()
-    with as_owner():  # the portal's own role may not be there yet
-        refuse_silence()
+    # The portal's own role does not exist until the first migration has run.
+    with as_owner():
+        check_connections()
         refuse_other_version()
     print("Migrating the database …", flush=True)
     call_command("migrate", verbosity=0)
     log_ins_file(settings.DATA_DIR).write_text(seed(cluster))
-    if not settings.DEBUG:  # then they are served from where they are
+    # With DEBUG on, static files are served from their source folders.
+    if not settings.DEBUG:
         print("Collecting the static files …", flush=True)
         call_command("collectstatic", interactive=False, verbosity=0)
 
 
-def refuse_silence() -> None:
-    """Raises LocalServiceError where the database or the broker of the settings does not answer."""
+def check_connections() -> None:
+    """Raise LocalServiceError if the configured database or broker does not answer."""
     try:
         connection.ensure_connection()
         Redis.from_url(settings.REDIS_URL, socket_connect_timeout=5, socket_timeout=5).ping()
@@ -51,15 +54,17 @@ def refuse_silence() -> None:
         raise LocalServiceError(f"The database cannot be used: {reason}. Start it, or correct DATABASE_URL.") from None
     except RedisError:
         raise LocalServiceError("The broker does not answer: start it, or correct REDIS_URL.") from None
-    except ValueError as error:  # the address is none
+    except ValueError as error:
+        # REDIS_URL is not a valid URL.
         raise LocalServiceError(f"The broker cannot be used: {error}. Correct REDIS_URL.") from None
 
 
 def refuse_other_version() -> None:
-    """Raises LocalServiceError where a newer version of the portal made the data. Nothing is changed."""
+    """Raise LocalServiceError if the database has a migration that this version of the portal does not know."""
     loader = MigrationLoader(connection)
     ours = {app.label for app in apps.get_app_configs() if app.name.split(".")[0] in OWN_PACKAGES}
-    unknown = sorted(key for key in loader.applied_migrations.keys() - loader.disk_migrations.keys() if key[0] in ours)
+    applied_but_missing = loader.applied_migrations.keys() - loader.disk_migrations.keys()
+    unknown = sorted((app_label, name) for app_label, name in applied_but_missing if app_label in ours)
     if not unknown:
         return
     reason = f"its migration {'.'.join(unknown[0])} is unknown here"
@@ -74,12 +79,12 @@ def refuse_other_version() -> None:
 
 
 def seed(cluster: Path | None = None) -> str:
-    """Loads the cluster, and a demo's accounts and examples; returns what is said of who may log in to a demo.
+    """Load the cluster and, in a demo, its sample data. Return the text that lists the demo's log-in details.
 
-    A file that is asked for is loaded, or LocalServiceError is raised; later runs take it from the data. Otherwise a
-    database that has another cluster stays as it is, and that cluster's portal runs.
+    If a cluster file is given, it must load, or LocalServiceError is raised. It is copied to the data folder for later
+    runs. Without one, a database that already contains another cluster is left unchanged.
     """
-    kept = settings.DATA_DIR / "cluster.toml"
+    saved_file = settings.DATA_DIR / "cluster.toml"
     if cluster:
         print(f"Loading the cluster of {cluster} …", flush=True)
         faults = io.StringIO()
@@ -87,26 +92,36 @@ def seed(cluster: Path | None = None) -> str:
             call_command("load_cluster", cluster, stderr=faults)
         except CommandError as refusal:
             print(faults.getvalue(), end="", flush=True)
-            is_another = log_ins_file(settings.DATA_DIR).exists() and faults.getvalue().startswith("key: ")
-            remedy = f" For another cluster empty the data first: “{COMMAND} reset”." if is_another else ""
-            raise LocalServiceError(f"{refusal}{remedy}") from None
-        shutil.copyfile(cluster, kept)
-    files, said = [kept] if kept.exists() else [], io.StringIO()
+            message = str(refusal)
+            is_another_cluster = log_ins_file(settings.DATA_DIR).exists() and faults.getvalue().startswith("key: ")
+            if is_another_cluster:
+                message += f" For another cluster empty the data first: “{COMMAND} reset”."
+            raise LocalServiceError(message) from None
+        shutil.copyfile(cluster, saved_file)
+    files = []
+    if saved_file.exists():
+        files.append(saved_file)
+    log_ins = io.StringIO()
     try:
         if settings.DEMO:
             print("Loading the cluster and its demo …", flush=True)
-            call_command("seed_demo", *files, stdout=said)
+            call_command("seed_demo", *files, stdout=log_ins)
         else:
             print("Loading the cluster …", flush=True)
-            call_command("load_cluster" if files else "seed_cluster", *files)
-    except CommandError as refusal:  # the command has named the reason
+            if files:
+                call_command("load_cluster", *files)
+            else:
+                call_command("seed_cluster")
+    except CommandError as refusal:
+        # The portal still starts, with the data that it already has.
         print(refusal, flush=True)
-    return said.getvalue()
+    return log_ins.getvalue()
 
 
 if __name__ == "__main__":
     try:
         prepare(*map(Path, sys.argv[1:]))
-    except SystemExit as refusal:  # of the settings too; whoever started us says the sentence
+    except SystemExit as refusal:
+        # Invalid settings also raise SystemExit. On EX_CONFIG, the supervisor shows only this message to the user.
         print(refusal, file=sys.stderr)
         sys.exit(os.EX_CONFIG)

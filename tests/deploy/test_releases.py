@@ -86,7 +86,7 @@ def test_what_nobody_goes_back_to_is_deleted(home):
 def test_nobody_else_keeps_an_upgrade_from_beginning(tmp_path, monkeypatch):
     """Whoever has broken into the portal would like to."""
     monkeypatch.setattr(server, "HOME", tmp_path)
-    with server.alone():
+    with server.installation_lock():
         assert (tmp_path / ".lock").stat().st_mode & 0o777 == 0o600
 
 
