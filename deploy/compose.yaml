@@ -1,9 +1,21 @@
-# The portal in containers. In this folder, for the first time:
-#   (umask 077; for name in SECRET_KEY PORTAL_PASSWORD OWNER_PASSWORD; do echo "$name=$(openssl rand -hex 32)"; done > .env)
-#   echo PORTAL_HOST=klasteris.example.org >> .env    and what else you need of ../.env.example, EMAIL_URL above all
-#   docker compose up --build --detach
-#   docker compose run --rm web python manage.py create_coordinator ADDRESS    prints the way in
-# A new version: docker compose run --rm migrate python manage.py backup; git pull; docker compose up --build --detach
+# Runs the portal and its services in containers. Run all commands in this folder.
+#
+# To install:
+# 1. Generate the secrets:
+#      (umask 077; for name in SECRET_KEY PORTAL_PASSWORD OWNER_PASSWORD; do
+#        echo "$name=$(openssl rand -hex 32)"; done > .env)
+# 2. Set the portal's DNS name:
+#      echo PORTAL_HOST=klasteris.example.org >> .env
+# 3. Add EMAIL_URL to .env, and any other variables that you need. ../.env.example explains them.
+# 4. Start the containers:
+#      docker compose up --build --detach
+# 5. Print a one-time log-in link for the coordinator. Replace EMAIL with their email address:
+#      docker compose run --rm web python manage.py create_coordinator EMAIL
+#
+# To upgrade:
+# 1. docker compose run --rm migrate python manage.py backup
+# 2. git pull
+# 3. docker compose up --build --detach
 name: cluster-portal
 
 x-portal: &portal
@@ -15,8 +27,10 @@ x-portal: &portal
     ALLOWED_HOSTS: ${PORTAL_HOST}
     DATABASE_URL: postgres://portal:${PORTAL_PASSWORD:?}@postgresql/portal
     REDIS_URL: redis://valkey:6379/0
-    STATIC_ROOT: /srv/portal/staticfiles # in the image, whatever .env says
-    OWNER_PASSWORD: "" # whoever breaks in cannot rewrite the history
+    # The static files are part of the image, so .env must not override this.
+    STATIC_ROOT: /srv/portal/staticfiles
+    # The owner's password is hidden, so that an attacker who compromises the portal cannot rewrite the history.
+    OWNER_PASSWORD: ""
   volumes: ["files:/var/lib/cluster-portal"]
   read_only: true
   tmpfs: /tmp
@@ -37,11 +51,13 @@ services:
   worker:
     <<: *portal
     command: celery -A cluster_portal worker --concurrency 2 --loglevel INFO
-    stop_grace_period: 150s # it finishes the task at hand; a mail server may take two minutes over an email
+    # The worker finishes its current task first, and a mail server may take two minutes to accept an email.
+    stop_grace_period: 150s
   beat:
     <<: *portal
     command: celery -A cluster_portal beat --schedule /var/lib/cluster-portal/beat-schedule --pidfile= --loglevel INFO
-  migrate: # backup and restore are its work as well
+  # This service also runs backups and restores, because they need the owner of the tables.
+  migrate:
     <<: *portal
     command: python manage.py migrate
     environment:
@@ -62,13 +78,15 @@ services:
       - "database:/var/lib/postgresql/data"
       - "./database.sh:/docker-entrypoint-initdb.d/database.sh:ro"
     healthcheck:
-      test: pg_isready --host localhost --dbname portal # it listens only when the roles are there
+      # PostgreSQL listens on TCP only after database.sh has created the roles.
+      test: pg_isready --host localhost --dbname portal
       interval: 5s
       start_period: 60s
     restart: unless-stopped
   valkey:
     image: docker.io/valkey/valkey:9
-    command: valkey-server --save "" # it carries what may be lost
+    # Nothing is saved to disk, because the portal can recover from losing the task queue.
+    command: valkey-server --save ""
     read_only: true
     restart: unless-stopped
   caddy:
@@ -76,7 +94,8 @@ services:
     environment:
       PORTAL_HOST: ${PORTAL_HOST}
     ports: ["80:80", "443:443", "443:443/udp"]
-    mem_limit: 1g # it holds what people upload: whoever sends too much ends it alone, and not the database
+    # Caddy buffers uploads in memory. With this limit, a flood of uploads kills only Caddy and not the database.
+    mem_limit: 1g
     volumes:
       - "certificates:/data"
       - "./Caddyfile:/etc/caddy/Caddyfile:ro"

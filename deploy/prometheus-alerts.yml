@@ -1,4 +1,4 @@
-# What is worth waking somebody. Prometheus reads the portal's figures with:
+# Alerts for problems that need immediate attention. Configure Prometheus to scrape the portal like this:
 #   scrape_configs:
 #     - job_name: portal
 #       scheme: https

@@ -101,15 +101,8 @@ def make_database(folder: Path, postgres: str, owner: tuple[int, int] | None, ru
     temporary.mkdir(0o700)
     if owner:
         os.chown(temporary, *owner)
-    initdb = [
-        str(Path(postgres).with_name("initdb")),
-        "-D",
-        str(temporary),
-        "-U",
-        DATABASE,
-        "--auth=trust",
-        "--no-sync",
-    ]
+    program = str(Path(postgres).with_name("initdb"))
+    initdb = [program, "-D", str(temporary), "-U", DATABASE, "--auth=trust", "--no-sync"]
     run("initdb", [*initdb, "--locale=C.UTF-8", "--encoding=UTF8", "--no-instructions"]).finish(seconds=120)
     single = [postgres, "--single", "-D", str(temporary), "postgres"]
     run("createdb", single, stdin=f"CREATE DATABASE {DATABASE};\n").finish(seconds=120)
