@@ -1,4 +1,7 @@
-"""The directory for programs: the same members, parameters and words as on the pages."""
+"""The directory's JSON API. It has the same members, parameters and texts as the directory's pages.
+
+The docstrings of the schemas and operations are published in the OpenAPI document.
+"""
 
 import json
 from collections.abc import Iterable, Iterator
@@ -90,7 +93,7 @@ class MemberFilters(Schema):
 
 @contextmanager
 def answer_language(request: HttpRequest, response: HttpResponse, lang: str | None) -> Iterator[None]:
-    """Speak `lang`, else the language that the request's Accept-Language prefers."""
+    """Activate the response's language and set its headers. It is `lang`, or else taken from Accept-Language."""
     language = lang or translation.get_language_from_request(request)
     patch_vary_headers(response, ["Accept-Language"])
     response["Content-Language"] = language
@@ -99,31 +102,36 @@ def answer_language(request: HttpRequest, response: HttpResponse, lang: str | No
 
 
 def page_of(request: HttpRequest, rows: QuerySet, size: int, number: int, params: QueryDict) -> dict[str, Any]:
-    """`size` of the rows, and the addresses of the pages before and after, with `params`; a page past the
-    end is empty.
+    """Return page `number` of `rows` with the total count and the URLs of the next and previous pages.
+
+    The URLs carry the query parameters `params`. A page past the end is empty.
     """
-    paginator, params = Paginator(rows, size), params.copy()
+    paginator = Paginator(rows, size)
+    params = params.copy()
     last = paginator.num_pages
 
-    def link(number: int) -> str:
+    def page_url(number: int) -> str:
         params["page"] = str(number)
         return f"{settings.SITE_URL}{request.path}?{params.urlencode()}"
 
-    return {
-        "count": paginator.count,
-        "next": link(number + 1) if number < last else None,
-        "previous": link(min(number - 1, last)) if number > 1 else None,
-        "results": paginator.page(number) if number <= last else [],
-    }
+    page: dict[str, Any] = {"count": paginator.count, "next": None, "previous": None, "results": []}
+    if number < last:
+        page["next"] = page_url(number + 1)
+    if number > 1:
+        page["previous"] = page_url(min(number - 1, last))
+    if number <= last:
+        page["results"] = paginator.page(number)
+    return page
 
 
 def as_list(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> list[dict[str, Any]]:
-    """The members with the fields of the schema, in the language that is active now."""
-    members, found = list(members), []
+    """Serialise the members as dictionaries with the fields of `schema`, in the active language."""
+    members = list(members)
     tags = shown_tags({tag for member in members for tag in (*member.offers, *member.seeks)})
     names = {tag.value: tag.name for tag in tags}
+    results = []
     for member in members:
-        worked_out = {
+        computed = {
             "former_names": member.former_names.splitlines(),
             "offers": [names[tag] for tag in member.offers],
             "seeks": [names[tag] for tag in member.seeks],
@@ -134,13 +142,18 @@ def as_list(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> l
             "url": settings.SITE_URL + member.get_absolute_url(),
             "phone": dialled(member.phone),
         }
-        fields = schema.model_fields
-        found.append({name: worked_out[name] if name in worked_out else getattr(member, name) for name in fields})
-    return found
+        result = {}
+        for name in schema.model_fields:
+            if name in computed:
+                result[name] = computed[name]
+            else:
+                result[name] = getattr(member, name)
+        results.append(result)
+    return results
 
 
 def json_file(members: QuerySet[Member]) -> bytes:
-    """The members as one JSON document: their number, and each with the fields of MemberOut."""
+    """Return the members as one JSON document, with their count and the fields of MemberOut."""
     results = as_list(with_parts(members))
     return json.dumps({"count": len(results), "results": results}, cls=DjangoJSONEncoder).encode()
 
@@ -161,11 +174,14 @@ def members(request: HttpRequest, response: HttpResponse, filters: Query[MemberF
 @router.get(
     "/members/{slug}", response=MemberDetailOut, summary="One member", operation_id="members_directory_api_member"
 )
-def member(request: HttpRequest, response: HttpResponse, slug: str, lang: Language | None = None) -> Any:
+def member(
+    request: HttpRequest, response: HttpResponse, slug: str, lang: Language | None = None
+) -> dict[str, Any] | HttpResponse:
     """The member with this slug; 404 where the directory has none."""
     public = Member.objects.public()
     found = public.filter(slug=clean_line(slug)).first()
-    if found is None:  # an address that the member had leads to the present one, as its page's does
+    if found is None:
+        # A former slug redirects to the current one, as it does for the member's page.
         present = get_object_or_404(public, addresses=clean_line(slug)).slug
         return redirect(request.get_full_path().replace(f"/{slug}", f"/{present}", 1), permanent=True)
     with answer_language(request, response, lang):

@@ -1,53 +1,59 @@
-"""Members as cards: in the directory, and among what the search has found."""
+"""The cards that show members in the directory and in search results."""
 
 from collections.abc import Iterable
 from typing import NamedTuple
 
 from django.conf import settings
-from django.utils.safestring import SafeString, mark_safe
+from django.utils.safestring import SafeString
 from django.utils.translation import get_language, gettext
 
 from members.directory.highlight import former_name, highlight, matches_any
-from members.directory.tags import shown_tags
+from members.directory.tags import join_html, shown_tags
 from members.models import Member, Tag
 
 OFFERS_SHOWN = 5
 
 
 class Card(NamedTuple):
-    """A member with what a visitor looks for: what it offers, and by what else the words have found it."""
+    """The data of one member's card, with the words that match the search highlighted."""
 
     member: Member
     former_name: str
     summary: str
     place: str
-    is_unmarked_example: bool  # its name does not say so
+    is_unmarked_example: bool  # True for an example member whose name does not say that it is one.
     offers: SafeString
     seeks: SafeString
 
 
 def cards(members: Iterable[Member], words: list[str]) -> list[Card]:
-    """The cards of `members`, which `words` have found. What these match comes first of the offers, and alone of the
-    needs.
+    """Build the cards of `members` for the search terms `words`, which may be empty.
+
+    Offers that match the search are listed first. Needs are listed only if they match.
     """
-    members, example = list(members), gettext("example")
-    tags = {tag for member in members for tag in (*member.offers, *member.seeks)}
-    known = Tag.meant_by(tags) if words or get_language() != settings.LANGUAGE_CODE else {}  # for their English names
-    found = {name for name, tag in known.items() if matches_any(f"{name} {tag.name_en}", words)}
+    members = list(members)
+    example = gettext("example")
+    known_tags = {}
+    # The tags are loaded only for their English names, which a search matches and English pages show.
+    if words or get_language() != settings.LANGUAGE_CODE:
+        known_tags = Tag.meant_by({tag for member in members for tag in (*member.offers, *member.seeks)})
+    matching = {name for name, tag in known_tags.items() if matches_any(f"{name} {tag.name_en}", words)}
 
-    def listed(names: list[str]) -> SafeString:
-        marked = (tag._replace(name=highlight(tag.name, words)) for tag in shown_tags(names, known))
-        return mark_safe(", ".join(tag.html for tag in marked))
+    def tags_html(names: list[str]) -> SafeString:
+        """Return the tags as comma-separated HTML, with the search terms highlighted."""
+        return join_html(tag._replace(name=highlight(tag.name, words)) for tag in shown_tags(names, known_tags))
 
-    return [
-        Card(
-            member,
-            former_name(member, words),
-            highlight(member.summary, words),
-            highlight(member.municipality.name, words) if member.municipality else "",
-            member.is_example and example not in member.name,
-            listed(sorted(member.offers, key=lambda tag: tag not in found)[:OFFERS_SHOWN]),
-            listed([tag for tag in member.seeks if tag in found]),
+    result = []
+    for member in members:
+        matching_first = sorted(member.offers, key=lambda tag: tag not in matching)
+        card = Card(
+            member=member,
+            former_name=former_name(member, words),
+            summary=highlight(member.summary, words),
+            place=highlight(member.municipality.name, words) if member.municipality else "",
+            is_unmarked_example=member.is_example and example not in member.name,
+            offers=tags_html(matching_first[:OFFERS_SHOWN]),
+            seeks=tags_html([tag for tag in member.seeks if tag in matching]),
         )
-        for member in members
-    ]
+        result.append(card)
+    return result

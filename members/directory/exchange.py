@@ -1,4 +1,4 @@
-"""What members offer and what they look for: the commonest of it, and who can supply whom."""
+"""Members' offers and needs: the most common ones, and the table of who could supply whom."""
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable
@@ -11,17 +11,21 @@ from members.directory.tags import ShownTag, shown_tags
 from members.models import Member
 
 SIDES = ("offers", "seeks")
-OFFERS_SHOWN = 8  # of the commonest, as links to be searched for at a press
+OFFERS_SHOWN = 8  # The number of most common offers that are shown as search links.
 
 
 def commonest(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) -> list[str]:
-    """Of the tags that each of the members has those of the most members first, and of equal ones the most `wanted`."""
-    tags, needs = Counter(chain.from_iterable(members)), Counter(chain.from_iterable(wanted))
-    return sorted(tags, key=lambda tag: (-tags[tag], -needs[tag], sort_key(tag)))
+    """Return the distinct tags of `members`, one list for each member, with the most frequent first.
+
+    Tags that are equally frequent are ordered by how often they occur in the lists `wanted`, then alphabetically.
+    """
+    counts = Counter(chain.from_iterable(members))
+    wanted_counts = Counter(chain.from_iterable(wanted))
+    return sorted(counts, key=lambda tag: (-counts[tag], -wanted_counts[tag], sort_key(tag)))
 
 
 class Match(NamedTuple):
-    """One row of the table of offers and needs: a tag, who offers it and who looks for it."""
+    """One row of the table of offers and needs: a tag, the members who offer it and those who seek it."""
 
     tag: ShownTag
     offers: list[Member]
@@ -29,23 +33,27 @@ class Match(NamedTuple):
 
     @property
     def pairs(self) -> int:
-        """How many supplies are possible."""
+        """Return the number of possible pairs of a supplier and a customer."""
         return len(self.offers) * len(self.seeks)
 
 
 def matches(wanted: DirectoryQuery) -> list[Match]:
-    """The table, with the most possible supplies first.
+    """Return the rows of the table of offers and needs, those with the most possible pairs first.
 
-    The tags that are filtered by choose the rows, the other filters the members: who looks for a thing stands beside
-    who offers it.
+    The filters by offer and need choose the rows. Only the other filters choose the members, so that a row always shows
+    both who offers the tag and who seeks it.
     """
-    others = [met for facet, met in wanted.conditions.items() if facet not in SIDES]
-    having: dict[str, dict[str, list[Member]]] = {side: defaultdict(list) for side in SIDES}
-    for member in wanted.found.filter(*others).order_by("sort_key", "pk"):
-        for side, members in having.items():
-            for tag in getattr(member, side):
-                members[tag].append(member)
+    other_filters = [condition for facet, condition in wanted.conditions.items() if facet not in SIDES]
+    offering: dict[str, list[Member]] = defaultdict(list)
+    seeking: dict[str, list[Member]] = defaultdict(list)
+    for member in wanted.found.filter(*other_filters).order_by("sort_key", "pk"):
+        for tag in member.offers:
+            offering[tag].append(member)
+        for tag in member.seeks:
+            seeking[tag].append(member)
+    tags = list(offering | seeking)
     chosen = {*wanted.offers, *wanted.seeks}
-    tags = [tag for tag in {**having["offers"], **having["seeks"]} if not chosen or tag in chosen]
-    rows = [Match(tag, having["offers"][tag.value], having["seeks"][tag.value]) for tag in shown_tags(tags)]
+    if chosen:
+        tags = [tag for tag in tags if tag in chosen]
+    rows = [Match(tag, offers=offering[tag.value], seeks=seeking[tag.value]) for tag in shown_tags(tags)]
     return sorted(rows, key=lambda row: (-row.pairs, -len(row.offers) - len(row.seeks), sort_key(row.tag.name)))

@@ -1,4 +1,4 @@
-"""Members as CSV, in the columns that `import_members` reads back."""
+"""The CSV export of members, in the format that `import_members` can read back."""
 
 import csv
 import re
@@ -7,11 +7,12 @@ from io import StringIO
 from typing import Any
 
 from django.db.models import QuerySet
+from phonenumber_field.phonenumber import PhoneNumber
 
 from members.models import Member
 from members.models.tags import join_tags
 
-# The columns (contract); `members.files.reading` reads them back.
+# These columns are a released file format. `members.files.reading` reads them back.
 CSV_COLUMNS = (
     "name",
     "legal_name",
@@ -34,54 +35,63 @@ CSV_COLUMNS = (
     "employees",
     "joined_on",
 )
-# What a file may bring as well, and only the desk hands out: the contact person, whom no public page shows.
+# The contact person's columns. An import may contain them, but only downloads at the desk include them.
 PRIVATE_COLUMNS = ("contact_name", "contact_email", "contact_phone")
 
-# What a spreadsheet takes for a formula, in figures of any width, and what looks like such a text made harmless
-# already; but for a phone number, which computes nothing.
+# FORMULA matches a text that a spreadsheet would treat as a formula, including with full-width signs. It also matches
+# such a text after apostrophes, so that escaping can be reversed exactly. Phone numbers are exempt, because they
+# compute nothing.
 PHONE = r"\+[0-9]{5,15}( ?[A-Za-z.#]+ ?[0-9]+)?\Z"
 FORMULA = re.compile(rf"(?!{PHONE})'*[=+\-@＝＋－＠\t\r]")
 BETWEEN_DIGITS = re.compile(r"(?<=[0-9])[ .-]+(?=[0-9])")
 
 
 def csv_file(rows: Iterable[Iterable[Any]]) -> bytes:
-    """A CSV file; semicolons and the mark in front are what Excel reads."""
-    csv.writer(file := StringIO(newline=""), delimiter=";").writerows(map(guarded, row) for row in rows)
+    """Return the rows as a CSV file for Excel: separated by semicolons, in UTF-8 with a byte order mark."""
+    file = StringIO(newline="")
+    writer = csv.writer(file, delimiter=";")
+    for row in rows:
+        writer.writerow([guarded(cell) for cell in row])
     return file.getvalue().encode("utf-8-sig")
 
 
 def with_parts(members: QuerySet[Member]) -> QuerySet[Member]:
-    """With what files read of other tables."""
+    """Add the related rows that exports need to the queryset: the municipality and the areas."""
     return members.select_related("municipality").prefetch_related("areas")
 
 
 def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
-    """The columns' names, then the cells of each member; all are texts, in a workbook too."""
+    """Yield the header row and then one row for each member. All cells are strings, also for workbooks."""
     yield list(CSV_COLUMNS)
     for member in with_parts(members):
-        special = {
+        computed = {
             "municipality": member.municipality and member.municipality.name_lt,
             "areas": "|".join(area.slug for area in member.areas.all()),
             "phone": dialled(member.phone),
             "offers": join_tags(member.offers, "|"),
             "seeks": join_tags(member.seeks, "|"),
         }
-        cells = (special[column] if column in special else getattr(member, column) for column in CSV_COLUMNS)
-        yield ["" if cell is None else str(cell) for cell in cells]
+        row = []
+        for column in CSV_COLUMNS:
+            value = computed[column] if column in computed else getattr(member, column)
+            row.append("" if value is None else str(value))
+        yield row
 
 
-def dialled(phone: Any) -> str:
-    """A phone number in international form as it is dialled, with its extension: "+37034312345 ext. 12"."""
+def dialled(phone: PhoneNumber | str | None) -> str:
+    """Format a phone number without separators between its digits: "+37034312345 ext. 12"."""
     return BETWEEN_DIGITS.sub("", str(phone or ""))
 
 
 def guarded(value: Any) -> Any:
-    """A cell of a CSV file: what a spreadsheet would take for a formula gets an apostrophe (`unguarded` takes it off
-    again).
-    """
-    return f"'{value}" if isinstance(value, str) and FORMULA.match(value) else value
+    """Prevent CSV injection: put an apostrophe before a text that a spreadsheet would treat as a formula."""
+    if isinstance(value, str) and FORMULA.match(value):
+        return f"'{value}"
+    return value
 
 
 def unguarded(text: str) -> str:
-    """A cell's text without the apostrophe that the export puts before formulas."""
-    return text[1:] if text.startswith("'") and FORMULA.match(text) else text
+    """Remove the apostrophe that `guarded` puts before a formula."""
+    if text.startswith("'") and FORMULA.match(text):
+        return text[1:]
+    return text

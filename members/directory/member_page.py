@@ -1,4 +1,4 @@
-"""One member's page."""
+"""The public page of one member."""
 
 from collections.abc import Callable
 from typing import Any, NamedTuple
@@ -9,7 +9,7 @@ from django.contrib.auth.decorators import login_not_required
 from django.db.models import Q
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
-from django.utils.safestring import SafeString, mark_safe
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
@@ -17,25 +17,33 @@ from cluster_portal.base.addresses import address
 from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
 from members.directory.picture import SIZE
-from members.directory.tags import ShownTag, shown_tags
+from members.directory.tags import ShownTag, join_html, shown_tags
 from members.models import Member
 from members.permissions import organisations_of
 
 PARTNERS_SHOWN = 12
 
 
+class Partner(NamedTuple):
+    """Another member that seeks what this one offers, or offers what it seeks."""
+
+    member: Member
+    shared_tags: SafeString
+    write_url: str  # The URL for writing to the partner about the shared tags.
+
+
 class ExchangeSection(NamedTuple):
-    """What a member offers, or seeks, under its heading; and the others that seek it, or offer it, with the tags."""
+    """The page's section about either the member's offers or its needs, with the matching partners."""
 
     heading: str
     name: str
     tags: list[ShownTag]
     others_heading: str
     why: str
-    partners: list[tuple[Member, SafeString, str]]
+    partners: list[Partner]
 
 
-# What the apps above tell of a member, by the name that the template has for it (see `contents.py`)
+# Data that higher apps add to the page: a function of the member for each context variable. `contents.py` fills this.
 FACTS: dict[str, Callable[[Member], Any]] = {}
 
 
@@ -43,28 +51,31 @@ FACTS: dict[str, Callable[[Member], Any]] = {}
 @require_safe
 @public_page()
 def detail(request: HttpRequest, slug: str) -> HttpResponse:
-    """One member's page; who left or is suspended has a short note in its place, an old address leads to
-    the new one.
+    """Show a member's public page.
+
+    A former slug redirects to the current one. A member that is not active gets a short notice with status 410.
     """
     if found := Member.objects.public().select_related("municipality").filter(slug=slug).order_by():
         return page(request, found[0])
-    member = Member.objects.filter(addresses=slug).first()  # who has or had an address is found by it for ever
+    # The lookup by `addresses` matches every slug that a member has ever had.
+    member = Member.objects.filter(addresses=slug).first()
     if member is None:
         raise Http404
     if member.status == Member.Status.ACTIVE:
         response = redirect(member, permanent=True)
-        response["Cache-Control"] = "no-cache"  # the old address may be the present one again
+        # Browsers must not cache the redirect, because the member may get its old slug back.
+        response["Cache-Control"] = "no-cache"
         return response
     return render(request, "members/gone.html", status=410)
 
 
 def preview(request: HttpRequest, slug: str, template: str = "members/preview.html") -> HttpResponse:
-    """The page of a member as a caller's transaction has it so far."""
+    """Render a member's page without the page cache, so that it shows the caller's uncommitted changes."""
     return page(request, Member.objects.get(slug=slug), template)
 
 
 def page(request: HttpRequest, member: Member, template: str = "members/detail.html") -> HttpResponse:
-    """The member's page; its own people get a link to change it."""
+    """Render the member's page. Users who may edit the member also get a link to do so."""
     context = {
         "member": member,
         "is_own": request.user.is_authenticated and organisations_of(request.user).filter(pk=member.pk).exists(),
@@ -72,7 +83,7 @@ def page(request: HttpRequest, member: Member, template: str = "members/detail.h
         "place": member.municipality,
         "areas": member.areas.all(),
         "sides": sides(member),
-        **{name: tell(member) for name, tell in FACTS.items()},
+        **{name: get_fact(member) for name, get_fact in FACTS.items()},
         "linked_data": linked_data(member),
         "shared_picture": (address("members:picture", member.slug), *SIZE),
     }
@@ -80,42 +91,52 @@ def page(request: HttpRequest, member: Member, template: str = "members/detail.h
 
 
 def sides(member: Member) -> list[ExchangeSection]:
-    """What the member offers and what it seeks, each with others that seek it or offer it: those with the most of both
-    first.
+    """Return the page's two sections, the member's offers and its needs, each with matching partners.
+
+    The partners that share the most tags with the member come first.
     """
     matching = Member.objects.public().filter(Q(seeks__overlap=member.offers) | Q(offers__overlap=member.seeks))
     others = list(matching.exclude(pk=member.pk).only("name", "slug", "takes_messages", "offers", "seeks"))
-    for other in others:  # only what is shared, which a message to them is about
+    # Reduce each partner's tags, in memory only, to those that match this member's.
+    for other in others:
         other.offers = [tag for tag in member.seeks if tag in other.offers]
         other.seeks = [tag for tag in member.offers if tag in other.seeks]
     others = sorted(others, key=lambda other: -len(other.offers) - len(other.seeks))[:PARTNERS_SHOWN]
     tags = {tag.value: tag for tag in shown_tags([*member.offers, *member.seeks])}
 
-    def partners(side: str) -> list[tuple[Member, SafeString, str]]:
-        """Those of the others whose `side` has something shared, each with that, as HTML, and where to write to it
-        about that.
-        """
-        return [
-            (
-                other,
-                mark_safe(", ".join(tags[name].html for name in names)),
-                f"{address('members:write', other.slug)}?{urlencode({side: names}, doseq=True, quote_via=quote)}",
-            )
-            for other in others
-            if (names := getattr(other, side))
-        ]
+    def partners(side: str) -> list[Partner]:
+        """Return the other members that have a matching tag in their field `side`, "offers" or "seeks"."""
+        result = []
+        for other in others:
+            names = getattr(other, side)
+            if names:
+                query = urlencode({side: names}, doseq=True, quote_via=quote)
+                write_url = f"{address('members:write', other.slug)}?{query}"
+                result.append(Partner(other, join_html(tags[name] for name in names), write_url))
+        return result
 
-    offers, seeks = ([tags[name] for name in names] for names in (member.offers, member.seeks))
     return [
-        ExchangeSection(_("Offers"), "offers", offers, _("Members who need this"), _("looks for:"), partners("seeks")),
         ExchangeSection(
-            _("Looking for"), "seeks", seeks, _("Members who supply this"), _("offers:"), partners("offers")
+            heading=_("Offers"),
+            name="offers",
+            tags=[tags[name] for name in member.offers],
+            others_heading=_("Members who need this"),
+            why=_("looks for:"),
+            partners=partners("seeks"),
+        ),
+        ExchangeSection(
+            heading=_("Looking for"),
+            name="seeks",
+            tags=[tags[name] for name in member.seeks],
+            others_heading=_("Members who supply this"),
+            why=_("offers:"),
+            partners=partners("offers"),
         ),
     ]
 
 
 def linked_data(member: Member) -> list[dict]:
-    """The member and its place in the directory in schema.org's words; addresses of mail are left out."""
+    """Return the schema.org data (JSON-LD) of the member and its breadcrumbs. Email addresses are left out."""
     page = settings.SITE_URL + member.get_absolute_url()
     organisation = {
         "@type": "Organization",

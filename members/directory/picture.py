@@ -1,6 +1,4 @@
-"""The picture that stands for a page where somebody shares it: a member's name, or the cluster's words, on the
-cluster's lines.
-"""
+"""The preview image that social media show for a shared link, for a member or for the cluster."""
 
 import io
 from math import sqrt
@@ -20,10 +18,15 @@ from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
 from cluster_portal.identity.current import identity
 from members.models import Member
 
-SIZE = WIDTH, HEIGHT = 1200, 630
+WIDTH = 1200
+HEIGHT = 630
+SIZE = (WIDTH, HEIGHT)
 MARGIN = 80
-LINES = 462  # where the first of the lines is
-PAPER, INK, MUTED = "#fafbf9", "#1c211f", "#545e59"
+LINES_TOP = 462  # The vertical position of the decorative lines.
+LINES_HEIGHT = 84
+PAPER = "#fafbf9"
+INK = "#1c211f"
+MUTED = "#545e59"
 FONTS = Path(font_source_sans_pro.__file__).with_name("files")
 PICTURES = ConcurrencyLimit(at_once=1, waiting=1)
 
@@ -33,68 +36,97 @@ PICTURES = ConcurrencyLimit(at_once=1, waiting=1)
 @refused_while_busy
 @cache_control(public=True, max_age=86400)
 def picture(request: HttpRequest, slug: str = "") -> HttpResponse:
-    """The picture for those who share a member's page, or another one: drawn once for each state of member
-    and cluster.
+    """Serve the preview image of the member with this slug, or of the cluster if there is no slug.
+
+    The image is cached until the member or the cluster's identity changes, for at most 30 days.
     """
-    members = Member.objects.public().select_related("municipality")
-    member = get_object_or_404(members, slug=slug) if slug else None
-    state = f"{member.pk}:{member.updated_at.timestamp()}" if member else ""
+    member = None
+    state = ""
+    if slug:
+        member = get_object_or_404(Member.objects.public().select_related("municipality"), slug=slug)
+        state = f"{member.pk}:{member.updated_at.timestamp()}"
     key = f"share:{get_language()}:{state}:{identity().updated_at.timestamp()}"
     content = cache.get(key)
     if content is None:
         with PICTURES.slot():
             content = share_picture(member)
-        cache.set(key, content, 30 * 86400)
+        cache.set(key, content, timeout=30 * 86400)
     return HttpResponse(content, content_type="image/png")
 
 
 def font(weight: str, size: int) -> ImageFont.FreeTypeFont:
+    """Load Source Sans Pro in this weight and size."""
     return ImageFont.truetype(FONTS / f"SourceSansPro-{weight}.ttf", size)
 
 
 def share_picture(member: Member | None) -> bytes:
-    """A PNG of SIZE in the current language: a member's name, summary and place, or the cluster's own words; and the
-    cluster's name.
+    """Draw the preview image in the active language and return it as a PNG.
+
+    It shows the member's name, summary and place, or the cluster's headline and description if `member` is None. The
+    cluster's name is at the bottom.
     """
     cluster = identity()
-    title, text, place = cluster.headline or cluster.name, cluster.description or cluster.introduction, ""
     if member:
-        title, text = member.name, member.summary
+        title = member.name
+        text = member.summary
         place = " · ".join(filter(None, [member.get_kind_display(), str(member.municipality or "")]))
+    else:
+        title = cluster.headline or cluster.name
+        text = cluster.description or cluster.introduction
+        place = ""
     picture = Image.new("RGB", SIZE, PAPER)
     draw = ImageDraw.Draw(picture)
-    lines_with_a_notch(picture, cluster.primary_colour)
-    size = next((size for size in (88, 72, 60) if len(wrapped(draw, title, font("Semibold", size))) <= 2), 48)
+    draw_notched_lines(picture, cluster.primary_colour)
+
     top = MARGIN
-    for line in wrapped(draw, title, font("Semibold", size))[:3]:
-        draw.text((MARGIN, top), line, INK, font("Semibold", size))
+    size = title_size(draw, title)
+    title_font = font("Semibold", size)
+    for line in wrapped(draw, title, title_font)[:3]:
+        draw.text((MARGIN, top), line, fill=INK, font=title_font)
         top += round(size * 1.15)
-    for line in wrapped(draw, text, font("Regular", 38))[:3]:
-        draw.text((MARGIN, top + 20), line, MUTED, font("Regular", 38))
+    text_font = font("Regular", size=38)
+    for line in wrapped(draw, text, text_font)[:3]:
+        draw.text((MARGIN, top + 20), line, fill=MUTED, font=text_font)
         top += 50
-    draw.text((MARGIN, HEIGHT - 120), place, MUTED, font("Regular", 30))
-    face = font("Semibold", 32)
-    name = cluster.name if len(wrapped(draw, cluster.name, face)) == 1 else cluster.short
-    draw.text((MARGIN, HEIGHT - 78), wrapped(draw, name, face)[0], cluster.primary_colour, face)
+
+    draw.text((MARGIN, HEIGHT - 120), place, fill=MUTED, font=font("Regular", size=30))
+    name_font = font("Semibold", size=32)
+    name_lines = wrapped(draw, cluster.name, name_font)
+    if len(name_lines) > 1:
+        name_lines = wrapped(draw, cluster.short, name_font)
+    draw.text((MARGIN, HEIGHT - 78), name_lines[0], fill=cluster.primary_colour, font=name_font)
+
     file = io.BytesIO()
-    picture.quantize(64).save(file, "PNG", optimize=True)
+    picture.quantize(colors=64).save(file, "PNG", optimize=True)
     return file.getvalue()
 
 
-def lines_with_a_notch(picture: Image.Image, colour: str) -> None:
-    """The portal's line with its notch, five times side by side, between the text and what stands below it."""
-    apart, middle, large = 9, WIDTH - 200, 4  # drawn four times as large, so that the slopes are smooth
-    mask = Image.new("L", (WIDTH * large, 84 * large))
+def title_size(draw: ImageDraw.ImageDraw, title: str) -> int:
+    """Return the largest font size at which the title fits on two lines, or else the smallest size."""
+    for size in (88, 72, 60):
+        if len(wrapped(draw, title, font("Semibold", size))) <= 2:
+            return size
+    return 48
+
+
+def draw_notched_lines(picture: Image.Image, colour: str) -> None:
+    """Draw the portal's ornament, five parallel lines with a notch, between the text and the footer."""
+    spacing = 9
+    notch_x = WIDTH - 200
+    # The lines are drawn four times as large and then scaled down, so that the slopes are smooth.
+    scale = 4
+    mask = Image.new("L", (WIDTH * scale, LINES_HEIGHT * scale))
     draw = ImageDraw.Draw(mask)
     for number in range(5):
-        y, half = apart * number + 1, 26 + apart * number * (sqrt(2) - 1)
-        points = [(0, y), (middle - half, y), (middle, y + half), (middle + half, y), (WIDTH, y)]
-        draw.line([(x * large, y * large) for x, y in points], 255, width=2 * large)
-    picture.paste(colour, (0, LINES), mask.resize((WIDTH, 84), Image.Resampling.BOX))
+        y = spacing * number + 1
+        depth = 26 + spacing * number * (sqrt(2) - 1)
+        points = [(0, y), (notch_x - depth, y), (notch_x, y + depth), (notch_x + depth, y), (WIDTH, y)]
+        draw.line([(x * scale, y * scale) for x, y in points], fill=255, width=2 * scale)
+    picture.paste(colour, (0, LINES_TOP), mask.resize((WIDTH, LINES_HEIGHT), Image.Resampling.BOX))
 
 
 def wrapped(draw: ImageDraw.ImageDraw, text: str, face: ImageFont.FreeTypeFont) -> list[str]:
-    """`text` in lines that fit between the margins; a word that does not fit alone is cut."""
+    """Wrap `text` into lines that fit between the margins. A word that is too long for a line is cut off."""
     lines = [""]
     for word in text.split():
         while len(word) > 1 and draw.textlength(word, face) > WIDTH - 2 * MARGIN:

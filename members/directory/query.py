@@ -1,4 +1,4 @@
-"""What a visitor or a program asks of the directory; the page and the API read the same parameters."""
+"""The directory's search, filter and sort parameters. The page and the API share them."""
 
 from dataclasses import dataclass, field
 from typing import Any
@@ -18,8 +18,8 @@ from members.models.member import MemberQuerySet
 from members.models.organisation import TAG_LENGTH
 
 PAGE_SIZE = 24
-VALUES_MAX = 20
-# What the page calls the parameters.
+VALUES_MAX = 20  # The most values of one parameter that are used. Further ones are ignored.
+# The label of each parameter.
 TITLES = {
     "area": gettext_lazy("Area of activity"),
     "offers": gettext_lazy("Offers"),
@@ -31,7 +31,7 @@ TITLES = {
     "sort": gettext_lazy("Sort by"),
     "view": gettext_lazy("Views"),
 }
-# What the page calls the values of the parameters that have a fixed choice.
+# The labels of the values of the parameters that have fixed choices.
 CHOICES: dict[str, dict[str, Any]] = {
     "kind": dict(Kind.choices),
     "role": {"founder": gettext_lazy("Founder"), "member": gettext_lazy("Admitted member")},
@@ -42,7 +42,8 @@ CHOICES: dict[str, dict[str, Any]] = {
     },
     "view": {"": gettext_lazy("List"), "map": gettext_lazy("Map"), "matches": gettext_lazy("Offers and needs")},
 }
-IN_DATABASE: dict[str, tuple[Any, str]] = {
+# The parameters whose choices are in the database, each with its model and the field that has the value.
+IN_DATABASE: dict[str, tuple[type[Area] | type[County] | type[Municipality], str]] = {
     "area": (Area, "slug"),
     "county": (County, "code"),
     "municipality": (Municipality, "code"),
@@ -51,8 +52,10 @@ IN_DATABASE: dict[str, tuple[Any, str]] = {
 
 @dataclass
 class DirectoryQuery:
-    """A state of the directory, and its `members`. Values that the directory does not know are left out and told in
-    `errors`.
+    """The validated parameters of a directory request, and the members that match them.
+
+    `found` contains the members that match the search text `q`. `members` contains those of them that also pass the
+    filters, in the requested order. Unknown parameter values are dropped and reported in `errors`.
     """
 
     q: str = ""
@@ -70,87 +73,121 @@ class DirectoryQuery:
 
     @classmethod
     def read(cls, params: QueryDict) -> "DirectoryQuery":
-        """The state that an address asks for."""
+        """Create a query from the parameters of a URL."""
         lists = {name: params.getlist(name) for name in cls.LISTS}
         return cls(q=params.get("q", ""), sort=params.get("sort", ""), view=params.get("view", ""), **lists)
 
     def __post_init__(self) -> None:
         self.errors: list[str] = []
-        self.choices = dict(CHOICES)  # and those that the database has, once somebody asks for them
+        # `labels` adds the choices from the database when they are first needed.
+        self.choices = dict(CHOICES)
         self.clean_parameters()
         self.conditions = self.filter_conditions()
 
         self.q, too_long = searched(self.q)
-        self.errors[:0] = [too_long] if too_long else []
+        if too_long:
+            self.errors.insert(0, too_long)
         self.typed_words = query_words(self.q)
-        # What is searched for: the words typed, or their corrections where nobody has those.
+        # The search uses the typed words, or their corrected spellings if no member has them all.
         self.words = Member.objects.corrected(self.typed_words) if self.typed_words else []
-        self.found = Member.objects.public().search_words(self.words) if self.q else Member.objects.public()
+        self.found = Member.objects.public()
+        if self.q:
+            self.found = self.found.search_words(self.words)
 
-        self.members = self.found.filter(*self.conditions.values())  # those that words have found: the best first
+        # Search results are ordered by relevance unless another order is requested.
+        self.members = self.found.filter(*self.conditions.values())
         if self.sort == "joined":
             self.members = self.members.order_by(F("joined_on").desc(nulls_last=True), "sort_key", "pk")
         elif self.sort or not self.q:
             self.members = self.members.order_by("sort_key", "pk")
 
     def clean_parameters(self) -> None:
-        """Put the directory's own values in the place of what was typed."""
-        typed = {name: [clean_line(value)[:TAG_LENGTH] for value in getattr(self, name)] for name in self.LISTS}
-        typed = {name: list(dict.fromkeys(filter(None, values)))[:VALUES_MAX] for name, values in typed.items()}
+        """Replace each parameter's values with their canonical forms, and report unknown ones in `errors`."""
+        typed = {name: distinct_values(getattr(self, name)) for name in self.LISTS}
         tags = Tag.meant_by([*typed["offers"], *typed["seeks"]])
-        places = Places(Municipality.objects.all()) if typed["municipality"] else None
         for name, values in typed.items():
-            if name in ("offers", "seeks"):  # a word that is no tag's name finds nobody
-                known = {value: tags[value].name_lt if value in tags else value for value in values}
+            if name in ("offers", "seeks"):
+                # A word that names no tag is not an error. It just finds nobody.
+                canonical = {value: tags[value].name_lt if value in tags else value for value in values}
             elif name == "municipality":
-                known = {value: place.code for value in values if places and (place := places.find(value))}
+                canonical = municipality_codes(values)
             else:
-                known = {value: value for value in values if value in self.labels(name)}
-            setattr(self, name, list(dict.fromkeys(known.values())))
-            self.refuse(name, [value for value in values if value not in known])
+                canonical = {value: value for value in values if value in self.labels(name)}
+            setattr(self, name, list(dict.fromkeys(canonical.values())))
+            self.report_unknown(name, [value for value in values if value not in canonical])
         for name in ("sort", "view"):
-            if (value := getattr(self, name)) not in CHOICES[name]:
+            value = getattr(self, name)
+            if value not in CHOICES[name]:
                 setattr(self, name, "")
-                self.refuse(name, [value[:TAG_LENGTH]])
+                self.report_unknown(name, [value[:TAG_LENGTH]])
 
-    def refuse(self, name: str, values: list[str]) -> None:
-        refusal = _("There is no such value: “%(value)s” (%(name)s).")
-        self.errors += [refusal % {"name": TITLES[name], "value": value} for value in values]
+    def report_unknown(self, name: str, values: list[str]) -> None:
+        """Add a message to `errors` for each of these unknown values of the parameter `name`."""
+        message = _("There is no such value: “%(value)s” (%(name)s).")
+        self.errors += [message % {"name": TITLES[name], "value": value} for value in values]
 
     def labels(self, name: str) -> dict[str, Any]:
-        """What the page calls the values of a parameter, but for tags."""
+        """Return a dictionary from each value of the parameter `name` to its label. Not for offers and needs."""
         if name not in self.choices:
             model, key = IN_DATABASE[name]
             rows = model.objects.order_by().values_list(key, *field_order("name"))
-            self.choices[name] = {value: label or other for value, label, other in rows}
+            self.choices[name] = {value: label or other_language for value, label, other_language in rows}
         return self.choices[name]
 
     def filter_conditions(self) -> dict[str, Q]:
-        """The filters that are set, by facet: `place` is county and municipality together."""
-        areas = Member.areas.through.objects.filter(area__slug__in=self.area).values("member")
-        places = Q(municipality__in=self.municipality) | Q(municipality__county__in=self.county)
-        conditions = {
-            "area": Q(pk__in=areas) if self.area else None,
-            "kind": Q(kind__in=self.kind) if self.kind else None,
-            "role": Q(is_founder="founder" in self.role) if len(self.role) == 1 else None,
-            "place": places if self.municipality or self.county else None,
-            "offers": Q(offers__overlap=self.offers) if self.offers else None,
-            "seeks": Q(seeks__overlap=self.seeks) if self.seeks else None,
-        }
-        return {facet: condition for facet, condition in conditions.items() if condition is not None}
+        """Return a Q object for each filter that is set. County and municipality form one filter, "place"."""
+        conditions = {}
+        if self.area:
+            in_areas = Member.areas.through.objects.filter(area__slug__in=self.area).values("member")
+            conditions["area"] = Q(pk__in=in_areas)
+        if self.kind:
+            conditions["kind"] = Q(kind__in=self.kind)
+        # There are only two roles, so choosing both excludes nobody.
+        if len(self.role) == 1:
+            conditions["role"] = Q(is_founder="founder" in self.role)
+        if self.municipality or self.county:
+            conditions["place"] = Q(municipality__in=self.municipality) | Q(municipality__county__in=self.county)
+        if self.offers:
+            conditions["offers"] = Q(offers__overlap=self.offers)
+        if self.seeks:
+            conditions["seeks"] = Q(seeks__overlap=self.seeks)
+        return conditions
 
     def nearest(self) -> tuple[list[str], MemberQuerySet]:
-        """Where nobody has all the words: their roots, and the public members that have some of these, the most of them
-        first.
+        """Return the fallback for a search without results: the words' roots, and members that have any of them.
+
+        The members that match the most roots come first. The filters still apply.
         """
         roots = [root(word) for word in self.typed_words]
         return roots, Member.objects.public().nearest(roots).filter(*self.conditions.values())
 
     def query_string(self, without: tuple[str, str] | None = None, **changes: Any) -> str:
-        """The address's "?…" of this state, `without` one value of a list, or with other parameters changed."""
+        """Return this query as a URL query string with its "?", or an empty string if nothing is set.
+
+        `without` is a pair of a parameter and a value to leave out. `changes` replaces whole parameters.
+        """
         values = {name: getattr(self, name) for name in ("q", *self.LISTS, "sort", "view")} | changes
         if without:
             name, left_out = without
             values[name] = [value for value in values[name] if value != left_out]
         query = urlencode({name: value for name, value in values.items() if value}, doseq=True)
         return f"?{query}" if query else ""
+
+
+def distinct_values(values: list[str]) -> list[str]:
+    """Clean a parameter's values, drop empty and repeated ones, and limit their length and number."""
+    cleaned = [clean_line(value)[:TAG_LENGTH] for value in values]
+    distinct = dict.fromkeys(value for value in cleaned if value)
+    return list(distinct)[:VALUES_MAX]
+
+
+def municipality_codes(values: list[str]) -> dict[str, str]:
+    """Map each of `values` that is a municipality's code or name to that municipality's code."""
+    if not values:
+        return {}
+    places = Places(Municipality.objects.all())
+    codes = {}
+    for value in values:
+        if place := places.find(value):
+            codes[value] = place.code
+    return codes

@@ -1,4 +1,4 @@
-"""The portal's things in schema.org's words, for the JSON-LD of the pages (`json_ld`)."""
+"""schema.org data for the JSON-LD that pages embed with `json_ld`."""
 
 from typing import Any
 
@@ -10,7 +10,7 @@ from cluster_portal.identity.current import identity
 
 
 def cluster() -> dict[str, Any]:
-    """The cluster itself."""
+    """Return the cluster as a schema.org Organization."""
     ours = identity()
     facts = {
         "name": ours.name,
@@ -27,16 +27,14 @@ def cluster() -> dict[str, Any]:
 
 
 def breadcrumbs(*trail: tuple[str, str]) -> dict[str, Any]:
-    """The way from the home page to this one: (name, path); the page itself, which is the last, has no path."""
-    return {
-        "@type": "BreadcrumbList",
-        "itemListElement": [
-            {
-                "@type": "ListItem",
-                "position": number,
-                "name": name,
-                **({"item": settings.SITE_URL + path} if path else {}),
-            }
-            for number, (name, path) in enumerate([(_("Home"), address("home")), *trail], 1)
-        ],
-    }
+    """Return a schema.org BreadcrumbList from the home page along `trail`.
+
+    Each item of `trail` is a name and a URL path. The last one is the current page, and its path is empty.
+    """
+    items = []
+    for position, (name, path) in enumerate([(_("Home"), address("home")), *trail], start=1):
+        item = {"@type": "ListItem", "position": position, "name": name}
+        if path:
+            item["item"] = settings.SITE_URL + path
+        items.append(item)
+    return {"@type": "BreadcrumbList", "itemListElement": items}

@@ -1,20 +1,20 @@
-"""Offers and needs as pages show them, in the language of the page."""
+"""Tags of offers and needs, prepared for display in the active language."""
 
 from collections.abc import Iterable
 from typing import NamedTuple
 
 from django.conf import settings
 from django.utils.html import conditional_escape, format_html
-from django.utils.safestring import SafeString
+from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import get_language
 
 from members.models import Tag
 
 
 class ShownTag(NamedTuple):
-    """A tag as a page shows it: its Lithuanian name, which members carry, and its name in the page's language.
+    """A tag for display. `value` is its Lithuanian name, which members store, and `name` is the text to show.
 
-    `language` is "lt" on an English page where the tag has no English name, else empty.
+    `language` is "lt" on an English page if the tag has no English name. Otherwise it is empty.
     """
 
     value: str
@@ -23,17 +23,32 @@ class ShownTag(NamedTuple):
 
     @property
     def html(self) -> SafeString:
-        """The name, marked where it is in another language than the page."""
+        """Return the escaped name, in a span with a `lang` attribute if it is not in the page's language."""
         if self.language:
             return format_html('<span lang="{}">{}</span>', self.language, self.name)
         return conditional_escape(self.name)
 
 
 def shown_tags(names: Iterable[str], known: dict[str, Tag] | None = None) -> list[ShownTag]:
-    """Tags as the current language calls them, in their order; for Lithuanian the database is not asked."""
+    """Translate Lithuanian tag names into the active language, keeping their order.
+
+    Pass the result of `Tag.meant_by` as `known` to save a query. Lithuanian pages need no query.
+    """
     names = list(names)
     if get_language() == settings.LANGUAGE_CODE:
         return [ShownTag(name, name) for name in names]
-    known = Tag.meant_by(names) if known is None else known
-    english = ((name, known[name].name_en if name in known else "") for name in names)
-    return [ShownTag(name, said) if said else ShownTag(name, name, settings.LANGUAGE_CODE) for name, said in english]
+    if known is None:
+        known = Tag.meant_by(names)
+    tags = []
+    for name in names:
+        tag = known.get(name)
+        if tag and tag.name_en:
+            tags.append(ShownTag(value=name, name=tag.name_en))
+        else:
+            tags.append(ShownTag(value=name, name=name, language=settings.LANGUAGE_CODE))
+    return tags
+
+
+def join_html(tags: Iterable[ShownTag]) -> SafeString:
+    """Return the tags as HTML, separated by commas. `ShownTag.html` has escaped each of them."""
+    return mark_safe(", ".join(tag.html for tag in tags))

@@ -1,10 +1,12 @@
-"""Writing to a member through the portal: its people get an email, its author a copy, and the portal keeps that there
-was one.
+"""The form for sending a message to a member through the portal.
+
+The member's representatives get an email and the author gets a copy. The portal records only that the member received a
+message.
 """
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from datetime import timedelta
-from typing import Any
+from typing import Any, cast
 from uuid import uuid4, uuid5
 
 from allauth.account.adapter import get_adapter
@@ -37,18 +39,30 @@ from members.people.represented import listed_address
 from members.permissions import acting_for
 
 DAY = 24 * 3600
-BY_PERSON = 10  # messages in a day: who looks for a partner asks several members
-BY_NEWCOMERS_OF_CLIENT = 30  # of an office or a mobile network, for example
-TO_MEMBER = 30  # from those who act for members, and as many from all others: strangers keep no member from writing
+# The daily number of messages from one author. Someone who is looking for a partner writes to several members.
+BY_PERSON = 10
+# The daily number of messages from newcomers at one IP address, which an office or a mobile network may share.
+BY_NEWCOMERS_OF_CLIENT = 30
+# The daily number of messages to one member. Members' representatives and all other authors each have this limit, so
+# that strangers cannot use up the members' share.
+TO_MEMBER = 30
+# An author who represents no member is a newcomer if they have no account, or one that is younger than this.
 NEW = timedelta(days=7)
-TAGS_NAMED = 2  # in a subject
-CODE_SECONDS = 3600  # the email with the code says it in words
-TRIES = 5
+TAGS_NAMED = 2  # The most tags in a suggested subject.
+CODE_SECONDS = 3600  # How long a code is valid. The text of the email with the code states this period too.
+TRIES = 5  # The number of attempts at entering a code.
+
+TOO_MANY = gettext_lazy(
+    "No more messages can be sent from here today. Your text is kept here: copy it and try again tomorrow."
+)
 
 
 class MessageForm(Prompts, forms.Form):
-    """What is written, and for which organisation where the person acts for several. Who is not logged in says who
-    writes, and then enters the code that has come to the address: what was typed stays in the form until then.
+    """A message to a member.
+
+    `writers` are the members that the logged-in `person` represents. If there are several, the person chooses one. An
+    anonymous author enters a name and an email address, and then a code that is sent to that address. The message stays
+    in the form until the code is entered.
     """
 
     prompts = {
@@ -68,36 +82,42 @@ class MessageForm(Prompts, forms.Form):
     sender = forms.ModelChoiceField(Member.objects.none(), label=gettext_lazy("You write for"))
     subject = forms.CharField(label=gettext_lazy("Subject"), max_length=200)
     text = forms.CharField(label=gettext_lazy("Message"), max_length=5000, widget=forms.Textarea(attrs={"rows": 10}))
+    # A random ID of this copy of the form, by which a repeated submission is recognised.
     occasion = forms.UUIDField(widget=forms.HiddenInput, required=False, initial=uuid4)
 
     def __init__(self, *args: Any, person: User | None, writers: Sequence[Member], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.person, self.writers, self.asks_code = person, writers, False
+        self.person = person
+        self.writers = writers
+        self.asks_code = False
         if person:
             for name in ("name", "email"):
                 del self.fields[name]
         if len(writers) > 1:
-            choice: Any = self.fields["sender"]
-            choice.queryset = Member.objects.filter(pk__in=[member.pk for member in writers])
+            sender = cast(forms.ModelChoiceField, self.fields["sender"])
+            sender.queryset = Member.objects.filter(pk__in=[member.pk for member in writers])
         else:
             del self.fields["sender"]
 
     def clean_name(self) -> str:
-        return clean_line(self.cleaned_data["name"])  # it stands in a sentence of the email
+        """Reduce the name to one clean line, because it is inserted into a sentence of the email."""
+        return clean_line(self.cleaned_data["name"])
 
     @property
     def only_writer(self) -> Member | None:
-        """The organisation for which the person writes, where there is no choice."""
+        """Return the member on whose behalf the person writes, if they represent exactly one."""
         return self.writers[0] if len(self.writers) == 1 else None
 
     @property
     def author(self) -> User:
-        """Who writes, of a valid form: the person logged in, or who says so, without an account."""
-        typed = self.cleaned_data
-        return self.person or User(email=typed["email"].lower(), first_name=typed["name"], language=get_language())
+        """Return the author of the valid form: the logged-in user, or an unsaved User made from the fields."""
+        if self.person:
+            return self.person
+        data = self.cleaned_data
+        return User(email=data["email"].lower(), first_name=data["name"], language=get_language())
 
     def ask_code(self) -> None:
-        """Show the field for the code."""
+        """Add the field for the emailed code to the form."""
         self.asks_code = True
         self.fields["code"] = forms.CharField(
             label=_("Code"), widget=forms.TextInput(attrs={"autocomplete": "one-time-code", "autofocus": True})
@@ -107,67 +127,80 @@ class MessageForm(Prompts, forms.Form):
 @login_not_required
 @keeps_typed
 def write(request: HttpRequest, slug: str) -> HttpResponse:
-    """A message to a member, by anybody: who is not logged in confirms the address after writing."""
+    """Show and send the form for a message to a member.
+
+    Anyone may write. An anonymous author must then confirm their email address with a code.
+    """
     member = Member.objects.filter(addresses=slug).first()
     if member is None:
         raise Http404
-    if request.POST.get("person") and not request.user.is_authenticated:  # whose log-in has ended
-        view: Any = write
-        return LogInMiddleware(view).handle_no_permission(request, view)
-    person, typed_before = request.user if request.user.is_authenticated else None, unsent.typed(request)
-    if person and typed_before and not typed_before.get("person"):
-        typed_before = None  # of somebody who was not logged in
-    writers = list(acting_for(person).filter(status=Member.Status.ACTIVE).exclude(pk=member.pk)) if person else []
+    # The hidden field `person` shows that the form was opened by a logged-in user, whose session has since ended.
+    if request.POST.get("person") and not request.user.is_authenticated:
+        return LogInMiddleware(cast(Callable[..., HttpResponse], write)).handle_no_permission(request, write)
+
+    person = request.user if request.user.is_authenticated else None
+    typed_before = unsent.typed(request)
+    writers = []
+    if person:
+        writers = list(acting_for(person).filter(status=Member.Status.ACTIVE).exclude(pk=member.pk))
+        # Do not show a logged-in user the draft of an anonymous visitor.
+        if typed_before and not typed_before.get("person"):
+            typed_before = None
+    is_post = request.method == "POST"
     form = MessageForm(
-        request.POST if request.method == "POST" else typed_before,
+        request.POST if is_post else typed_before,
         initial={"subject": subject_about(member, request.GET)},
         person=person,
         writers=writers,
     )
-    why = obstacle(member)
-    if (
-        request.method == "POST"
-        and not why
-        and form.is_valid()
-        and is_confirmed(request, form)
-        and send(request, member, form)
-    ):
-        words = _("The message has been sent, with a copy to %(address)s. Replies will go to this address.")
-        messages.success(request, words % {"address": form.author.email})
+    refusal = obstacle(member)
+    is_ready = is_post and not refusal and form.is_valid() and is_confirmed(request, form)
+    if is_ready and send(request, member, form):
+        message = _("The message has been sent, with a copy to %(address)s. Replies will go to this address.")
+        messages.success(request, message % {"address": form.author.email})
         return redirect(member)
-    if form.asks_code and not form.errors:  # at an address of its own, to which Back leads from the email
+    if form.asks_code and not form.errors:
+        # Store the draft and ask for the code on a GET page, so that the Back button returns to it from the email.
         code_page = redirect(request.get_full_path())
         if unsent.keep(request, write, code_page):
             return code_page
     if typed_before and not person and form.is_valid() and cache.get(code_key(form)):
         form.ask_code()
+
     context = {
         "form": form,
         "member": member,
-        "why": why,
+        "why": refusal,
         "unsent": typed_before is not None and not form.asks_code,
         "has_people": bool(recipients(member)),
     }
-    status = 410 if why else 422 if request.method == "POST" and form.errors else 200
+    if refusal:
+        status = 410
+    elif is_post and form.errors:
+        status = 422
+    else:
+        status = 200
     return render(request, "members/write.html", context, status=status)
 
 
 def is_confirmed(request: HttpRequest, form: MessageForm) -> bool:
-    """Whether the address of the valid form is its author's: known by the log-in, else by the code that is sent to it
-    first.
+    """Return whether the author of the valid form has proved that the email address is theirs.
+
+    A logged-in user has. For anyone else this emails a code if necessary, adds the code field to the form, and checks
+    the code that was entered.
     """
     if form.person:
         return True
-    address, key = form.author.email, code_key(form)
+    address = form.author.email
+    key = code_key(form)
     code = cache.get(key)
     is_asked_again = "resend" in form.data
     if code is None or is_asked_again:
-        if not count_and_allow("codes", address, BY_PERSON, DAY) or not count_and_allow(
-            "codes of client", client(request), BY_NEWCOMERS_OF_CLIENT, DAY
-        ):
+        if not may_send_code(request, address):
             form.add_error(None, TOO_MANY)
             return False
-        code = code or get_adapter().generate_login_code()  # whichever email comes first has the right one
+        # A repeated email has the same code, so it does not matter which one arrives first.
+        code = code or get_adapter().generate_login_code()
         cache.set(key, code, CODE_SECONDS)
         with transaction.atomic():
             emails.message_code(address, code)
@@ -184,46 +217,58 @@ def is_confirmed(request: HttpRequest, form: MessageForm) -> bool:
     return not form.errors
 
 
+def may_send_code(request: HttpRequest, address: str) -> bool:
+    """Count a code against the daily limits of the email address and the client, and return whether it is allowed."""
+    if not count_and_allow("codes", address, BY_PERSON, DAY):
+        return False
+    return count_and_allow("codes of client", client(request), BY_NEWCOMERS_OF_CLIENT, DAY)
+
+
 def code_key(form: MessageForm) -> str:
-    """Under which the code for the valid form is kept."""
+    """Return the cache key of the confirmation code for this valid form."""
     return hashed("code of a message", f"{form.author.email}\n{form.cleaned_data['occasion']}")
 
 
 def subject_about(member: Member, asked: QueryDict) -> str:
-    """What the link to this page is about: a search that found nobody, or a match, by the member's tags `offers` or
-    `seeks`.
+    """Return a suggested subject from the page's query parameters `asked`, or an empty string.
+
+    `q` is a search that found nobody. `offers` and `seeks` name tags of the member that the author is interested in.
     """
-    if words := searched(asked.get("q", ""))[0]:
+    words, _too_long = searched(asked.get("q", ""))
+    if words:
         return _("We are looking for: %(words)s") % {"words": words}
-    for side, words in (
+    for side, subject in (
         ("offers", _("We look for what you offer: %(tags)s")),
         ("seeks", _("We offer what you look for: %(tags)s")),
     ):
         tags = [tag for tag in getattr(member, side) if tag in asked.getlist(side)][:TAGS_NAMED]
         if tags:
-            return words % {"tags": ", ".join(tag.name for tag in shown_tags(tags))}
+            return subject % {"tags": ", ".join(tag.name for tag in shown_tags(tags))}
     return ""
 
 
 def recipients(member: Member) -> list[Recipient]:
-    """The member's main representatives and editors; where it has none, its contact address, and then whoever acts for
-    it. Nobody: the coordinator passes the message on. Addresses that take no email are left out.
+    """Return the recipients of a message to the member, leaving out email addresses that bounce.
+
+    They are the first of these groups that is not empty: its main representatives and editors, its listed address, its
+    other representatives. If the list is empty, the coordinator's staff get the message and pass it on.
     """
     bad = BadAddress.objects.values("address")
     reachable = User.objects.filter(is_active=True).exclude(email__in=bad).order_by("email")
-    keepers = member.representatives.filter(role__in=[Representative.Role.OWNER, Representative.Role.EDITOR])
+    editing = member.representatives.filter(role__in=[Representative.Role.OWNER, Representative.Role.EDITOR])
+    editors = emails.to_people(reachable.filter(pk__in=editing.values("user")))
+    if editors:
+        return editors
     address = listed_address(member)
-    if bad.filter(address=address.lower()).exists():
-        address = ""
-    return (
-        emails.to_people(reachable.filter(pk__in=keepers.values("user")))
-        or deliverable_recipients("", [Recipient(address, settings.LANGUAGE_CODE)] if address else [])
-        or emails.to_people(reachable.filter(pk__in=member.representatives.values("user")))
-    )
+    if address and not bad.filter(address=address.lower()).exists():
+        listed = deliverable_recipients("", [Recipient(address, settings.LANGUAGE_CODE)])
+        if listed:
+            return listed
+    return emails.to_people(reachable.filter(pk__in=member.representatives.values("user")))
 
 
 def obstacle(member: Member) -> str:
-    """Why nobody can write to the member now, or an empty string."""
+    """Return a message that says why the member cannot be written to, or an empty string if it can."""
     if member.status != Member.Status.ACTIVE:
         return _("This organisation has left the cluster, or its membership is suspended.")
     if not member.takes_messages:
@@ -231,36 +276,46 @@ def obstacle(member: Member) -> str:
     return ""
 
 
-TOO_MANY = gettext_lazy(
-    "No more messages can be sent from here today. Your text is kept here: copy it and try again tomorrow."
-)
-
-
 def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
-    """Send the valid form once, however often it comes; false where there are too many messages, which the
-    form says.
+    """Send the valid form's message. Submitting the same form again sends nothing and still returns True.
+
+    If a rate limit is reached, add the error to the form and return False.
     """
-    author, typed, acts = form.author, form.cleaned_data, bool(form.writers)
-    key = uuid5(typed["occasion"] or uuid4(), f"{author.email}\n{typed['subject']}\n{typed['text']}")
+    author = form.author
+    data = form.cleaned_data
+    is_representative = bool(form.writers)
+    key = uuid5(data["occasion"] or uuid4(), f"{author.email}\n{data['subject']}\n{data['text']}")
     if ReceivedMessage.objects.filter(pk=key).exists():
         return True
-    is_new = not acts and (author.pk is None or author.date_joined > timezone.now() - NEW)
-    # The author's own limit comes first, so that nobody uses up the member's by what is refused.
-    if not count_and_allow("messages", author.email, BY_PERSON, DAY) or (
-        is_new and not count_and_allow("messages of newcomers", client(request), BY_NEWCOMERS_OF_CLIENT, DAY)
-    ):
+
+    # The author's limits are checked first, so that refused messages do not use up the member's limit.
+    if not author_may_send(request, author, is_representative=is_representative):
         form.add_error(None, TOO_MANY)
-    elif not count_and_allow("messages to a member", f"{member.pk} {acts}", TO_MEMBER, DAY):
-        words = _(
+        return False
+    if not count_and_allow("messages to a member", f"{member.pk} {is_representative}", TO_MEMBER, DAY):
+        message = _(
             "This organisation has received many messages today. Your text is kept here: copy it and try again"
             " tomorrow."
         )
-        form.add_error(None, words)
-    else:
-        with transaction.atomic():
-            _row, is_first = ReceivedMessage.objects.get_or_create(pk=key, defaults={"member": member})
-            if is_first:
-                sender = typed.get("sender") or form.only_writer
-                emails.message(member, recipients(member), author, sender, typed["subject"], typed["text"], str(key))
+        form.add_error(None, message)
+        return False
+
+    with transaction.atomic():
+        _row, created = ReceivedMessage.objects.get_or_create(pk=key, defaults={"member": member})
+        if created:
+            sender = data.get("sender") or form.only_writer
+            emails.message(member, recipients(member), author, sender, data["subject"], data["text"], str(key))
+    return True
+
+
+def author_may_send(request: HttpRequest, author: User, *, is_representative: bool) -> bool:
+    """Count a message against the author's daily limits, and return whether it is allowed.
+
+    Newcomers also share a limit for each IP address.
+    """
+    if not count_and_allow("messages", author.email, BY_PERSON, DAY):
+        return False
+    has_old_account = author.pk is not None and author.date_joined <= timezone.now() - NEW
+    if is_representative or has_old_account:
         return True
-    return False
+    return count_and_allow("messages of newcomers", client(request), BY_NEWCOMERS_OF_CLIENT, DAY)

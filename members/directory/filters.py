@@ -1,0 +1,134 @@
+"""The directory's filter panel: which choices each filter offers, and their checkboxes."""
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from functools import lru_cache
+from itertools import chain
+from typing import TYPE_CHECKING, Any, NamedTuple
+from urllib.parse import quote
+
+from django.contrib.postgres.expressions import ArraySubquery
+from django.db.models import OuterRef
+from django.utils.html import format_html
+from django.utils.safestring import SafeString, mark_safe
+
+from cluster_portal.country.lt.sorting import sort_key
+from members.directory.query import TITLES, DirectoryQuery
+from members.directory.tags import ShownTag, shown_tags
+from members.models import Area
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+# The filters that the page shows, the most useful first.
+FILTERS = ("offers", "seeks", "municipality", "kind", "area", "role")
+CHOICES_MAX = 30  # The most choices that a filter offers, apart from those that are already chosen.
+CHOICES_OPEN = 8  # The choices after these are folded away under "More choices".
+
+
+class Filter(NamedTuple):
+    """One filter of the directory, with its choices and the values that are ticked."""
+
+    name: str
+    title: "StrOrPromise"
+    choices: list[ShownTag]
+    chosen: list[str]
+
+    def first(self) -> SafeString:
+        """Return the checkboxes that are always visible."""
+        return self.checkboxes(self.choices[:CHOICES_OPEN])
+
+    def more(self) -> SafeString:
+        """Return the checkboxes that are folded away under "More choices"."""
+        return self.checkboxes(self.choices[CHOICES_OPEN:])
+
+    def is_more_chosen(self) -> bool:
+        """Return whether one of the folded checkboxes is ticked."""
+        return any(choice.value in self.chosen for choice in self.choices[CHOICES_OPEN:])
+
+    def checkboxes(self, choices: list[ShownTag]) -> SafeString:
+        """Return the HTML of the checkboxes for these choices. `checkbox` has escaped each of them."""
+        return mark_safe("".join(checkbox(self.name, choice, choice.value in self.chosen) for choice in choices))
+
+
+@lru_cache(maxsize=2048)
+def checkbox(name: str, choice: ShownTag, is_checked: bool) -> SafeString:
+    """Return the HTML of the checkbox for one choice of the filter `name`.
+
+    A page has about a hundred checkboxes. Rendering them on every request, with a template or with `format_html`, would
+    take a quarter of the page's time. The HTML depends only on the arguments, so it is cached.
+    """
+    lang_attribute = ""
+    if choice.language:
+        lang_attribute = format_html(' lang="{}"', choice.language)
+    return format_html(
+        '<div class="form-check">'
+        '<input class="form-check-input" type="checkbox" name="{name}" id="{id}" value="{value}"{checked}>'
+        '<label class="form-check-label" for="{id}"{lang}>{label}</label>'
+        "</div>\n",
+        name=name,
+        id=f"{name}-{quote(choice.value, safe='')}",
+        value=choice.value,
+        checked=" checked" if is_checked else "",
+        lang=lang_attribute,
+        label=choice.name,
+    )
+
+
+def filters(wanted: DirectoryQuery) -> list[Filter]:
+    """Return the filters that have something to choose, each with its most common choices first.
+
+    A value that is already chosen is always listed, even if the other filters leave no member with it.
+    """
+    counts_by_filter = members_by_choice(wanted)
+    shown = []
+    for name in FILTERS:
+        counts = counts_by_filter[name]
+        chosen = getattr(wanted, name)
+        choices = labelled_values(wanted, name, [value for value in counts if value])
+        choices.sort(key=lambda choice: (-counts[choice.value], sort_key(choice.name)))
+        choices = choices[:CHOICES_MAX]
+        listed = {choice.value for choice in choices}
+        choices += labelled_values(wanted, name, [value for value in chosen if value not in listed])
+        if len(choices) > 1 or chosen:
+            shown.append(Filter(name=name, title=TITLES[name], choices=choices, chosen=chosen))
+    return shown
+
+
+def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
+    """Count, for each filter and value, the members that would be listed if only that value were ticked in it.
+
+    The search and the other filters still apply. Members without a municipality are counted under "".
+    """
+    # One query loads every member that the search finds, with a boolean column for each filter that is set.
+    passes = {f"passes_{facet}": condition for facet, condition in wanted.conditions.items()}
+    areas = ArraySubquery(Area.objects.filter(members=OuterRef("pk")).values("slug"))
+    members = wanted.found.order_by().annotate(area=areas, **passes)
+    all_rows = list(members.values("area", "kind", "is_founder", "municipality", "offers", "seeks", *passes))
+
+    counts = {}
+    for name in FILTERS:
+        own_facet = "place" if name == "municipality" else name
+        rows = all_rows
+        for facet in wanted.conditions:
+            if facet != own_facet:
+                rows = [row for row in rows if row[f"passes_{facet}"]]
+        counts[name] = count_values(name, rows)
+    return counts
+
+
+def count_values(name: str, rows: Sequence[Mapping[str, Any]]) -> Counter[str]:
+    """Count how many of the member `rows` have each value of the filter `name`."""
+    if name == "role":
+        return Counter("founder" if row["is_founder"] else "member" for row in rows)
+    if name in ("kind", "municipality"):
+        return Counter(row[name] or "" for row in rows)
+    # A member has a list of offers, of needs and of areas.
+    return Counter(chain.from_iterable(row[name] for row in rows))
+
+
+def labelled_values(wanted: DirectoryQuery, name: str, values: list[str]) -> list[ShownTag]:
+    """Return these values of the filter `name`, each with its label in the active language."""
+    if name in ("offers", "seeks"):
+        return shown_tags(values)
+    return [ShownTag(value=value, name=str(wanted.labels(name)[value])) for value in values]
