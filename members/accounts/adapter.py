@@ -59,7 +59,10 @@ class AccountAdapter(DefaultAccountAdapter):
             if not is_for_verified_owner:
                 return
         user = context.get("user") or User.objects.filter(email__iexact=email).first()
-        language = user.language if user else translation.get_language()
+        if user:
+            language = user.language
+        else:
+            language = translation.get_language()
         links = {
             name: on_own_site(translate_url(url, language))
             for name, url in context.items()

@@ -52,7 +52,10 @@ def record(
         second_factor=second_factor,
         refusal=refusal,
     )
-    whose = f"person {user.pk}" if user else f"no account ({log_in.typed[:8]})"
+    if user:
+        whose = f"person {user.pk}"
+    else:
+        whose = f"no account ({log_in.typed[:8]})"
     logger.info("log-in by %s, %s, from %s: %s", means, whose, log_in.client, refusal or "done")
 
 

@@ -46,11 +46,14 @@ def cards(members: Iterable[Member], words: list[str]) -> list[Card]:
     result = []
     for member in members:
         matching_first = sorted(member.offers, key=lambda tag: tag not in matching)
+        place = ""
+        if member.municipality:
+            place = highlight(member.municipality.name, words)
         card = Card(
             member=member,
             former_name=former_name(member, words),
             summary=highlight(member.summary, words),
-            place=highlight(member.municipality.name, words) if member.municipality else "",
+            place=place,
             is_unmarked_example=member.is_example and example not in member.name,
             offers=tags_html(matching_first[:OFFERS_SHOWN]),
             seeks=tags_html([tag for tag in member.seeks if tag in matching]),

@@ -73,7 +73,10 @@ def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
         }
         row = []
         for column in CSV_COLUMNS:
-            value = computed[column] if column in computed else getattr(member, column)
+            if column in computed:
+                value = computed[column]
+            else:
+                value = getattr(member, column)
             row.append("" if value is None else str(value))
         yield row
 

@@ -108,7 +108,9 @@ def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
 
     counts = {}
     for name in FILTERS:
-        own_facet = "place" if name == "municipality" else name
+        own_facet = name
+        if name == "municipality":
+            own_facet = "place"
         rows = all_rows
         for facet in wanted.conditions:
             if facet != own_facet:

@@ -89,7 +89,9 @@ class DirectoryQuery:
             self.errors.insert(0, too_long)
         self.typed_words = query_words(self.q)
         # The search uses the typed words, or their corrected spellings if no member has them all.
-        self.words = Member.objects.corrected(self.typed_words) if self.typed_words else []
+        self.words = []
+        if self.typed_words:
+            self.words = Member.objects.corrected(self.typed_words)
         self.found = Member.objects.public()
         if self.q:
             self.found = self.found.search_words(self.words)
@@ -108,7 +110,8 @@ class DirectoryQuery:
         for name, values in typed.items():
             if name in ("offers", "seeks"):
                 # A word that names no tag is not an error. It just finds nobody.
-                canonical = {value: tags[value].name_lt if value in tags else value for value in values}
+                canonical = {value: value for value in values}
+                canonical.update({value: tags[value].name_lt for value in values if value in tags})
             elif name == "municipality":
                 canonical = municipality_codes(values)
             else:

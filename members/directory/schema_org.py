@@ -12,9 +12,12 @@ from cluster_portal.identity.current import identity
 def cluster() -> dict[str, Any]:
     """Return the cluster as a schema.org Organization."""
     ours = identity()
+    alternate_name = ""
+    if ours.short_name != ours.name:
+        alternate_name = ours.short_name
     facts = {
         "name": ours.name,
-        "alternateName": ours.short_name if ours.short_name != ours.name else "",
+        "alternateName": alternate_name,
         "legalName": ours.official_name,
         "url": settings.SITE_URL + address("home"),
         "logo": settings.SITE_URL + address("mark", "light"),

@@ -202,9 +202,11 @@ class ForMember(Access):
         abstract = True
 
     def lock(self) -> None:
+        """Lock the roles table until the transaction ends."""
         lock_table(Representative)
 
     def hosts(self) -> models.QuerySet[User]:
+        """Return the member's active main representatives, who decide who gets a role."""
         return self.organisation.owners()
 
     @property
@@ -215,6 +217,7 @@ class ForMember(Access):
         return self.role
 
     def obstacle(self, person: User) -> str:
+        """Return a message that says why the person cannot get the role, or an empty string if they can."""
         if self.organisation.status not in (Member.Status.ACTIVE, Member.Status.SUSPENDED):
             return _("This organisation is no longer a member of the cluster.")
         roles = Representative.objects.filter(user=person)
@@ -240,10 +243,12 @@ class ForMember(Access):
         Representative.objects.create(member=self.organisation, user=person, role=self.gives)
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
+        """Return the person with the label of their new role, for the notification email."""
         return [(person, [Representative.Role(self.gives).label])]
 
     @property
     def abilities(self) -> str:
+        """Return a sentence that explains to the invited person what the role allows."""
         return {
             MemberRole.EDITOR.value: _("You will keep the organisation’s page up to date."),
             MemberRole.OWNER.value: _(
@@ -260,10 +265,12 @@ class ForMember(Access):
 
     @property
     def people_page(self) -> tuple[str, str]:
+        """Return the URL name and URL argument of the member's People page."""
         return "organisation-people", self.organisation.slug
 
     @property
     def work_page(self) -> tuple[str, str]:
+        """Return the URL name and URL argument of the page on which the new representative starts work."""
         if self.role == MemberRole.VOTER:
             return "organisation-people", self.organisation.slug
         return "edit-organisation", self.organisation.slug
@@ -276,6 +283,7 @@ class MemberInvitation(ForMember, Invitation):
 
     @property
     def heading(self) -> str:
+        """Return the heading of the invitation's page."""
         return _("Invitation to act for “%(organisation)s”") % {"organisation": self.organisation}
 
     def take_in(self, person: User) -> None:
@@ -287,6 +295,7 @@ class MemberInvitation(ForMember, Invitation):
             roles.filter(role=Representative.Role.OWNER).update(role=Representative.Role.EDITOR)
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
+        """Return the users whose roles change, with their new role labels. A successor also changes the inviter's."""
         changes = super().outcome(person)
         if self.role == MemberRole.SUCCESSOR:
             changes.append((self.invited_by, [Representative.Role.EDITOR.label]))
@@ -299,6 +308,7 @@ class MemberAccessRequest(ForMember, AccessRequest):
         verbose_name_plural = gettext_lazy("requests for access")
 
     def roles(self) -> "list[tuple[str, StrOrPromise]]":
+        """Return the roles that can be given in answer to the request, each with its label."""
         return [(role.value, role.label) for role in (MemberRole.EDITOR, MemberRole.OWNER)]
 
     def get_absolute_url(self) -> str:
@@ -306,6 +316,7 @@ class MemberAccessRequest(ForMember, AccessRequest):
 
     @classmethod
     def waiting_for_coordinator(cls) -> "models.QuerySet[MemberAccessRequest]":
+        """Return the unanswered requests that are overdue, or whose member has no active main representative."""
         owners = Representative.objects.filter(
             member=OuterRef("organisation"), role=Representative.Role.OWNER, user__is_active=True
         )

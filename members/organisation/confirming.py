@@ -58,6 +58,16 @@ def confirm(member: Member, by: User) -> None:
     YearlyConfirmation.objects.open().filter(member=member).update(confirmed_at=now, confirmed_by=by)
 
 
+def may_act_as_owner(request: HttpRequest, user: User, member: Member) -> bool:
+    """Return whether the user is a main representative of the member.
+
+    On POST this also locks the rows that give the right. The caller must then have locked the members table.
+    """
+    if request.method == "POST":
+        return keeps_ownership(user, member)
+    return is_owner(user, member)
+
+
 @by_emailed_link
 @transaction.atomic
 def confirm_organisation(request: HttpRequest, token: str) -> HttpResponse:
@@ -73,9 +83,7 @@ def confirm_organisation(request: HttpRequest, token: str) -> HttpResponse:
     owner = User.objects.filter(pk=owner_pk).first()
     if owner:
         only_for(owner, request)
-    # On POST, `keeps_ownership` also locks the rows that give the right.
-    may_confirm = keeps_ownership if request.method == "POST" else is_owner
-    if not (asked and owner and may_confirm(owner, asked.member)):
+    if not (asked and owner and may_act_as_owner(request, owner, asked.member)):
         return render(request, "members/confirm_organisation.html", {"is_former": True}, status=410)
     if request.method == "POST":
         if asked.confirmed_at is None:

@@ -49,8 +49,9 @@ class TagsField(forms.Field):
 
     def to_python(self, value: Any) -> list[str]:
         """Split the text into tags, and drop duplicates that differ only in case."""
-        text = value if isinstance(value, str) else join_tags(value or [])
-        tags = split_tags(text)
+        if not isinstance(value, str):
+            value = join_tags(value or [])
+        tags = split_tags(value)
         # A repeated tag keeps the spelling of its first occurrence and the position of its last.
         unique: dict[str, str] = {}
         for tag in reversed(tags):

@@ -31,7 +31,7 @@ from members.directory.tags import shown_tags
 from members.models import Departure, Member, RecordChange, Tag
 from members.models.tags import tag_key
 from members.organisation import missing
-from members.organisation.confirming import confirm
+from members.organisation.confirming import confirm, may_act_as_owner
 from members.organisation.forms import ProfileForm, RecordForm
 from members.organisation.history import revisions
 from members.organisation.logo import scale_logo
@@ -259,9 +259,7 @@ def leave_cluster(request: HttpRequest, member: Member) -> HttpResponse:
     """Let a main representative announce that the member is leaving, or show the waiting announcement."""
     person = signed_in(request)
     waiting = Departure.waiting_of(member)
-    # On POST, `keeps_ownership` also locks the rows that give the right.
-    may_announce = keeps_ownership if request.method == "POST" else is_owner
-    if not may_announce(person, member):
+    if not may_act_as_owner(request, person, member):
         raise PermissionDenied
     typed_before = unsent.typed(request)
     sent = request.POST if request.method == "POST" else None
