@@ -1,12 +1,13 @@
-"""The pages on which a member answers a call: logged in, or by the link in its email."""
+"""The pages on which a member answers a call, either logged in or through the link in its email."""
 
 import json
 from typing import Any
 
 from django import forms
 from django.contrib import messages
+from django.contrib.auth.models import AnonymousUser
 from django.db import transaction
-from django.http import HttpRequest, HttpResponseBase
+from django.http import HttpRequest, HttpResponseBase, QueryDict
 from django.shortcuts import get_object_or_404, redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext
@@ -16,7 +17,7 @@ from cluster_portal.base.database import lock_for_share
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.editing import SeenForm, digests
 from cluster_portal.base.required import required
-from members.models import Member
+from members.models import Member, User
 from members.people.represented import represented_by
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
@@ -28,7 +29,11 @@ PAGE = "news/calls/answer.html"
 
 
 class CallAnswerForm(SeenForm):
-    """Of one member. Nobody writes over a colleague's answer, or shares their own, without having seen that they do."""
+    """The form for one member's answer to a call.
+
+    It is refused once if a colleague changed the answer, or the call's sharing setting changed, after the page was
+    opened. So nobody overwrites or shares an answer unknowingly.
+    """
 
     stale = _(
         "Nothing was saved: your organisation’s answer, or who sees it, has changed since you opened this page. Check"
@@ -43,60 +48,89 @@ class CallAnswerForm(SeenForm):
         widget=forms.Textarea(attrs={"rows": 3}),
     )
 
-    def __init__(self, post: Post, member: Member, data: Any = None) -> None:
-        self.member, self.stored = member, post.answers.filter(member=member).first()
-        self.answer = None if self.stored is None or self.stored.is_withdrawn else self.stored
+    def __init__(self, post: Post, member: Member, data: QueryDict | None = None) -> None:
+        self.member = member
+        self.answer: CallAnswer | None = None
+        stored = post.answers.filter(member=member).first()
+        if stored and not stored.is_withdrawn:
+            self.answer = stored
         state = json.dumps(digests({"text": self.answer and self.answer.text, "is_shared": post.shares_answers}))
-        initial = {"text": self.stored.text if self.stored else ""}
+        # The text of a withdrawn answer is offered again.
+        initial = {"text": stored.text if stored else ""}
         super().__init__(data, state=state, initial=initial, auto_id=f"id_%s_{member.pk}")
 
     def repeats(self, person: Respondent) -> bool:
-        """Whether the button was pressed twice. Asked after the form was cleaned."""
-        said = self.answer and (self.answer.email, self.answer.text)
-        return said == (person.email, self.cleaned_data.get("text"))
+        """Return whether this person has already saved the same text, as after a double click. Validate first."""
+        if self.answer is None:
+            return False
+        return self.answer.email == person.email and self.answer.text == self.cleaned_data.get("text")
 
 
-def panel(post: Post, user: Any, person: Respondent | None, sent: CallAnswerForm | None = None) -> dict[str, Any]:
-    """What `news/calls/panel.html` shows: a form for each member that the person acts for, and what members may read. A
-    link can be forwarded, so the others' answers take a log-in.
+def panel(
+    post: Post, user: User | AnonymousUser, person: Respondent | None, sent: CallAnswerForm | None = None
+) -> dict[str, Any]:
+    """Return the context of `news/calls/panel.html`, with one form for each member that the person represents.
+
+    `sent` is a submitted form to show again. The other members' answers and the outcome are included only for a
+    logged-in user, because an emailed link can be forwarded.
     """
-    members = list(represented_by(person.email)) if person and post.pk else []
-    is_inside = post.pk and may_read_call_results(user)
-    others: Any = []
-    if is_inside and post.shares_answers:
-        shared = post.answers.standing().filter(is_shared=True, member__status=Member.Status.ACTIVE)
-        others = shared.exclude(member__in=members).select_related("member")
-    return {
+    members = []
+    if person and post.pk:
+        members = list(represented_by(person.email))
+
+    answer_forms = []
+    for member in members:
+        if sent and sent.member == member:
+            answer_forms.append(sent)
+        else:
+            answer_forms.append(CallAnswerForm(post, member))
+
+    context: dict[str, Any] = {
         "tags": post.tags(),
         "person": person,
-        "answer_forms": [sent if sent and sent.member == one else CallAnswerForm(post, one) for one in members],
-        "others": others,
-        "outcome": post.outcome if is_inside else "",
+        "answer_forms": answer_forms,
+        "others": [],
+        "outcome": "",
     }
+    if post.pk and may_read_call_results(user):
+        context["outcome"] = post.outcome
+        if post.shares_answers:
+            shared = post.answers.standing().filter(is_shared=True, member__status=Member.Status.ACTIVE)
+            context["others"] = shared.exclude(member__in=members).select_related("member")
+    return context
 
 
 @unsent.keeps_typed
 def from_page(request: HttpRequest, slug: str) -> HttpResponseBase:
-    """Where the form of the post's page is sent."""
+    """Handle the answer form that a logged-in user submits on the call's page."""
     post = find_post(readable_posts(request.user).filter(is_call=True), slug)
     return answer(request, post, required(logged_in(request.user)), redirect(post), unsent.typed(request))
 
 
 @transaction.atomic
 def answer(
-    request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase, waiting: Any = None
+    request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase, waiting: QueryDict | None = None
 ) -> HttpResponseBase:
-    """GET shows the person's form, with what was `waiting` for their log-in; POST gives the answer, changes or
-    withdraws it.
+    """Show the person's answer forms on GET. On POST, save or withdraw an answer and return `afterwards`.
+
+    `waiting` is a form that was submitted before the person had to log in. It is shown again on GET.
     """
     is_sent = request.method == "POST"
-    data = request.POST if is_sent else waiting or {}
-    theirs = represented_by(person.email)
-    member = next((one for one in theirs if str(one.pk) == data.get("member")), None)
-    if is_sent and member:  # the member first, as a merge has it
-        member = member if lock_for_share(theirs.filter(pk=member.pk)) else None
+    data = waiting or QueryDict()
+    if is_sent:
+        data = request.POST
+
+    represented = represented_by(person.email)
+    member = next((one for one in represented if str(one.pk) == data.get("member")), None)
+    if is_sent and member:
+        # Lock the member before the post. A merge locks them in this order, so the two cannot deadlock.
+        if not lock_for_share(represented.filter(pk=member.pk)):
+            member = None
         post = get_object_or_404(Post.objects.select_for_update(), pk=post.pk)
-    form = CallAnswerForm(post, member, data) if member else None
+
+    form = None
+    if member:
+        form = CallAnswerForm(post, member, data)
     if is_sent and form and post.takes_answers and not post.is_hidden:
         if "withdraw" in data:
             post.answers.standing().filter(member=member).update(is_withdrawn=True, changed_at=timezone.now())
@@ -104,24 +138,35 @@ def answer(
             return afterwards
         if form.is_valid() or form.repeats(person):
             if form.is_valid():
-                give(post, form.member, form.cleaned_data["text"], person)
+                save_answer(post, form.member, form.cleaned_data["text"], person)
             messages.success(request, gettext("Thank you. The coordinator has your answer."))
             return afterwards
-    is_refused = is_sent and not (form and post.takes_answers and form.errors)
-    context = {"post": post, "form": form, "is_refused": is_refused, "typed": data.get("text", "")}
-    return render(request, PAGE, context | panel(post, request.user, person, form), status=422 if is_sent else 200)
+
+    can_be_corrected = form is not None and post.takes_answers and bool(form.errors)
+    context = {
+        "post": post,
+        "form": form,
+        "is_refused": is_sent and not can_be_corrected,
+        "typed": data.get("text", ""),
+    }
+    context |= panel(post, request.user, person, form)
+    return render(request, PAGE, context, status=422 if is_sent else 200)
 
 
-def give(post: Post, member: Member, text: str, person: Respondent | None = None) -> None:
-    """Without a person the coordinator writes it down, and the member was told of no other readers. The caller holds
-    the post.
+def save_answer(post: Post, member: Member, text: str, person: Respondent | None = None) -> None:
+    """Create or replace the member's answer to a call. The caller must hold the post's row lock.
+
+    Without a `person`, the coordinator is recording the answer. It is then never shared, because the member was not
+    warned that others would read it.
     """
-    said = {
+    values = {
         "text": text,
-        "name": person.known_name() if person else "",
-        "email": person.email if person else "",
-        "is_shared": bool(person and post.shares_answers),
+        "name": "",
+        "email": "",
+        "is_shared": False,
         "is_withdrawn": False,
         "changed_at": timezone.now(),
     }
-    CallAnswer.objects.update_or_create(post=post, member=member, defaults=said)
+    if person:
+        values |= {"name": person.known_name(), "email": person.email, "is_shared": post.shares_answers}
+    CallAnswer.objects.update_or_create(post=post, member=member, defaults=values)

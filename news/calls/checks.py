@@ -1,4 +1,4 @@
-"""What the coordinator may type of a call."""
+"""Validation of a call's fields in the post form at the desk."""
 
 from typing import Any
 
@@ -10,13 +10,14 @@ from news.models import CallAnswer, Post
 
 
 def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
-    """What is wrong, by field. The caller holds the post."""
+    """Return error messages by field name for the cleaned data `typed`. The caller must lock the `stored` post."""
     day = typed["answer_by"]
     if day and day != stored.answer_by and abs(day.year - timezone.localdate().year) > 10:
         return {"answer_by": _("Check the year: it is more than ten years from now.")}
     if not typed["is_call"]:
-        kept = _("Members have answered, so the post stays a call. You can close it instead.")
-        return {"is_call": kept} if CallAnswer.objects.standing().filter(post=stored.pk).exists() else {}
+        if CallAnswer.objects.standing().filter(post=stored.pk).exists():
+            return {"is_call": _("Members have answered, so the post stays a call. You can close it instead.")}
+        return {}
     if not day:
         return {"answer_by": _("Enter the last day to answer.")}
     if stored.is_scheduled and day < timezone.localdate(stored.published_at):
@@ -25,9 +26,15 @@ def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
 
 
 def is_closed_early(typed: dict[str, Any], stored: Post) -> bool:
-    """As it is ticked; but writing what came of an open call closes it, and another day opens a closed one."""
-    is_early = bool(typed.get("answer_by")) and typed["answer_by"] >= timezone.localdate()
-    if is_early and typed.get("outcome") and not stored.outcome:
-        return True
-    is_extended = is_early and stored.is_closed_early and typed["answer_by"] != stored.answer_by
-    return typed["is_closed_early"] and not is_extended
+    """Return the value to save in `is_closed_early`, given the form's cleaned data `typed`.
+
+    It follows the checkbox, with two exceptions before the deadline. Writing the outcome closes the call, and changing
+    the deadline reopens a call that was closed early.
+    """
+    deadline = typed.get("answer_by")
+    if deadline and deadline >= timezone.localdate():
+        if typed.get("outcome") and not stored.outcome:
+            return True
+        if stored.is_closed_early and deadline != stored.answer_by:
+            return False
+    return typed["is_closed_early"]

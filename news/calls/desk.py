@@ -1,4 +1,4 @@
-"""Who is interested, at the desk: the list on the post's page, and its workbook."""
+"""A call at the desk: the list of answers on the post's page, and their download as a workbook."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -20,13 +20,16 @@ from members.models import Member
 from news import emails
 from news.models import CallAnswer, Post
 
-TERMS = ("answer_by", "offers", "shares_answers")  # what its email says
+# The fields of a call that its invitation email mentions.
+TERMS = ("answer_by", "offers", "shares_answers")
 
 
 def answers(post: Post) -> dict[str, Any] | None:
-    """What the post's page shows of them; nothing before the call is published."""
-    rows = list(post.answers.select_related("member")) if post.is_call else []
-    if not post.is_call or (post.is_hidden and not rows):
+    """Return the context for the list of answers, or None for a post that is not a call or has not appeared yet."""
+    if not post.is_call:
+        return None
+    rows = list(post.answers.select_related("member"))
+    if post.is_hidden and not rows:
         return None
     return {
         "standing": [row for row in rows if not row.is_withdrawn],
@@ -36,30 +39,33 @@ def answers(post: Post) -> dict[str, Any] | None:
 
 
 def as_called(post: Post) -> list[str]:
-    """For a last look before it is published."""
+    """Return the sentences that describe a call's deadline and recipients on the publishing page."""
     if not post.takes_answers:
         return [gettext("The call is closed, so nobody can answer. Check its last day.")]
-    day = gettext("Members can answer until %(day)s.") % {"day": date_format(required(post.answer_by), "DATE_FORMAT")}
+    deadline = date_format(required(post.answer_by), "DATE_FORMAT")
+    sentences = [gettext("Members can answer until %(day)s.") % {"day": deadline}]
+
     matching = post.matching_members()
+    if matching:
+        message = gettext("It is emailed to the members whose offers match (%(count)d): %(names)s")
+        sentences.append(message % {"count": len(matching), "names": _shortened_names(matching)})
+
     offered = {name for member in matching for name in member.offers}
     lacking = ", ".join(str(tag) for tag in post.tags() if tag.name_lt not in offered)
-    unknown = (
-        [gettext("No member offers this, at least not in these words: %(names)s") % {"names": lacking}]
-        if lacking
-        else []
-    )
-    if not matching:
-        return [day, *unknown]
-    words = gettext("It is emailed to the members whose offers match (%(count)d): %(names)s")
-    return [day, words % {"count": len(matching), "names": names(matching)}, *unknown]
+    if lacking:
+        sentences.append(gettext("No member offers this, at least not in these words: %(names)s") % {"names": lacking})
+    return sentences
 
 
-def names(members: Iterable[Member]) -> str:
+def _shortened_names(members: Iterable[Member]) -> str:
     return Truncator(", ".join(member.name for member in members)).chars(600)
 
 
 def keep_emails_true(post: Post, before: Post) -> None:
-    """Those that have not left say what the call says now, or do not leave."""
+    """Recall or rewrite the unsent emails about a call that an edit has made out of date.
+
+    `before` is the post as it was before the edit.
+    """
     if not post.takes_answers or post.answer_by != before.answer_by:
         OutgoingMail.objects.filter(topic=post.topic, kind="closes").recall()
     if before.takes_answers and not post.takes_answers:
@@ -69,6 +75,7 @@ def keep_emails_true(post: Post, before: Post) -> None:
 
 
 def as_workbook(post: Post) -> bytes:
+    """Return an XLSX file with the call's answers, leaving out withdrawn ones."""
     columns = ("member", "text", "name", "email", "changed_at")
     rows = [
         [row.member.name, row.text, row.name, row.email, f"{timezone.localtime(row.changed_at):%Y-%m-%d %H:%M}"]
@@ -78,7 +85,7 @@ def as_workbook(post: Post) -> bytes:
 
 
 class CallPages(DeskAdmin):
-    """The part of the posts' pages that is about the answers to a call."""
+    """The views that calls add to the admin of posts."""
 
     def get_urls(self) -> list[URLPattern]:
         wrap = self.admin_site.admin_view
@@ -88,9 +95,10 @@ class CallPages(DeskAdmin):
         ]
 
     def answers_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Download the answers to a call as an XLSX file."""
         post = self.get_editable_or_404(request, pk)
         if not post.is_call:
             raise Http404
         name = pgettext("file name", "answers") + f"-{post.slug}.xlsx"
-        disposition = {"Content-Disposition": content_disposition_header(True, name)}
+        disposition = {"Content-Disposition": content_disposition_header(as_attachment=True, filename=name)}
         return HttpResponse(as_workbook(post), content_type=FILES["xlsx"], headers=disposition)

@@ -1,4 +1,4 @@
-"""What the year's report tells of the calls that appeared in the year."""
+"""The parts of the yearly report about the calls that were published in that year."""
 
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -9,12 +9,14 @@ from news.models import Post
 
 
 def figures(year: int) -> list[ReportRow]:
+    """Return the report's row with the number of calls published in the year."""
     calls = Post.objects.live().filter(is_call=True, published_at__year=year)
-    count, address = listed(calls, id__in=list(calls.values_list("pk", flat=True)))
-    return [ReportRow(_("Calls for partners published"), [count], address)]
+    count, url = listed(calls, id__in=list(calls.values_list("pk", flat=True)))
+    return [ReportRow(_("Calls for partners published"), [count], url)]
 
 
 def joint_projects(year: int) -> list[ReportRow]:
+    """Return a report row for each of the year's calls whose outcome has been recorded."""
     return [
         ReportRow(post.title, [post.outcome], reverse("admin:news_post_change", args=[post.pk]))
         for post in Post.objects.joint_projects().filter(published_at__year=year).reverse()

@@ -1,6 +1,6 @@
-"""The coordinator's steps with a call and its answers."""
+"""The coordinator's steps for a call and its answers."""
 
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.utils.translation import gettext
@@ -14,23 +14,25 @@ from members.models import Member, User
 from members.reach import Reach
 from news.audiences import Audience, reach_of
 from news.calls import emails
-from news.calls.answering import give
+from news.calls.answering import save_answer
 from news.emails import send_post
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.writing import WriteToRespondents
 
 
-class CallStep(Step):
-    record: Post
+class CallStep(Step[Post]):
+    """The base class of the steps that need a published call."""
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        return gettext("This post is not a published call.") if record.is_hidden or not record.is_call else ""
+        if record.is_hidden or not record.is_call:
+            return gettext("This post is not a published call.")
+        return ""
 
 
 class SendCall(CallStep):
-    """When few have answered, or the call names more offers now."""
+    """Email the call to more members, for example when few have answered or more offers were added."""
 
     title = _("Email the call to more members")
     button = _("Send the email")
@@ -45,16 +47,17 @@ class SendCall(CallStep):
             ("matching", gettext("Members whose offers match (recipients: %(count)d)")),
             ("all", gettext("All members (recipients: %(count)d)")),
         ]
-        field: Any = self.fields["to"]
+        field = cast(forms.ChoiceField, self.fields["to"])
         self.reach = {
             "matching": reach_of(self.record, self.record.matching_members()),
             "all": reach_of(self.record, Member.objects.public()),
         }
         counts = {name: len(reach.recipients) for name, reach in self.reach.items()}
-        field.choices = [(name, words % {"count": counts[name]}) for name, words in choices if counts[name]]
+        field.choices = [(name, label % {"count": counts[name]}) for name, label in choices if counts[name]]
         field.initial = "matching" if counts["matching"] else "all"
 
     def reaches(self) -> list[tuple[str, Reach]]:
+        """Return a caption and the recipients for each choice, for the step's template."""
         return [
             (gettext("Members whose offers match"), self.reach["matching"]),
             (gettext("All members"), self.reach["all"]),
@@ -69,7 +72,7 @@ class SendCall(CallStep):
         everybody = reach_of(record, Member.objects.public())
         if everybody.recipients:
             return ""
-        # The page shows only this where there is nobody to send it to, so it says why for each member.
+        # With an obstacle the page shows nothing else, so this message has to give the reason for each member.
         reasons = [f"{why} {', '.join(map(str, members))}." for why, members in everybody.left_out.items()]
         return " ".join([gettext("Every member that can be emailed has got it already."), *reasons])
 
@@ -85,7 +88,7 @@ class SendCall(CallStep):
 
 
 class AddAnswer(CallStep):
-    """Of a member that has telephoned or written, after the last day too."""
+    """Record an answer that a member gave by phone or email. This also works after the deadline."""
 
     title = _("Add an answer")
     button = _("Add to the list")
@@ -105,33 +108,34 @@ class AddAnswer(CallStep):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        field: Any = self.fields["member"]
+        field = cast(forms.ModelChoiceField, self.fields["member"])
         field.queryset = Member.objects.public().exclude(pk__in=self.record.answers.standing().values("member"))
 
     def preview(self) -> Preview:
         return Preview([_("The member’s representatives see the answer; other members do not. Nobody is emailed.")])
 
     def take(self, by: User) -> str:
-        give(self.record, self.cleaned_data["member"], self.cleaned_data["text"])
+        save_answer(self.record, self.cleaned_data["member"], self.cleaned_data["text"])
         return gettext("Saved.")
 
 
-class RemoveAnswer(Step):
-    """One that was added by mistake, or whose writer asks for it. The address names `who`."""
+class RemoveAnswer(Step[Post]):
+    """Delete the answer given by the query parameter `who`, if it was a mistake or its author asks for it."""
 
     title = _("Remove the answer")
     is_final = True
     from_address = ("who",)
 
     def answer(self) -> CallAnswer:
+        """Return the answer to delete. Raise StepRefused if it no longer exists."""
         found = self.record.answers.filter(pk=parse_pk(CallAnswer, self.initial.get("who", ""))).first()
         if found is None:
             raise StepRefused(gettext("This answer has been removed already."))
         return found
 
     def preview(self) -> Preview:
-        words = gettext("The answer of “%(name)s” will be deleted, and nobody is emailed. This cannot be undone.")
-        return Preview([words % {"name": self.answer()}])
+        message = gettext("The answer of “%(name)s” will be deleted, and nobody is emailed. This cannot be undone.")
+        return Preview([message % {"name": self.answer()}])
 
     def take(self, by: User) -> str:
         self.answer().delete()
@@ -144,23 +148,26 @@ class WriteToInterested(WriteToRespondents):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        return "" if emails.interested(record).recipients else gettext("Nobody on the list has an email address.")
+        if not emails.interested(record).recipients:
+            return gettext("Nobody on the list has an email address.")
+        return ""
 
     def reaches(self) -> list[tuple[str, Reach]]:
+        """Return the recipients, without a caption, for the step's template."""
         return [("", emails.interested(self.record))]
 
     def preview(self) -> Preview:
-        words = _(
+        message = _(
             "The subject is the call’s title. Everybody gets an email of their own, with the text as you write it."
         )
-        return Preview([words], emails.interested(self.record).recipients)
+        return Preview([message], emails.interested(self.record).recipients)
 
     def take(self, by: User) -> str:
         people = emails.interested(self.record).recipients
         return self.send(people, "news/emails/call_message", emails.key_of(self.record))
 
 
-# By the last part of their addresses
+# Each key is the last segment of the step's URL.
 STEPS: dict[str, type[Step]] = {
     "send-call": SendCall,
     "add-answer": AddAnswer,

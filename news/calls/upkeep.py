@@ -1,4 +1,4 @@
-"""Answers follow their people and members: to another address, into a merged record, out of the portal."""
+"""Updates of the answers to calls when a person is erased, an email address changes or members are merged."""
 
 from django.db.models import QuerySet
 
@@ -7,16 +7,21 @@ from news.models import CallAnswer
 
 
 def erase(answers: QuerySet[CallAnswer]) -> int:
-    """Forget who wrote these and what; that the member was interested stays. Returns how many."""
+    """Clear the author and text of these answers, and return their number. The member's interest stays on record."""
     return answers.update(name="", email="", text="")
 
 
 def change_address(old: str, new: str) -> None:
+    """Move the answers that were given from the email address `old` to `new`."""
     CallAnswer.objects.filter(email=old.lower()).update(email=new.lower())
 
 
 def keep_one_answer(kept: Member, other: Member) -> None:
-    """Before a merge: where both have answered a call, the later answer that was not withdrawn stays."""
+    """Before two members are merged, delete one of their answers to each call that both have answered.
+
+    An answer that was not withdrawn is preferred, and then the later one.
+    """
     for post in other.call_answers.filter(post__answers__member=kept).values_list("post", flat=True):
         both = CallAnswer.objects.filter(post=post, member__in=[kept, other])
-        both.order_by("is_withdrawn", "-changed_at", "-pk")[1].delete()
+        _preferred, surplus = both.order_by("is_withdrawn", "-changed_at", "-pk")
+        surplus.delete()

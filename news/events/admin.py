@@ -1,8 +1,9 @@
-"""Registrations over all events: the list that the report and the search lead to, and the page on which one is
-corrected.
+"""The admin of registrations: the list across all events, and the page for correcting one.
+
+The yearly report and the desk's search link to the list.
 """
 
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.contrib import admin
@@ -23,7 +24,10 @@ from news.models import Registration
 
 
 class CorrectionForm(EditForm):
-    """Not the address: its owner has confirmed it, and holds its link."""
+    """The form for correcting a registration.
+
+    The email address cannot be edited, because the person has confirmed it and their personal link depends on it.
+    """
 
     prompts = {"name": _("Enter the first and last name.")}
 
@@ -34,28 +38,32 @@ class CorrectionForm(EditForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        fields: Any = self.fields
-        if fields.keys() >= {"name", "member"}:  # an erased one is only read
-            fields["name"].required = True
-            fields["member"].queryset = Member.with_mistakes.filter(Q(status="active") | Q(pk=self.instance.member_id))
+        # An erased registration is read-only, so its form has no fields.
+        if self.fields.keys() >= {"name", "member"}:
+            self.fields["name"].required = True
+            member_field = cast(forms.ModelChoiceField, self.fields["member"])
+            member_field.queryset = Member.with_mistakes.filter(Q(status="active") | Q(pk=self.instance.member_id))
 
     def clean(self) -> dict[str, Any]:
-        typed, row = super().clean(), self.instance
+        """Refuse a correction that would put the same person on the list twice."""
+        typed = super().clean()
         if self.errors:
             return typed
-        corrected = Registration(row.pk, email=row.email, **{name: typed[name] for name in self.names})
-        if find_namesake(row.post, corrected):
+        stored = self.instance
+        corrected = Registration(stored.pk, email=stored.email, **{name: typed[name] for name in self.names})
+        if find_namesake(stored.post, corrected):
             raise forms.ValidationError(gettext("%(name)s is on the list already.") % {"name": typed["name"]})
         return typed
 
 
 @admin.register(Registration)
 class RegistrationAdmin(DeskAdmin):
-    """People are added, and places given, on the page of the event's post."""
+    """Lists and corrects registrations. Adding people and giving places is done on the event's page."""
 
     section = "news"
     form = CorrectionForm
-    list_title, change_title = _("Registrations for events"), _("Registration for an event")
+    list_title = _("Registrations for events")
+    change_title = _("Registration for an event")
     list_display = ["person", "comes_from", "post", "day", "status", "attended"]
     list_filter = ["attended"]
     list_select_related = ["post", "member"]
@@ -66,10 +74,10 @@ class RegistrationAdmin(DeskAdmin):
     readonly_fields = ["email", "status", "created_at"]
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """That of the report as well."""
+        """Also allow the `post__in` filter, which the links in the yearly report use."""
         return super().lookups(request) | {"post__in"}
 
-    def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+    def has_add_permission(self, request: HttpRequest, obj: Registration | None = None) -> bool:
         return False
 
     def has_change_permission(self, request: HttpRequest, obj: Registration | None = None) -> bool:
@@ -85,14 +93,16 @@ class RegistrationAdmin(DeskAdmin):
 
     @admin.display(description=_("day"), ordering="post__starts_at")
     def day(self, row: Registration) -> str:
-        return short_date(timezone.localdate(row.post.starts_at)) if row.post.starts_at else ""
+        if row.post.starts_at is None:
+            return ""
+        return short_date(timezone.localdate(row.post.starts_at))
 
     def lock(self, object_id: str | None) -> None:
-        """Its post, as everything that changes a registration does."""
+        """Lock the registration's post, since every change of a registration takes that lock."""
         registering.locked_for(Registration.objects.filter(pk=parse_pk(Registration, object_id or "")))
 
     def log_change(self, request: HttpRequest, obj: Registration, message: Any) -> Any:
-        """Django's entry would keep the name after it is erased."""
+        """Log the change on the event, without the person's name, which would otherwise outlive their erasure."""
         self.log_done(request, obj.post, gettext_noop("A registration was corrected."))
 
     def response_change(self, request: HttpRequest, obj: Registration) -> HttpResponse:

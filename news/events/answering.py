@@ -1,4 +1,4 @@
-"""The pages on which people register and cancel: logged in, by their link, or asking for that link."""
+"""The pages on which people register for an event or cancel, either logged in or through an emailed link."""
 
 from datetime import timedelta
 from typing import Any
@@ -7,7 +7,7 @@ from django import forms
 from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
 from django.core.exceptions import ValidationError
-from django.http import HttpRequest, HttpResponseBase
+from django.http import HttpRequest, HttpResponseBase, QueryDict
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.text import format_lazy
@@ -32,14 +32,19 @@ from news.respondents import Respondent, logged_in
 from news.slugs import find_post
 
 PAGE = "news/events/registration.html"
-HOURLY = 30  # registrations of one address: each is an email
-# Anybody can ask for a link to be emailed to any address, so these limits protect third parties.
-LINKS_TO_MAILBOX = 5  # in a day
-LINKS_BY_CLIENT = 100  # in a day; a whole office may share one IP address
-BUSY = 300  # emails to strangers in an hour, from which on the stricter limits of `allow_confirmation_request` apply
+# Each registration sends an email, so one email address may register only this often in an hour.
+HOURLY = 30
+# Anybody can ask for a link to be emailed to any email address, so these daily limits protect third parties.
+LINKS_TO_MAILBOX = 5
+# This limit is high because a whole office may share one IP address.
+LINKS_BY_CLIENT = 100
+# After this many confirmation emails in an hour, the stricter limits of `allow_confirmation_request` apply.
+BUSY = 300
 
 
 class AskForLinkForm(Prompts, forms.Form):
+    """The form on which a visitor who is not logged in asks for a registration link by email."""
+
     prompts = {
         "name": _("Enter your first and last name."),
         "email": _("Enter your email address, for example, vardas@example.org."),
@@ -54,6 +59,8 @@ class AskForLinkForm(Prompts, forms.Form):
 
 
 class RegistrationForm(Prompts, forms.Form):
+    """The form on which a person with a known email address registers themselves and their colleagues."""
+
     prompts = {"names": _("Enter the first and last name of everybody who will come.")}
 
     names = forms.CharField(
@@ -72,9 +79,12 @@ class RegistrationForm(Prompts, forms.Form):
     )
 
     def clean_names(self) -> list[str]:
-        """After a comma comes a second person or a job title, and only the writer knows which."""
+        """Split the text into names, one for each line.
+
+        Commas and semicolons are refused, because what follows one may be either a second person or a job title.
+        """
         names = [name for name in map(clean_line, self.cleaned_data["names"].splitlines()) if name]
-        if not names or any(len(name) > NAME_LENGTH or {*name} & {*",;"} for name in names):
+        if not names or any(len(name) > NAME_LENGTH or "," in name or ";" in name for name in names):
             raise ValidationError(gettext("Write one name on each line, without commas or job titles."))
         return names
 
@@ -82,26 +92,36 @@ class RegistrationForm(Prompts, forms.Form):
         return clean_line(self.cleaned_data["organisation"])
 
 
-def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, Any]:
-    """What `news/events/panel.html` shows this person, or a stranger: their registrations, and the form or why there is
-    none.
+def panel(post: Post, person: Respondent | None, data: QueryDict | None = None) -> dict[str, Any]:
+    """Return the context of `news/events/panel.html`: the person's registrations, and the form or why there is none.
+
+    Without a `person`, the form asks for a link by email. `data` is a submitted form to show again.
     """
-    free = post.free_places() if post.is_ahead else None
+    free = None
+    if post.is_ahead:
+        free = post.free_places()
     if person is None:
         return {"free": free, "obstacle": registering.why_closed(post), "form": AskForLinkForm(data)}
+
     mine = list(post.registrations.listed().filter(email=person.email))
     if mine and person.email in addresses_of_outsiders(post):
         mine = []
     of_organisation = post.registrations.listed().filter(member__in=represented_by(person.email))
     colleagues = list(of_organisation.exclude(email=person.email).exclude(name=""))
     cancelled = post.registrations.filter(email=person.email, status=Registration.State.CANCELLED).last()
-    name = person.name  # A guest's second link brings a second name.
-    if not (name or mine):
-        name = person.known_name() or (cancelled.name if cancelled else "")
-    is_new = not any(is_same_name(name, row.name) for row in mine)
-    form = RegistrationForm(
-        data, initial={"names": name if is_new else "", "organisation": mine[-1].comes_from if mine else ""}
-    )
+
+    # A guest's link carries the name that they typed, so a second link suggests a second name.
+    name = person.name
+    if not name and not mine:
+        name = person.known_name()
+        if not name and cancelled:
+            name = cancelled.name
+    initial = {"names": name, "organisation": ""}
+    if any(is_same_name(name, row.name) for row in mine):
+        initial["names"] = ""
+    if mine:
+        initial["organisation"] = mine[-1].comes_from
+    form = RegistrationForm(data, initial=initial)
     if person.member():
         del form.fields["organisation"]
     return {
@@ -117,18 +137,26 @@ def panel(post: Post, person: Respondent | None, data: Any = None) -> dict[str, 
     }
 
 
+# The post's page sets no cookie, so it has no CSRF token. An anonymous form only sends an email, and the form of a
+# logged-in user is checked below.
 @login_not_required
-@csrf_exempt  # the post's page sets no cookie, and a stranger's form only sends an email
+@csrf_exempt
 def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
-    """Where the form of the post's page is sent."""
+    """Handle the form on an event's page: register a logged-in user, or email a link to anybody else."""
     post = find_post(readable_posts(request.user).filter(is_event=True), slug)
     if person := logged_in(request.user):
         return csrf_protect(answer)(request, post, person, redirect(post))
-    typed = request.POST.get("names", "")  # where the log-in has ended while the page was open
-    context = {"post": post, "typed": typed, **panel(post, None, None if typed else request.POST or None)}
+
+    # Only the form for logged-in users has `names`. It arrives here if the session ended while the page was open.
+    typed = request.POST.get("names", "")
+    data = None
+    if request.POST and not typed:
+        data = request.POST
+    context = {"post": post, "typed": typed, **panel(post, None, data)}
     form = context["form"]
     if request.method == "POST" and not context["obstacle"] and form.is_valid():
-        # The same for every address, so that none can be probed; the link's page tells its owner who may come.
+        # The response is the same for every email address, so that nobody can find out which belong to members.
+        # The page behind the link says whether the person may register.
         person = Respondent(form.cleaned_data["email"].lower(), clean_line(form.cleaned_data["name"]))
         if refusal := _why_no_link(person.email, client(request)):
             form.add_error(None, refusal)
@@ -139,7 +167,7 @@ def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
 
 
 def _why_no_link(address: str, ip_address: str) -> str:
-    """Count this request against the rate limits. Returns why it is refused, or an empty string."""
+    """Count a request for a link against the rate limits, and return why it is refused, or an empty string."""
     last_hour = confirmation_mails().filter(created_at__gte=timezone.now() - timedelta(hours=1))
     if last_hour.count() >= BUSY and not allow_confirmation_request(ip_address):
         return gettext("Too many emails have been asked for. Please try again in an hour.")
@@ -154,9 +182,12 @@ def _why_no_link(address: str, ip_address: str) -> str:
 
 
 def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
-    """GET shows the person's registrations; POST adds some, or cancels one."""
+    """Show the person's registrations on GET. On POST, add or cancel some and return `afterwards`."""
     is_sent = request.method == "POST"
-    context = {"post": post, **panel(post, person, request.POST if is_sent and "cancel" not in request.POST else None)}
+    data = None
+    if is_sent and "cancel" not in request.POST:
+        data = request.POST
+    context = {"post": post, **panel(post, person, data)}
     try:
         if "cancel" in request.POST:
             take_cancellation(request, post, person)
@@ -170,6 +201,7 @@ def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: Htt
 
 
 def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> None:
+    """Cancel the registration whose primary key was posted as `cancel`, if this person made it."""
     theirs = post.registrations.filter(email=person.email)
     if row := theirs.filter(pk=parse_pk(Registration, request.POST["cancel"])).first():
         registering.cancel(post, row.pk)
@@ -179,18 +211,28 @@ def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> N
 def take_registration(
     request: HttpRequest, post: Post, person: Respondent, names: list[str], organisation: str = ""
 ) -> None:
-    if not count_and_allow("registrations", person.email, HOURLY, 3600):
+    """Register the named people and add messages about the result. Raise RegistrationRefused if that is not allowed."""
+    if not count_and_allow("registrations", person.email, HOURLY, seconds=3600):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     theirs = post.registrations.active().filter(email=person.email)
     earlier = list(theirs.values_list("pk", flat=True))
     registering.register(post, person, names, get_language(), organisation)
-    rows = list(theirs.exclude(pk__in=earlier))  # The new ones, and those that have moved to this address.
-    if known := [name for name in names if not any(is_same_name(name, row.name) for row in rows)]:
-        words = gettext("Already on the list: %(names)s. To register a namesake, add a middle name or an initial.")
-        messages.info(request, words % {"names": ", ".join(known)})
-    if names := [row.name for row in rows if row.status == Registration.State.COMING]:
-        words = gettext("Registration confirmed: %(names)s. We have emailed the details to %(address)s.")
-        messages.success(request, words % {"names": ", ".join(names), "address": person.email})
-    if names := [row.name for row in rows if row.status == Registration.State.WAITING]:
-        words = gettext("The event is full. On the waiting list: %(names)s. We will email you if a place becomes free.")
-        messages.warning(request, words % {"names": ", ".join(names)})
+    # These are the new registrations, and the existing ones that have moved to this email address.
+    rows = list(theirs.exclude(pk__in=earlier))
+
+    already_listed = [name for name in names if not any(is_same_name(name, row.name) for row in rows)]
+    if already_listed:
+        message = gettext("Already on the list: %(names)s. To register a namesake, add a middle name or an initial.")
+        messages.info(request, message % {"names": ", ".join(already_listed)})
+
+    coming = [row.name for row in rows if row.status == Registration.State.COMING]
+    if coming:
+        message = gettext("Registration confirmed: %(names)s. We have emailed the details to %(address)s.")
+        messages.success(request, message % {"names": ", ".join(coming), "address": person.email})
+
+    waiting = [row.name for row in rows if row.status == Registration.State.WAITING]
+    if waiting:
+        message = gettext(
+            "The event is full. On the waiting list: %(names)s. We will email you if a place becomes free."
+        )
+        messages.warning(request, message % {"names": ", ".join(waiting)})

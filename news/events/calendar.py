@@ -1,6 +1,4 @@
-"""Events, and the last days of calls, as entries for calendars (RFC 5545): one that is emailed, and all to subscribe
-to.
-"""
+"""iCalendar files (RFC 5545) for events and the deadlines of calls: email attachments and the public feed."""
 
 from collections.abc import Sequence
 from datetime import UTC, timedelta
@@ -15,28 +13,39 @@ from cluster_portal.base.text.cleaning import ascii_address
 from cluster_portal.identity.current import identity
 from news.models import Post
 
-CONFIRMED, CANCELLED = "CONFIRMED", "CANCELLED"
+CONFIRMED = "CONFIRMED"
+CANCELLED = "CANCELLED"
 
 
 def for_attendee(post: Post, status: str) -> bytes:
-    """With the link to join, unless it is cancelled.
+    """Return the calendar file that is emailed to a participant. It has the link to join unless it is a cancellation.
 
-    It is published, and no REQUEST: a mail program would offer to decline, and the portal never hear of it.
+    The method is PUBLISH, not REQUEST. With REQUEST, mail programs would offer a "decline" button whose reply the
+    portal never reads.
     """
-    event = entry(post, status, "" if status == CANCELLED else post.online_url)
+    if status == CANCELLED:
+        event = entry(post, status)
+        method = "CANCEL"
+    else:
+        event = entry(post, status, post.online_url)
+        method = "PUBLISH"
     event.DTSTAMP = timezone.now()
-    return calendar_of([event], method="CANCEL" if status == CANCELLED else "PUBLISH")
+    return calendar_of([event], method=method)
 
 
 def for_everybody(posts: Sequence[Post]) -> bytes:
+    """Return the public calendar file with an entry for each of these posts that has one."""
     entries = [post.kind.calendar_entry() for post in posts]
     events = [event for event in entries if event is not None]
     return calendar_of(events, **{"name": identity().name, "x-wr-calname": identity().name})
 
 
 def entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
-    """Times are written in UTC, because calendar programs disagree about how to read a time zone's rules."""
-    return about(
+    """Return the calendar entry of an event with the given iCalendar `status`.
+
+    Times are written in UTC, because calendar programs disagree about how to read a time zone's rules.
+    """
+    return _entry_with(
         post,
         online_url,
         dtstart=required(post.starts_at).astimezone(UTC),
@@ -49,7 +58,7 @@ def entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
 
 
 def _title(post: Post, status: str) -> str:
-    """Outlook ignores STATUS, so the title has to say that the entry no longer holds."""
+    """Return the entry's title. Outlook ignores STATUS, so a cancellation has to be stated in the title."""
     if post.cancelled_at:
         return _("Cancelled: %(title)s") % {"title": post.title}
     if status == CANCELLED:
@@ -58,21 +67,25 @@ def _title(post: Post, status: str) -> str:
 
 
 def last_day(post: Post) -> icalendar.Event:
-    """Of a call: a whole day, on which nobody is busy because of it."""
-    words = _("Last day to answer: %(title)s") if post.takes_answers else _("The partner search is closed: %(title)s")
+    """Return the all-day calendar entry for a call's deadline. It does not mark the reader as busy."""
+    if post.takes_answers:
+        title = _("Last day to answer: %(title)s")
+    else:
+        title = _("The partner search is closed: %(title)s")
     day = required(post.answer_by)
-    return about(
-        post, dtstart=day, dtend=day + timedelta(days=1), summary=words % {"title": post.title}, transp="TRANSPARENT"
+    return _entry_with(
+        post, dtstart=day, dtend=day + timedelta(days=1), summary=title % {"title": post.title}, transp="TRANSPARENT"
     )
 
 
-def about(post: Post, online_url: str = "", **properties: object) -> icalendar.Event:
-    cluster, page = identity(), post.emailed_link()
+def _entry_with(post: Post, online_url: str = "", **properties: object) -> icalendar.Event:
+    """Return a calendar entry with the given iCalendar properties and those that all posts have in common."""
+    cluster = identity()
+    page = post.emailed_link()
     organiser = icalendar.vCalAddress(f"mailto:{ascii_address(cluster.contact_email or cluster.sender_email)}")
     organiser.name = cluster.name
-    event = icalendar.Event()
-    for name, value in {
-        # Of what never changes: neither another slug nor another domain makes it a second entry.
+    all_properties = {
+        # The UID uses only values that never change, so a new slug or domain does not create a second entry.
         "uid": uuid5(NAMESPACE_URL, f"post:{post.pk}:{post.created_at.timestamp():.0f}"),
         "sequence": post.sequence,
         "dtstamp": post.updated_at,
@@ -80,12 +93,15 @@ def about(post: Post, online_url: str = "", **properties: object) -> icalendar.E
         "description": "\n\n".join(filter(None, [post.summary, online_url, page])),
         "url": page,
         "organizer": organiser,
-    }.items():
+    }
+    event = icalendar.Event()
+    for name, value in all_properties.items():
         event.add(name, value)
     return event
 
 
 def calendar_of(events: Sequence[icalendar.Event], **properties: str) -> bytes:
+    """Serialise the entries as an iCalendar file with these additional calendar properties."""
     calendar = icalendar.Calendar()
     for name, value in {"prodid": "-//cluster-portal//EN", "version": "2.0", **properties}.items():
         calendar.add(name, value)

@@ -1,4 +1,4 @@
-"""What the coordinator may type of an event."""
+"""Validation of an event's fields in the post form at the desk."""
 
 from datetime import timedelta
 from typing import Any
@@ -11,19 +11,27 @@ from cluster_portal.base.required import required
 from news.models import Post, Registration
 from news.models.event import day_and_hour
 
-HALF_A_DAY = timedelta(hours=12)  # An event that moves by less is not postponed.
+# An event that starts later by less than this does not count as postponed.
+HALF_A_DAY = timedelta(hours=12)
 
 
 def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
-    """What is wrong, by field, in itself or for those who have registered. The caller holds the post."""
-    days = {name: typed[name] for name in ("starts_at", "ends_at", "last_day") if typed[name] != getattr(stored, name)}
-    if typos := [name for name, day in days.items() if day and abs(day.year - timezone.localdate().year) > 10]:
+    """Return error messages by field name for the cleaned data `typed`. The caller must lock the `stored` post.
+
+    Besides invalid dates, this refuses changes that would harm the people who have already registered.
+    """
+    if typos := _fields_with_distant_years(typed, stored):
         return dict.fromkeys(typos, _("Check the year: it is more than ten years from now."))
     rows = Registration.objects.filter(post=stored.pk)
     if not typed["is_event"]:
-        kept = _("People have registered, so the post stays an event. If it will not take place, cancel the event.")
-        return {"is_event": kept} if rows.listed().exists() else {}
-    start, end, places, faults = typed["starts_at"], typed["ends_at"], typed["places"], {}
+        if not rows.listed().exists():
+            return {}
+        message = _("People have registered, so the post stays an event. If it will not take place, cancel the event.")
+        return {"is_event": message}
+
+    start = typed["starts_at"]
+    end = typed["ends_at"]
+    faults = {}
     if not start:
         faults["starts_at"] = _("Enter when the event starts.")
     elif start <= timezone.now() and stored.is_ahead and rows.active().exists():
@@ -38,14 +46,26 @@ def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
         faults["last_day"] = _("Registration cannot end after the event has started.")
     if typed["admits_guests"] and typed.get("members_only"):
         faults["admits_guests"] = _("Guests cannot see a post that is for members only. Untick one of the two.")
-    if places and places < (given := rows.coming().count()):
-        words = _("Places given already: %(count)d. To have fewer, cancel some registrations first.")
-        faults["places"] = words % {"count": given}
+    if typed["places"]:
+        given = rows.coming().count()
+        if typed["places"] < given:
+            message = _("Places given already: %(count)d. To have fewer, cancel some registrations first.")
+            faults["places"] = message % {"count": given}
     return _schedule_faults(typed, stored) | faults
 
 
+def _fields_with_distant_years(typed: dict[str, Any], stored: Post) -> list[str]:
+    """Return the names of the date fields that were changed to more than ten years from now, probably by a typo."""
+    names = []
+    for name in ("starts_at", "ends_at", "last_day"):
+        value = typed[name]
+        if value and value != getattr(stored, name) and abs(value.year - timezone.localdate().year) > 10:
+            names.append(name)
+    return names
+
+
 def _schedule_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
-    """Find the dates that will have passed when a scheduled post appears."""
+    """Return error messages for the dates that will have passed by the time a scheduled post appears."""
     faults = {}
     if stored.is_scheduled and typed["starts_at"] and typed["starts_at"] <= stored.published_at:
         faults["starts_at"] = passes_before_publication(stored)
@@ -55,12 +75,15 @@ def _schedule_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
 
 
 def passes_before_publication(post: Post) -> str:
-    words = _("The post is scheduled for %(time)s, after this date. Choose a later date, or publish the post earlier.")
-    return words % {"time": day_and_hour(timezone.localtime(post.published_at))}
+    """Return the error message for a date that is earlier than the post's scheduled publication."""
+    message = _(
+        "The post is scheduled for %(time)s, after this date. Choose a later date, or publish the post earlier."
+    )
+    return message % {"time": day_and_hour(timezone.localtime(post.published_at))}
 
 
 def stays_closed(typed: dict[str, Any], stored: Post) -> bool:
-    """Whether the event is postponed while its last day to register, which has passed, is left as it was."""
+    """Return whether the edit postpones the event but keeps a registration deadline that has already passed."""
     if not (stored.is_event and typed.get("is_event") and typed.get("starts_at")) or stored.cancelled_at:
         return False
     new_day = timezone.localdate(typed["starts_at"])
@@ -70,13 +93,13 @@ def stays_closed(typed: dict[str, Any], stored: Post) -> bool:
 
 
 def warnings_after_change(post: Post, before: Post) -> list[str]:
-    """Say what the new dates mean for registration, where the coordinator may not have intended it."""
+    """Return warnings about effects of the new dates on registration that the coordinator may not have intended."""
     is_moved = post.starts_at != before.starts_at
     if post.cancelled_at or not (is_moved or post.last_day != before.last_day):
         return []
-    if post.has_begun:
-        return [_("The event’s start has passed, so nobody can register.")] if is_moved else []
-    if post.last_day is None:
+    if post.has_begun and is_moved:
+        return [_("The event’s start has passed, so nobody can register.")]
+    if post.has_begun or post.last_day is None:
         return []
     day = {"day": date_format(post.last_day, "DATE_FORMAT")}
     if not post.is_open:
@@ -87,10 +110,14 @@ def warnings_after_change(post: Post, before: Post) -> list[str]:
 
 
 def is_on_record(stored: Post) -> bool:
-    """Whether it has begun and cannot be postponed any more: somebody was there, or its people would be led
-    to a draft.
+    """Return whether an event that has begun can no longer be moved to a future date.
+
+    That is so if anybody attended. It is also so if the post is unpublished and has registrations, because those people
+    would be emailed a link to a draft.
     """
     if not (stored.pk and stored.is_event and stored.has_begun):
         return False
     rows = stored.registrations.listed()
-    return (rows if stored.is_hidden else rows.filter(attended=True)).exists()
+    if stored.is_hidden:
+        return rows.exists()
+    return rows.filter(attended=True).exists()

@@ -1,4 +1,4 @@
-"""Who comes, at the desk: the list on the post's page with its ticks and files."""
+"""An event at the desk: the list of participants on the post's page, attendance, and the downloads."""
 
 from typing import Any
 
@@ -22,24 +22,27 @@ from news.events.steps import recipients, unreachable
 from news.models import Post, Registration
 from news.models.registration import RegistrationQuerySet
 
-BLANK_LINES = 5  # of the attendance list, for those who come without registering
+# The sign-in sheet has this many empty lines for people who come without registering.
+BLANK_LINES = 5
 
 
 def by_name(rows: RegistrationQuerySet) -> list[Registration]:
+    """Return the registrations sorted by name in Lithuanian order."""
     return sorted(rows.select_related("member"), key=lambda row: sort_key(row.name))
 
 
 def takes_attendance(post: Post) -> bool:
-    """From its first day on, since people come before the start."""
+    """Return whether attendance can be marked. That begins on the event's first day, since people arrive early."""
     return not post.cancelled_at and timezone.localdate(post.starts_at) <= timezone.localdate()
 
 
 def attendees(post: Post) -> dict[str, Any] | None:
-    """What the post's page shows of them; nothing before the event is published."""
+    """Return the context for the list of participants, or None for a post that is not an event or has not appeared."""
     rows = post.registrations
     if not post.is_event or (post.is_hidden and not rows.exists()):
         return None
-    participants, waiting = by_name(rows.participants()), rows.waiting().filter(attended=False).select_related("member")
+    participants = by_name(rows.participants())
+    waiting = rows.waiting().filter(attended=False).select_related("member")
     return {
         "groups": [(_("Participants"), participants), (_("Waiting list"), list(waiting))],
         "has_people": bool(participants or waiting),
@@ -53,15 +56,18 @@ def attendees(post: Post) -> dict[str, Any] | None:
 
 
 def as_announced(post: Post) -> str:
-    """For a last look before it is published."""
-    closed = gettext("The event or its last day to register has passed, so nobody can register. Check the dates.")
-    return f"{post.when}. {post.where}. {post.terms if post.is_open else closed}"
+    """Return the text that describes an event's time, place and terms on the publishing page."""
+    if post.is_open:
+        terms = post.terms
+    else:
+        terms = gettext("The event or its last day to register has passed, so nobody can register. Check the dates.")
+    return f"{post.when}. {post.where}. {terms}"
 
 
 def attendance_list(post: Post) -> bytes:
-    """To sign, as funders ask for it."""
+    """Return the sign-in sheet as a PDF. Funders ask for the participants' signatures."""
     people = [[str(row), row.comes_from] for row in by_name(post.registrations.participants())]
-    words = {
+    texts = {
         "title": gettext("List of participants"),
         "event": post.title,
         "facts": [post.when, post.where],
@@ -69,11 +75,11 @@ def attendance_list(post: Post) -> bytes:
         "rows": people + [["", ""]] * BLANK_LINES,
         "signed": gettext("Organiser’s name and signature"),
     }
-    return of_cluster("attendance.typ", words)
+    return of_cluster("attendance.typ", texts)
 
 
 def as_workbook(post: Post) -> bytes:
-    """Everybody in the order in which they registered, cancelled or not."""
+    """Return an XLSX file with all registrations, including cancelled ones, in the order in which they were made."""
     columns = ("name", "member", "organisation", "email", "status", "attended", "created_at")
     rows = [
         [
@@ -82,12 +88,20 @@ def as_workbook(post: Post) -> bytes:
             row.organisation,
             row.email,
             row.get_status_display(),
-            gettext("yes") if row.attended else gettext("no") if post.has_begun else "",
+            _attendance_label(row, post),
             f"{timezone.localtime(row.created_at):%Y-%m-%d %H:%M}",
         ]
         for row in post.registrations.select_related("member")
     ]
     return workbook([[title(Registration._meta.get_field(name)) for name in columns], *rows])
+
+
+def _attendance_label(row: Registration, post: Post) -> str:
+    if row.attended:
+        return gettext("yes")
+    if post.has_begun:
+        return gettext("no")
+    return ""
 
 
 def _keys(values: list[str]) -> set[int]:
@@ -119,51 +133,57 @@ def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:
 
 
 class EventPages(DeskAdmin):
-    """The part of the posts' pages that is about those who come."""
+    """The views that events add to the admin of posts."""
 
     def get_urls(self) -> list[URLPattern]:
         wrap = self.admin_site.admin_view
+        downloads = [
+            path(f"<int:pk>/participants.{kind}", wrap(self.file_view), kwargs={"kind": kind}, name=f"news_post_{kind}")
+            for kind in FILES
+        ]
         return [
-            *(
-                path(f"<int:pk>/participants.{kind}", wrap(self.file_view), {"kind": kind}, f"news_post_{kind}")
-                for kind in FILES
-            ),
+            *downloads,
             path("<int:pk>/attendance/", wrap(self.attendance_view), name="news_post_attendance"),
             *super().get_urls(),
         ]
 
-    def event(self, request: HttpRequest, pk: int) -> Post:
+    def get_event_or_404(self, request: HttpRequest, pk: int) -> Post:
         post: Post = self.get_editable_or_404(request, pk)
         if not post.is_event:
             raise Http404
         return post
 
     def file_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
-        post = self.event(request, pk)
+        """Download the participants as a sign-in sheet if `kind` is "pdf", and otherwise as a workbook."""
+        post = self.get_event_or_404(request, pk)
         name = pgettext("file name", "participants") + f"-{timezone.localdate(post.starts_at)}-{post.slug}.{kind}"
-        return HttpResponse(
-            attendance_list(post) if kind == "pdf" else as_workbook(post),
-            content_type=FILES[kind],
-            headers={"Content-Disposition": content_disposition_header(True, name)},
-        )
+        if kind == "pdf":
+            content = attendance_list(post)
+        else:
+            content = as_workbook(post)
+        disposition = content_disposition_header(as_attachment=True, filename=name)
+        return HttpResponse(content, content_type=FILES[kind], headers={"Content-Disposition": disposition})
 
     def attendance_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Saves the ticks that differ from what the page showed, so that two at the door do not undo each other's."""
+        """Save who attended the event.
+
+        Only the checkboxes that differ from what the page showed are saved, so that two people at the door do not undo
+        each other's work.
+        """
         if request.method == "POST":
             self.lock(str(pk))
-        post = self.event(request, pk)
+        post = self.get_event_or_404(request, pk)
         if request.method == "POST" and takes_attendance(post):
-            now = _keys(request.POST.getlist("present"))
+            ticked = _keys(request.POST.getlist("present"))
             shown = _keys(request.POST.getlist("shown"))
             rows = post.registrations.listed()
-            rows.filter(pk__in=now - shown).update(attended=True)
-            rows.filter(pk__in=shown - now).update(attended=False)
+            rows.filter(pk__in=ticked - shown).update(attended=True)
+            rows.filter(pk__in=shown - ticked).update(attended=False)
             if "all" in request.POST:
                 rows.coming().update(attended=True)
             self.log_done(request, post, gettext_noop("Attendance was marked."))
-            messages.success(
-                request, gettext("Saved. Present: %(count)d.") % {"count": rows.filter(attended=True).count()}
-            )
+            present = rows.filter(attended=True).count()
+            messages.success(request, gettext("Saved. Present: %(count)d.") % {"count": present})
         elif request.method == "POST":
             messages.error(request, gettext("Nothing was saved: the event was cancelled or moved to a later day."))
         return redirect("admin:news_post_change", pk)

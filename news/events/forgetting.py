@@ -14,8 +14,8 @@ def colleagues_of(addresses: Collection[str], name: str) -> dict[Post, list[Regi
     """Return, for each event, the other people who were registered from these email addresses.
 
     A registration does not record whether it is the sender's own, so the person's `name` decides. If the name is not
-    known, the address is read as a name. If that fits nobody, the first registration counts as the person's own,
-    because the form suggests their name first.
+    known, the part of the email address before the @ is used instead. If that fits nobody, the first registration
+    counts as the person's own, because the form suggests their name first.
     """
     by_event: dict[Post, list[Registration]] = {}
     for row in Registration.objects.filter(email__in=addresses).exclude(name="").select_related("post"):
@@ -33,21 +33,25 @@ def colleagues_of(addresses: Collection[str], name: str) -> dict[Post, list[Regi
 
 
 def effects(addresses: Collection[str], name: str) -> list[str]:
-    """Describe what `forget` will leave, for the preview."""
+    """Return sentences for the preview of an erasure, naming the colleagues whose registrations stay."""
     return [colleagues_stay(post, rows) for post, rows in colleagues_of(addresses, name).items()]
 
 
 def colleagues_stay(post: Post, rows: list[Registration]) -> str:
-    words = _(
+    """Return the sentence that says that these colleagues stay registered but get no more emails."""
+    message = _(
         "Colleagues registered from this address stay on the list of “%(title)s”, but get no more emails about it: "
         "%(names)s."
     )
-    return words % {"title": post.title, "names": ", ".join(row.name for row in rows)}
+    return message % {"title": post.title, "names": ", ".join(row.name for row in rows)}
 
 
 @transaction.atomic
 def forget(addresses: Collection[str], name: str) -> int:
-    """Erase the person's own registrations, and take their address off the others. Returns how many were erased."""
+    """Erase a person's own registrations and return their number.
+
+    The registrations that they made for colleagues stay, but lose the person's email address.
+    """
     theirs = Registration.objects.filter(email__in=addresses)
     registering.locked_for(theirs)
     for rows in colleagues_of(addresses, name).values():

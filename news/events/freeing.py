@@ -21,18 +21,20 @@ from news.respondents import Respondent
 
 @dataclass
 class _Outcome:
-    """What a loss does to the registrations for one event."""
+    """The registrations for one event, grouped by what happens to them when somebody loses access."""
 
+    # These are cancelled.
     freed: list[Registration] = field(default_factory=list)
-    # In the removed person's name, but made by a colleague or the coordinator.
+    # These are in the removed person's name, but were made by a colleague or the coordinator. They are cancelled too.
     made_by_others: list[Registration] = field(default_factory=list)
-    # Registered by the removed person. They still belong to the member, so they stay, without that person's address.
+    # The removed person made these for colleagues. They stay, without that person's email address.
     colleagues: list[Registration] = field(default_factory=list)
-    # Registered from an address that has access for a second member. They now count for that one.
+    # These were made from an email address that also has access for a second member. They move to that member.
     moved: dict[Registration, Member] = field(default_factory=dict)
 
 
 def preview(loss: Loss) -> list[str]:
+    """Return sentences that say which registrations a loss of access will cancel, and which will stay."""
     freed = _(
         "These registrations for “%(title)s” are cancelled for good, and any places go to the waiting list: %(names)s."
     )
@@ -47,6 +49,10 @@ def preview(loss: Loss) -> list[str]:
 
 @transaction.atomic
 def free_places(loss: Loss) -> None:
+    """Cancel the registrations of the people who lose access, email them, and give their places to those waiting.
+
+    If the person's email address is only being corrected, their registrations move to the new one instead.
+    """
     if loss.new_address:
         for address in loss.addresses:
             registering.change_address(address, loss.new_address)
@@ -55,7 +61,7 @@ def free_places(loss: Loss) -> None:
     for post, outcome in _outcomes(loss).items():
         for row, member in outcome.moved.items():
             Registration.objects.filter(pk=row.pk).update(member=member)
-        # What waits for these addresses may contain the link to join.
+        # Unsent emails to these people may contain the link to join.
         addresses = {row.email for row in outcome.freed + outcome.colleagues}
         emails.mails_to_registered(post).filter(to__in=addresses).recall()
         Registration.objects.filter(pk__in=[row.pk for row in outcome.colleagues]).update(email="")
@@ -68,16 +74,18 @@ def free_places(loss: Loss) -> None:
 
 
 def free_places_left_over() -> None:
-    """Free the places of people who lost access under an earlier version, or by a change made in the database."""
+    """Free the places of people whose access was ended by an earlier version or directly in the database."""
     if not _losses_left_over():
         return
     with transaction.atomic():
-        lock_table(Member)  # so that nobody is readmitted meanwhile
+        # The lock keeps a member from being readmitted meanwhile.
+        lock_table(Member)
         for loss in _losses_left_over():
             free_places(loss)
 
 
 def _losses_left_over() -> list[Loss]:
+    """Return a `Loss` for each person or member that has lost access but still has a registration."""
     events = Post.objects.filter(pk__in=_at_coming_events().values("post"))
     outsiders = {(row.member, row.email) for post in events for row in registrations_of_outsiders(post)}
     losses = []
@@ -90,14 +98,18 @@ def _losses_left_over() -> list[Loss]:
 
 
 def _at_coming_events() -> QuerySet[Registration]:
+    """Return the active registrations for coming events that admit no guests."""
     return Registration.objects.active().filter(
         post__is_event=True, post__admits_guests=False, post__cancelled_at=None, post__starts_at__gt=timezone.now()
     )
 
 
 def _concerned(loss: Loss) -> QuerySet[Registration]:
-    """A whole membership takes everybody along, also those whom the coordinator added by hand. Guests have
-    no member.
+    """Return the registrations that a loss of access affects.
+
+    The end of a membership affects all of the member's registrations, including those that the coordinator added. The
+    removal of a person affects those made from their email addresses, and those in their name unless a remaining
+    representative has the same name. Guests have no member and are never affected.
     """
     rows = _at_coming_events().filter(member=loss.member)
     if loss.is_whole_membership:
@@ -110,8 +122,13 @@ def _concerned(loss: Loss) -> QuerySet[Registration]:
 
 
 def _outcomes(loss: Loss) -> dict[Post, _Outcome]:
-    """The answer is the same before and after the loss, so the preview says what will be done."""
-    colleagues = {} if loss.is_whole_membership else colleagues_of(loss.addresses, loss.name)
+    """Decide, for each event, what happens to the registrations that a loss of access affects.
+
+    The result is the same before and after the loss, so the preview and the action agree.
+    """
+    colleagues = {}
+    if not loss.is_whole_membership:
+        colleagues = colleagues_of(loss.addresses, loss.name)
     outcomes: dict[Post, _Outcome] = {}
     for row in _concerned(loss).select_related("post").order_by("post__starts_at", "pk"):
         outcome = outcomes.setdefault(row.post, _Outcome())

@@ -16,7 +16,10 @@ def is_same_name(one: str, other: str) -> bool:
 
 
 def without_repeats(names: Iterable[str]) -> list[str]:
-    """Keep the first of the names that were typed twice. First names alone count as two if their letters differ."""
+    """Remove the repeated names from a list, keeping the first of each.
+
+    Full names are compared loosely, with `is_same_name`. Single words must have the same letters, including diacritics.
+    """
     kept: list[str] = []
     for name in names:
         is_full_name = len(bare_words(name)) > 1
@@ -30,7 +33,7 @@ def without_repeats(names: Iterable[str]) -> list[str]:
 def find_namesake(post: Post, row: Registration, members: Collection[int] = ()) -> Registration | None:
     """Return another registration of the same person, preferring one under the same email address.
 
-    `members` holds the primary keys of further members that the person may have been registered for.
+    `members` contains the primary keys of further members that the person may have been registered for.
     """
     listed = post.registrations.listed().exclude(pk=row.pk).select_related("member")
     same_name = [other for other in listed if is_same_name(row.name, other.name)]
@@ -44,13 +47,15 @@ def find_namesake(post: Post, row: Registration, members: Collection[int] = ()) 
 
 
 def _is_from_same_place(row: Registration, other: Registration) -> bool:
+    """Return whether two registrations with the same name come from the same organisation, as far as is known."""
     if row.member_id and other.member_id:
         return row.member_id == other.member_id
     if row.comes_from and other.comes_from:
         return is_same_organisation(row, other)
     if row.email and other.email:
         return False
-    # An organisation and an address are missing, so only the name can decide. A first name alone is too common.
+    # Neither the organisations nor the email addresses can be compared, so the name decides. A first name alone is too
+    # common for that.
     return len(bare_words(row.name)) > 1 or (row.email, row.comes_from) == (other.email, other.comes_from)
 
 
@@ -60,6 +65,7 @@ def is_same_organisation(row: Registration, other: Registration) -> bool:
 
 
 def _organisation(row: Registration) -> list[str]:
+    """Return the normalised words of the organisation's name, without its legal form."""
     return [word for word in bare_words(row.comes_from) if word not in LEGAL_FORMS]
 
 
@@ -78,7 +84,7 @@ def named_like(name: str, rows: list[Registration]) -> list[Registration]:
 
 
 def _is_part_of(short: str, long: str) -> bool:
-    """Whether each word of `short` is a word of `long`, or the initial of one."""
+    """Return whether each word of `short` is a word of `long`, or the initial of one."""
     words = bare_words(long)
     known = {*words, *(word[0] for word in words)}
     return bool(bare_words(short)) and known.issuperset(bare_words(short))

@@ -1,7 +1,7 @@
-"""Who is on the list of an event that admits no guests, although they are out.
+"""Finding people who have lost access but are still registered for an event that admits no guests.
 
-`freeing.py` cancels such registrations when a person loses access. Earlier versions left them in place, so whatever
-gives a place or shows the link to join checks here as well.
+`freeing.py` cancels such registrations when a person loses access. Data of version 1.1.0 can still contain them, so
+code that gives a place or shows the link to join checks here as well.
 """
 
 from django.db.models import Q
@@ -12,9 +12,10 @@ from news.models import Post, Registration
 
 
 def registrations_of_outsiders(post: Post) -> list[Registration]:
-    """Those made for a member that is no longer active, or from the address of somebody who was removed.
+    """Return the registrations made for a member that is not active, or by a person who was removed from it.
 
-    A guest's registration has no member, so it never counts. Nor does one whose address has access for another member.
+    A guest's registration has no member, so it is never included. Nor is one whose email address has access for another
+    member.
     """
     if post.admits_guests:
         return []
@@ -24,4 +25,5 @@ def registrations_of_outsiders(post: Post) -> list[Registration]:
 
 
 def addresses_of_outsiders(post: Post) -> set[str]:
+    """Return the email addresses of people who are registered for the event although they have lost access."""
     return {row.email for row in registrations_of_outsiders(post) if row.email}

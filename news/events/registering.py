@@ -1,5 +1,7 @@
-"""Taking, waiting for and giving up places. Each verb locks the post, reads it again, and queues its emails in one
-transaction: so no place is given twice, and nobody waits while one is free.
+"""Registering for an event, joining its waiting list and cancelling.
+
+Every change is made under the post's row lock and queues its emails in the same transaction. So no place is given
+twice, and nobody waits while a place is free.
 """
 
 from collections.abc import Sequence
@@ -22,45 +24,55 @@ from news.models.registration import RegistrationQuerySet
 from news.respondents import Respondent
 
 State = Registration.State
-NAMES_MAX = 10  # that one address registers for one event
-REMINDED_FROM = time(9)  # on the day before
+# One email address may register at most this many people for an event.
+NAMES_MAX = 10
+# Reminders are sent from this time on the day before the event.
+REMINDED_FROM = time(9)
 
 
 class RegistrationRefused(StepRefused):
-    """Nothing was changed; the message is for the person, at the desk too."""
+    """The registration was not changed. The message is shown to the user, on the public site or at the desk."""
 
 
 def locked(key: int) -> Post:
+    """Lock the post with this primary key and return it as it is now stored."""
     return Post.objects.select_for_update().get(pk=key)
 
 
 def why_closed(post: Post) -> str:
-    """Why nobody may register now; empty while people may."""
+    """Return why nobody can register for the event at present, or an empty string if people can."""
     if post.cancelled_at:
         return _("This event has been cancelled.")
     if post.is_over:
         return _("This event is over.")
-    return "" if post.is_open else _("Registration has closed.")
+    if not post.is_open:
+        return _("Registration has closed.")
+    return ""
 
 
 def obstacle(post: Post, person: Respondent) -> str:
-    """Why this person may not register anybody now; empty where they may."""
+    """Return why this person cannot register anybody for the event, or an empty string if they can."""
+    if reason := why_closed(post):
+        return reason
+    if person.may_come(post):
+        return ""
     only_members = _(
         "This event is for members only, and %(address)s is not the address of a member’s representative. Ask your "
         "organisation’s representative or the coordinator to register you."
     )
-    return why_closed(post) or ("" if person.may_come(post) else only_members % {"address": person.email})
+    return only_members % {"address": person.email}
 
 
 @transaction.atomic
 def register(
     post: Post, person: Respondent, names: Sequence[str], language: str, organisation: str = ""
 ) -> list[Registration]:
-    """Give these people places, or put them on the waiting list. Returns the new registrations.
+    """Give the named people places, or put them on the waiting list, and return the new registrations.
 
-    Somebody who is on the list already keeps that registration and gets no second one. Raises RegistrationRefused.
+    Somebody who is already on the list keeps that registration and gets no second one. Raises RegistrationRefused.
     """
-    lock_for_share(represented_by(person.email))  # before the post, in the order in which a loss of access locks them
+    # Lock the members before the post. A loss of access locks them in this order, so the two cannot deadlock.
+    lock_for_share(represented_by(person.email))
     post = locked(post.pk)
     if post.is_hidden or not post.is_event:
         raise RegistrationRefused(_("This event is no longer announced."))
@@ -83,8 +95,8 @@ def register(
 
     added = len(new) + len(taken_over)
     if added and added + post.registrations.active().filter(email=person.email).count() > NAMES_MAX:
-        words = _("One address can register at most %(count)d people. For more, write to the coordinator.")
-        raise RegistrationRefused(words % {"count": NAMES_MAX})
+        message = _("One address can register at most %(count)d people. For more, write to the coordinator.")
+        raise RegistrationRefused(message % {"count": NAMES_MAX})
 
     for row in taken_over:
         row.email = person.email
@@ -93,14 +105,19 @@ def register(
         row.save(update_fields=["email", "language", "member"])
     if taken_over:
         emails.registered(post, taken_over)
-    return enter(post, new) if new else []
+    if not new:
+        return []
+    return enter(post, new)
 
 
 def _may_take_over(person: Respondent, members: set[int], typed: Registration, known: Registration) -> bool:
-    """Whether a registration that somebody else made moves to this person's address, so that its emails reach them.
+    """Return whether the existing registration `known` should move to this person's email address.
 
-    One without an address moves to whoever names its organisation. One with an address moves only to a member's
-    representative or contact person of that name.
+    Moving it makes the event's emails reach them. `typed` is the registration that they have just entered, and
+    `members` are the primary keys of the members that they represent.
+
+    A registration without an email address moves if the organisation matches or is missing. One that has an email
+    address moves only to a member's representative or contact person of the same name.
     """
     if known.email == person.email:
         return False
@@ -111,7 +128,10 @@ def _may_take_over(person: Respondent, members: set[int], typed: Registration, k
 
 @transaction.atomic
 def add_by_hand(post: Post, row: Registration) -> Registration:
-    """The coordinator may register anybody, after the last day too. Raises RegistrationRefused."""
+    """Save a registration that the coordinator has entered. Anybody may be added, even after the deadline.
+
+    Raises RegistrationRefused if the person is already on the list.
+    """
     post = locked(post.pk)
     if find_namesake(post, row):
         raise RegistrationRefused(_("%(name)s is on the list already.") % {"name": row})
@@ -123,11 +143,22 @@ def add_by_hand(post: Post, row: Registration) -> Registration:
 
 
 def enter(post: Post, rows: list[Registration]) -> list[Registration]:
-    """People of one address get the free places, and the rest wait; once the event has begun, they are present."""
-    has_begun, free = post.has_begun, post.free_places()
+    """Save new registrations that share one email address, and send the confirmation.
+
+    They get the free places in order, and the rest join the waiting list. If the event has begun, all of them are
+    marked as present instead. The caller must hold the post's row lock.
+    """
+    has_begun = post.has_begun
+    free = post.free_places()
     for turn, row in enumerate(rows):
-        status = State.COMING if free is None or turn < free else State.WAITING
-        row.post, row.status, row.attended = post, State.WALK_IN if has_begun else status, has_begun
+        if has_begun:
+            row.status = State.WALK_IN
+        elif free is None or turn < free:
+            row.status = State.COMING
+        else:
+            row.status = State.WAITING
+        row.post = post
+        row.attended = has_begun
         row.changed_at = timezone.now()
         row.save()
     # Somebody who is added while an online event is under way still needs its link.
@@ -137,28 +168,37 @@ def enter(post: Post, rows: list[Registration]) -> list[Registration]:
 
 
 def in_line(post: Post) -> RegistrationQuerySet:
-    """Those on the waiting list who can be given a place, in their order."""
+    """Return the waiting list in its order, without the people who have lost access."""
     return post.registrations.waiting().exclude(pk__in=[row.pk for row in registrations_of_outsiders(post)])
 
 
 def fill_places(post: Post) -> list[Registration]:
-    """Give the free places to those who have waited longest, and tell them; returns them. The caller holds the post."""
-    next_ones = list(in_line(post)[: post.free_places()]) if post.is_ahead else []
+    """Give the free places to the people who have waited longest, email them, and return their registrations.
+
+    The caller must hold the post's row lock.
+    """
+    next_ones = []
+    if post.is_ahead:
+        next_ones = list(in_line(post)[: post.free_places()])
     set_status(next_ones, State.COMING)
     emails.moved_up(post, next_ones)
     return next_ones
 
 
 def set_status(rows: Sequence[Registration], status: str) -> None:
-    """Whoever cancels was not there, though somebody may have ticked them that morning."""
-    absent = {"attended": False} if status == State.CANCELLED else {}
-    Registration.objects.filter(pk__in=[row.pk for row in rows]).update(
-        status=status, changed_at=timezone.now(), **absent
-    )
+    """Store a new status for these registrations. The instances in `rows` are not updated."""
+    values = {"status": status, "changed_at": timezone.now()}
+    if status == State.CANCELLED:
+        # A person who cancels did not attend, even if somebody ticked their name that morning.
+        values["attended"] = False
+    Registration.objects.filter(pk__in=[row.pk for row in rows]).update(**values)
 
 
 def give_extra_place(post: Post, row: Registration) -> None:
-    """One more place, for somebody who waits, out of turn: a speaker, say. The caller holds the post."""
+    """Add a place to the event and give it to a waiting person out of turn, such as a speaker.
+
+    The caller must hold the post's row lock.
+    """
     post.places = post.registrations.coming().count() + 1
     post.save()
     set_status([row], State.COMING)
@@ -167,7 +207,10 @@ def give_extra_place(post: Post, row: Registration) -> None:
 
 @transaction.atomic
 def cancel(post: Post, key: int) -> None:
-    """Give a place up, to the next who waits; done twice, it changes nothing. Raises RegistrationRefused."""
+    """Cancel the registration with the primary key `key`, and give its place to the next person waiting.
+
+    Cancelling twice changes nothing. Raises RegistrationRefused if the event has started or was cancelled.
+    """
     post = locked(post.pk)
     if not post.is_ahead:
         raise RegistrationRefused(
@@ -180,8 +223,10 @@ def cancel(post: Post, key: int) -> None:
 
 
 def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registration]]:
-    """After the coordinator has saved the event, which was as `before`. Returns whom another time or venue concerns,
-    and who has got a place; they are emailed. The caller holds the post.
+    """Email the people whom an edit of the event affects, and fill any places that it added.
+
+    `before` is the post as it was before the edit. Returns the registrations that were notified of a new time, venue or
+    link, and those that got a place. The caller must hold the post's row lock.
     """
     post.raise_sequence()
     concerned = []
@@ -196,7 +241,7 @@ def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registra
 
 @transaction.atomic
 def call_off(post: Post, reason: str) -> None:
-    """Cancel the event for good. Its page stays and says so; the registrations stay as a record."""
+    """Cancel the event for good and email the registered people. Its page and its registrations remain."""
     post = locked(post.pk)
     post.cancelled_at = timezone.now()
     post.save()
@@ -206,8 +251,9 @@ def call_off(post: Post, reason: str) -> None:
 
 
 def remind() -> None:
-    """Remind those who have a place, from the morning of the day before; not those who were given it since that day
-    began.
+    """Send reminders to the people who have a place, starting on the morning of the day before the event.
+
+    People who got their place on that day or later are not reminded.
     """
     now = timezone.now()
     for event in Post.objects.live().upcoming().filter(starts_at__range=(now, now + timedelta(days=2))):
@@ -222,14 +268,15 @@ def remind() -> None:
 
 
 def locked_for(rows: QuerySet[Registration]) -> list[Post]:
-    """The posts of these registrations, always locked in the same order."""
+    """Lock and return the posts of these registrations, in the order of their primary keys to avoid deadlocks."""
     return list(Post.objects.select_for_update().filter(pk__in=rows.values("post")).order_by("pk"))
 
 
 @transaction.atomic
 def erase(rows: QuerySet[Registration]) -> int:
-    """Forget who these were; returns how many. Places at events that lie ahead go to the next; the report's figures
-    stay.
+    """Clear the personal data of these registrations and return their number.
+
+    Their places at coming events go to the waiting list. The rows remain, so the report's figures do not change.
     """
     count = 0
     for post in locked_for(rows):
@@ -242,7 +289,7 @@ def erase(rows: QuerySet[Registration]) -> int:
 
 @transaction.atomic
 def change_address(old: str, new: str) -> None:
-    """Registrations follow their person; one that the new address has made as well is not needed twice."""
+    """Move the registrations of the email address `old` to `new`. Cancel any that `new` has made as well."""
     rows = Registration.objects.filter(email=old.lower()).exclude(email=new.lower())
     for post in locked_for(rows):
         known = post.registrations.listed().filter(email=new.lower()).values_list("name", flat=True)

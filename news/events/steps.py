@@ -1,4 +1,4 @@
-"""The coordinator's steps with an event and with those who come to it."""
+"""The coordinator's steps for an event and its participants."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -23,40 +23,42 @@ from news.writing import WriteToRespondents
 
 
 def recipients(rows: Iterable[Registration]) -> list[Recipient]:
-    """Each address once, with all the people whom it has named."""
-    people = emails.by_address(rows)
-    return deliverable_recipients(
-        "", (Recipient(to, its[-1].language, ", ".join(map(str, its))) for to, its in people.items())
-    )
+    """Return one recipient for each deliverable email address, labelled with the people that it has registered."""
+    people = []
+    for email, registrations in emails.by_address(rows).items():
+        people.append(Recipient(email, registrations[-1].language, ", ".join(map(str, registrations))))
+    return deliverable_recipients("", people)
 
 
 def unreachable(rows: Iterable[Registration]) -> list[str]:
-    """Sentences that name those whom no email reaches, and say why."""
+    """Return sentences that name the registered people who cannot be emailed, and say why."""
     closed = closed_addresses()
     names: dict[str, list[str]] = {}
     for row in rows:
         if row.name and not row.email:
-            words = gettext("No email address is known, so tell them yourself: %(names)s.")
+            message = gettext("No email address is known, so tell them yourself: %(names)s.")
         elif row.email in closed:
-            words = gettext("Their account is closed, so tell them yourself: %(names)s.")
+            message = gettext("Their account is closed, so tell them yourself: %(names)s.")
         else:
             continue
-        names.setdefault(words, []).append(row.name)
-    return [words % {"names": ", ".join(group)} for words, group in names.items()]
+        names.setdefault(message, []).append(row.name)
+    return [message % {"names": ", ".join(group)} for message, group in names.items()]
 
 
-class EventStep(Step):
-    record: Post
+class EventStep(Step[Post]):
+    """The base class of the steps that need a published event that has not been cancelled."""
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
         if record.is_hidden or not record.is_event:
             return gettext("This post is not a published event.")
-        return gettext("This event has been cancelled.") if record.cancelled_at else ""
+        if record.cancelled_at:
+            return gettext("This event has been cancelled.")
+        return ""
 
 
 class AddAttendee(EventStep):
-    """Somebody who has telephoned, or stands at the door."""
+    """Register somebody who has telephoned or has come to the door."""
 
     title = _("Add a participant")
     button = _("Add to the list")
@@ -69,50 +71,61 @@ class AddAttendee(EventStep):
 
     def preview(self) -> Preview:
         if self.record.has_begun and self.record.online_url and not self.record.is_over:
-            words = _("The event has started, so the person is marked as present and is emailed the link to join.")
-            return Preview([words])
+            message = _("The event has started, so the person is marked as present and is emailed the link to join.")
+            return Preview([message])
         if self.record.has_begun:
             return Preview([_("The event has started, so the person is marked as present and gets no email.")])
-        full = _("The event is full, so the person joins the waiting list. You can then give them an extra place.")
+        if self.record.free_places() == 0:
+            place = _("The event is full, so the person joins the waiting list. You can then give them an extra place.")
+        else:
+            place = _("The person gets a place.")
         emailed = _("With an email address they get the confirmation, the reminder and word of any change.")
-        return Preview([full if self.record.free_places() == 0 else _("The person gets a place."), emailed])
+        return Preview([place, emailed])
 
     def take(self, by: User) -> str:
         typed = self.cleaned_data
         person = Respondent(typed["email"].lower())
-        member, account = typed["member"] or person.member(), person.account()
         row = Registration(
             name=clean_line(typed["name"]),
             email=person.email,
-            language=account.language if account else settings.LANGUAGE_CODE,
-            member=member,
-            organisation="" if member else clean_line(typed["organisation"]),
+            language=settings.LANGUAGE_CODE,
+            member=typed["member"] or person.member(),
         )
+        if account := person.account():
+            row.language = account.language
+        if row.member is None:
+            row.organisation = clean_line(typed["organisation"])
         row = registering.add_by_hand(self.record, row)
         return f"{row}: {row.get_status_display()}."
 
 
 class RegistrationStep(EventStep):
-    """The address names `who`."""
+    """The base class of the steps for one registration, whose primary key is in the query parameter `who`."""
 
     from_address = ("who",)
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        return super().obstacle(record) or ("" if record.is_ahead else gettext("The event has started."))
+        if reason := super().obstacle(record):
+            return reason
+        if not record.is_ahead:
+            return gettext("The event has started.")
+        return ""
 
     def row(self, among: RegistrationQuerySet) -> Registration:
+        """Return the step's registration. Raise StepRefused if it is not in the queryset `among`."""
         row = among.filter(pk=parse_pk(Registration, self.initial.get("who", ""))).first()
         if row is None:
             raise StepRefused(gettext("This registration has changed in the meantime. Look at the list again."))
         return row
 
     def successor(self, row: Registration) -> list[str]:
-        """Who gets the place that this one gives up."""
-        is_passed_on = self.record.is_ahead and row.status == Registration.State.COMING
-        first = list(registering.in_line(self.record)[:1]) if is_passed_on else []
-        words = gettext("The place goes to %(name)s, who is first on the waiting list.")
-        return [words % {"name": one} for one in first] + unreachable(first)
+        """Return sentences that say who will get this registration's place, if anybody will."""
+        if not self.record.is_ahead or row.status != Registration.State.COMING:
+            return []
+        first = list(registering.in_line(self.record)[:1])
+        message = gettext("The place goes to %(name)s, who is first on the waiting list.")
+        return [message % {"name": one} for one in first] + unreachable(first)
 
 
 class GivePlace(RegistrationStep):
@@ -145,7 +158,7 @@ class CancelRegistration(RegistrationStep):
 
 
 class EraseRegistration(RegistrationStep):
-    """For a guest or a colleague who asks for it, and for a line that was added by mistake."""
+    """Erase a registration's personal data, if the person asks for it or it was added by mistake."""
 
     title = _("Erase personal data")
     is_final = True
@@ -156,9 +169,9 @@ class EraseRegistration(RegistrationStep):
 
     def preview(self) -> Preview:
         row = self.row(self.record.registrations.exclude(name=""))
-        words = gettext("The name and address of %(name)s will be erased from this event. This cannot be undone.")
+        message = gettext("The name and address of %(name)s will be erased from this event. This cannot be undone.")
         counted = gettext("Somebody who was present is still counted; anybody else leaves the list and gets no email.")
-        return Preview([words % {"name": row}, counted, *self.successor(row)])
+        return Preview([message % {"name": row}, counted, *self.successor(row)])
 
     def take(self, by: User) -> str:
         rows = self.record.registrations
@@ -172,7 +185,7 @@ class EraseRegistration(RegistrationStep):
 
 
 class WriteToAttendees(WriteToRespondents):
-    """What to bring, or the slides afterwards; of a cancelled event, the new date."""
+    """Email a free text to the participants, such as what to bring, or the new date of a cancelled event."""
 
     title = _("Write to the participants")
 
@@ -185,15 +198,16 @@ class WriteToAttendees(WriteToRespondents):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        nobody = gettext("Nobody on the list has an email address.")
-        return "" if recipients(record.registrations.listed()) else nobody
+        if not recipients(record.registrations.listed()):
+            return gettext("Nobody on the list has an email address.")
+        return ""
 
     def preview(self) -> Preview:
-        words = _(
+        message = _(
             "The subject is the event’s title. Everybody gets an email of their own, with the text as you write it."
         )
         rows = self._addressed().participants()
-        sentences = [str(words), *unreachable(rows)]
+        sentences = [str(message), *unreachable(rows)]
         if outsiders := registrations_of_outsiders(self.record):
             left_out = gettext("They no longer represent an active member, so they get no email: %(names)s.")
             sentences.append(left_out % {"names": ", ".join(map(str, outsiders))})
@@ -201,10 +215,14 @@ class WriteToAttendees(WriteToRespondents):
 
     def take(self, by: User) -> str:
         rows = self._addressed()
-        people = recipients(rows.listed() if self.cleaned_data.get("to_waiting") else rows.participants())
+        if self.cleaned_data.get("to_waiting"):
+            people = recipients(rows.listed())
+        else:
+            people = recipients(rows.participants())
         return self.send(people, "news/emails/event_message", emails.key_of(self.record))
 
     def _addressed(self) -> RegistrationQuerySet:
+        """Return the event's registrations without those of people who have lost access."""
         outsiders = [row.pk for row in registrations_of_outsiders(self.record)]
         return self.record.registrations.exclude(pk__in=outsiders)
 
@@ -219,7 +237,11 @@ class CancelEvent(EventStep):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        return super().obstacle(record) or (gettext("This event is over.") if record.is_over else "")
+        if reason := super().obstacle(record):
+            return reason
+        if record.is_over:
+            return gettext("This event is over.")
+        return ""
 
     def preview(self) -> Preview:
         sentences = [
@@ -234,7 +256,7 @@ class CancelEvent(EventStep):
         return gettext("The event has been cancelled.")
 
 
-# By the last part of their addresses
+# Each key is the last segment of the step's URL.
 STEPS: dict[str, type[Step]] = {
     "add-person": AddAttendee,
     "give-place": GivePlace,

@@ -1,4 +1,4 @@
-"""Addresses of events and calls; the own page of each is that of its post."""
+"""The URLs of events and calls. An event or call itself is shown at the URL of its post."""
 
 from django.urls import path
 from django.utils.translation import pgettext_lazy

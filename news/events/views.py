@@ -1,4 +1,4 @@
-"""The list of events and calls, as a page and as a calendar."""
+"""The public list of events and calls, as a page and as a calendar feed."""
 
 from typing import Any
 
@@ -17,20 +17,24 @@ from news.events.calendar import for_everybody
 from news.models import Post
 
 PAGE_SIZE = 20
-CLOSED_SHOWN = 3  # calls; the older ones stay in the news
-IN_CALENDAR = 200  # the latest: years of a cluster's events
+# The list shows only the latest closed calls. Older ones can still be found in the news.
+CLOSED_SHOWN = 3
+# The calendar has the latest entries. This many cover several years of a cluster's events.
+IN_CALENDAR = 200
 
 
 @login_not_required
 @require_safe
 @public_page("page")
 def event_list(request: HttpRequest) -> HttpResponse:
-    """The calls; then the events to come, the nearest first, and those that were, the latest first."""
+    """List the calls, then the coming events from the nearest on, then the past events from the latest back."""
     posts = Post.objects.visible_to(request.user)
     page = Paginator(posts.agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
-    calls = [*posts.open_calls(), *posts.closed_calls()[:CLOSED_SHOWN]] if page.number == 1 else []
-    address = settings.SITE_URL + reverse("events:calendar")
-    context = {"page_obj": page, "calls": calls, "subscription": f"webcal://{address.partition('://')[2]}"}
+    calls = []
+    if page.number == 1:
+        calls = [*posts.open_calls(), *posts.closed_calls()[:CLOSED_SHOWN]]
+    calendar_url = settings.SITE_URL + reverse("events:calendar")
+    context = {"page_obj": page, "calls": calls, "subscription": f"webcal://{calendar_url.partition('://')[2]}"}
     return render(request, "news/events/list.html", context)
 
 
@@ -38,17 +42,25 @@ def event_list(request: HttpRequest) -> HttpResponse:
 @require_safe
 @public_page()
 def calendar(request: HttpRequest) -> HttpResponse:
-    """Calendar programs do not log in, so it has the public ones alone."""
+    """Serve the calendar feed. It has only public posts, because calendar programs do not log in."""
     posts = Post.objects.published().events_and_calls()[:IN_CALENDAR]
     return HttpResponse(for_everybody(list(posts)), content_type="text/calendar; charset=utf-8")
 
 
 def linked_data(post: Post) -> dict[str, Any]:
-    """The event in schema.org's words. The link to join is not public, so its page stands for it."""
+    """Return the event as a schema.org object. The link to join is private, so the event's page is given instead."""
     page = settings.SITE_URL + post.get_absolute_url()
-    venue = [{"@type": "Place", "name": post.address, "address": post.address}] if post.address else []
-    online = [{"@type": "VirtualLocation", "url": page}] if post.is_online else []
-    mode = "Mixed" if venue and online else "Offline" if venue else "Online"
+    locations = []
+    if post.address:
+        locations.append({"@type": "Place", "name": post.address, "address": post.address})
+    if post.is_online:
+        locations.append({"@type": "VirtualLocation", "url": page})
+    if not post.address:
+        mode = "Online"
+    elif post.is_online:
+        mode = "Mixed"
+    else:
+        mode = "Offline"
     facts = {
         "@type": "Event",
         "@id": f"{page}#event",
@@ -59,7 +71,7 @@ def linked_data(post: Post) -> dict[str, Any]:
         "endDate": timezone.localtime(post.ends_at).isoformat(),
         "eventStatus": "https://schema.org/Event" + ("Cancelled" if post.cancelled_at else "Scheduled"),
         "eventAttendanceMode": f"https://schema.org/{mode}EventAttendanceMode",
-        "location": venue + online,
+        "location": locations,
         "maximumAttendeeCapacity": post.places,
         "organizer": schema_org.cluster(),
     }
