@@ -160,7 +160,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         """
         if context["original"]:
             stored = Post.objects.get(pk=context["original"].pk)
-            context |= {"event": stored, "kind": stored.kind, **stored.kind.desk_context()}
+            context |= {"post_kind": stored.kind, **stored.kind.desk_context()}
         return super().render_change_form(request, context, *args, **kwargs)
 
     def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:

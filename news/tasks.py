@@ -49,7 +49,7 @@ def remind_of_events() -> None:
 
 @shared_task
 def free_places_left_over() -> None:
-    """Free the places at events that are still held by people who no longer belong to a member."""
+    """Free the places of people who lost access under an earlier version, or by a direct database change."""
     freeing.free_places_left_over()
 
 
