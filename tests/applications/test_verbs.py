@@ -14,7 +14,7 @@ from tests import factories
 
 def table() -> str:
     """The declarations as the table of `docs/architecture.md`, a row a verb."""
-    rows = ["| verb | taken by | from | to |", "| --- | --- | --- | --- |"]
+    rows = ["| Verb | Called by | From status | To status |", "| --- | --- | --- | --- |"]
     for name, declared in sorted(VERBS.items()):
         actor = declared.actor.value + (", the scheduled task" if declared.scheduled else "")
         rows.append(f"| `{name}` | {actor} | {', '.join(declared.sources)} | {', '.join(declared.targets)} |")
