@@ -1,0 +1,151 @@
+"""The step that admits an applicant as a member."""
+
+from typing import Any
+
+from django import forms
+from django.conf import settings
+from django.utils.functional import cached_property
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications import emails
+from applications.desk.steps.base import ApplicationStep
+from applications.models import Colleague, Status
+from applications.workflow import admission
+from cluster_portal.desk.steps import Preview
+from cluster_portal.mail.kinds import KINDS
+from cluster_portal.mail.models import Announcement
+from cluster_portal.mail.outbox import Letter, MailPreview
+from cluster_portal.mail.words import Words, current, faults
+from members.mailings import people_by_member
+from members.models import Member
+from members.reach import Reach, reach_among
+from news.announcement import announcement
+from news.audiences import subscribers
+from news.emails import send_post
+from news.models import Post
+
+
+class Admit(ApplicationStep):
+    """Admit the applicant as a member, with a preview of the emails that this sends.
+
+    The coordinator may edit the announcement email for this admission only. If all founders recused themselves, the
+    form also asks for the decision taken outside the portal.
+    """
+
+    verb = admission.admit
+    usual_in = (Status.APPROVED, Status.LAPSED)
+    title = _("Admit to the cluster")
+    button = _("Admit as a member")
+    done = _("Admitted: the member’s page and the news post are public, the emails are on their way.")
+    template = "admin/applications/application/admit.html"
+
+    prompts = {"outside_decision": _("Name the decision that admits the organisation.")}
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        # A stale page that had this field keeps it, so that the typed text is not lost.
+        if self.record.status == Status.LAPSED or self.data.get("outside_decision"):
+            self.fields["outside_decision"] = forms.CharField(
+                label=gettext("Decision that admits the organisation"),
+                help_text=gettext(
+                    "All founders have recused themselves. Name the decision taken outside the portal, for example"
+                    " “Decision of the general meeting of 20 November 2026 (minutes no. 4)”. The minutes and the"
+                    " member’s public page show it, so do not name people."
+                ),
+                max_length=200,
+                widget=forms.Textarea(attrs={"rows": 1}),
+            )
+        self.announcement = KINDS["applications/emails/member_announcement"]
+        self.add_announcement_fields("lt", gettext("in Lithuanian"))
+        self.add_announcement_fields("en", gettext("in English"))
+        self.prompt_fields()
+
+    def add_announcement_fields(self, language: str, label_suffix: str) -> None:
+        """Add the subject and text fields of the announcement email in one language, prefilled with the usual text."""
+        usual = current(self.announcement, language)
+        subject_label = gettext("Subject")
+        text_label = gettext("Text")
+        # The subject is a text area too, because pressing Enter in a text input would submit the admission.
+        self.fields[f"subject_{language}"] = forms.CharField(
+            label=f"{subject_label} {label_suffix}",
+            required=False,
+            initial=usual.subject,
+            max_length=200,
+            widget=forms.Textarea(attrs={"rows": 1, "lang": language}),
+        )
+        self.fields[f"text_{language}"] = forms.CharField(
+            label=f"{text_label} {label_suffix}",
+            required=False,
+            initial=usual.text,
+            max_length=20000,
+            widget=forms.Textarea(attrs={"rows": 12, "lang": language}),
+        )
+
+    @property
+    def announced(self) -> list[forms.BoundField]:
+        """Return the bound fields for the subject and text of the announcement email."""
+        return [field for field in self.visible_fields() if field.name != "outside_decision"]
+
+    def clean(self) -> dict[str, Any]:
+        """Return the verb's arguments: the announcement by language in `words`, and `outside_decision`.
+
+        An empty subject or text falls back to the usual one.
+        """
+        super().clean()
+        words = {}
+        for language, _name in settings.LANGUAGES:
+            usual = current(self.announcement, language)
+            subject = self.cleaned_data.get(f"subject_{language}", "")
+            text = self.cleaned_data.get(f"text_{language}", "")
+            chosen = Words(subject or usual.subject, text.strip() or usual.text)
+            for fault in faults(self.announcement, *chosen):
+                self.add_error(f"text_{language}", fault)
+            words[language] = chosen
+        return {"words": words, "outside_decision": self.cleaned_data.get("outside_decision", "")}
+
+    def preview(self) -> Preview:
+        """Describe the member, representatives and news post that the admission creates, and show its emails."""
+        application = self.record
+        member, post = self.unsaved_member_and_post
+        about = {"name": application, "number": member.number, "url": member.get_absolute_url()}
+        sentences = [gettext("“%(name)s” will become member no. %(number)d; its page will be %(url)s.") % about]
+        is_returning = bool(member.pk)
+        if is_returning:
+            sentences.append(gettext("It was a member before: its record, number and address stay."))
+            sentences.append(gettext("Its former representatives no longer act for it, and it is no longer a founder."))
+        sentences.append(gettext("%(person)s becomes its main representative.") % {"person": application.applicant})
+        for colleague in Colleague.objects.editors_of(application).select_related("accepted_by"):
+            sentences.append(gettext("%(person)s becomes its editor.") % {"person": colleague.accepted_by})
+        sentences += [
+            gettext("A news post will be published in Lithuanian: “%(title)s”.") % {"title": post.title_lt},
+            gettext("A news post will be published in English: “%(title)s”.") % {"title": post.title_en},
+        ]
+        return Preview(sentences, letters=self.letters())
+
+    def reaches(self) -> list[tuple[str, Reach]]:
+        """Return a heading and a summary of which members the announcement email will reach, for the template."""
+        reach = reach_among(people_by_member(Member.objects.public()), Announcement.MEMBERS)
+        return [(gettext("The announcement to members"), reach)]
+
+    @cached_property
+    def unsaved_member_and_post(self) -> tuple[Member, Post]:
+        """Return the member and the news post that the admission would create, without saving them."""
+        member = admission.member_to_be(self.record)
+        return member, announcement(member)
+
+    def letters(self) -> list[Letter]:
+        """Return a preview of every email that the admission would send.
+
+        The announcement has the typed text, or the usual text if the typed one has errors. Raise AlreadyKnown if the
+        application is a duplicate.
+        """
+        admission.refuse_duplicate(self.record)
+        member, post = self.unsaved_member_and_post
+        preview = MailPreview()
+        words = None
+        if self.is_bound and not any(field.errors for field in self.announced):
+            words = self.cleaned_data.get("words")
+        emails.member_admitted(self.record, member, post, words, put=preview)
+        send_post(post, subscribers(post), put=preview)
+        return preview.letters

@@ -1,0 +1,165 @@
+"""Steps that run the founders' ballot: opening, reminding, extending, closing and reopening it."""
+
+from datetime import timedelta
+from typing import ClassVar
+
+from django import forms
+from django.utils import formats, timezone
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications import emails
+from applications.desk.steps.base import ApplicationStep, words_field
+from applications.models import Ballot, DecisionRule, Status
+from applications.workflow import balloting
+from cluster_portal.desk.steps import Preview
+from cluster_portal.mail.outbox import without_repeats
+from members.models import Member
+
+
+def without_voter(founders: list[Member]) -> list[str]:
+    """Return a list with one warning that names the founders without a voter, or an empty list if all have one.
+
+    No ballot email reaches such a founder.
+    """
+    with_voter = {role.member for role in emails.voters(founders)}
+    names = [str(founder) for founder in founders if founder not in with_voter]
+    if not names:
+        return []
+    sentence = gettext(
+        "These founders have no voter: %(founders)s. Appoint one, or record their votes cast on paper or at a meeting."
+    )
+    return [sentence % {"founders": ", ".join(names)}]
+
+
+class OpenVoting(ApplicationStep):
+    """Put the application to the founders' vote."""
+
+    verb = balloting.open_voting
+    usual_in = (Status.SUBMITTED,)
+    title = _("Open the vote")
+    button = _("Open the founders’ vote")
+    done = _("The vote is open; the founders are being notified.")
+
+    def preview(self) -> Preview:
+        """Describe who may vote, under which rule and until when, and list who will be emailed."""
+        founders = list(Member.objects.founders())
+        rule = DecisionRule.current()
+        closes = timezone.localdate() + timedelta(days=rule.voting_days)
+        return Preview(
+            [
+                _("These founders may vote: %(founders)s.") % {"founders": ", ".join(map(str, founders))},
+                *without_voter(founders),
+                *rule.in_words(len(founders)),
+                _("Voting ends on %(day)s.") % {"day": formats.date_format(closes, "DATE_FORMAT")},
+            ],
+            emails.people_of(founders),
+        )
+
+
+class RemindVoters(ApplicationStep):
+    """Email a reminder to the founders that have not voted."""
+
+    verb = balloting.remind_voters
+    title = _("Remind those who have not voted")
+    button = _("Send the reminder")
+    done = _("The reminder is on its way.")
+
+    def preview(self) -> Preview:
+        """Name the founders that have not voted, and list who will be emailed."""
+        missing = self.record.ballot.missing
+        return Preview(
+            [
+                _("These founders have not voted: %(founders)s.") % {"founders": ", ".join(map(str, missing))},
+                *without_voter(missing),
+                _("Each of their voters gets a link that opens the ballot without a password."),
+            ],
+            emails.people_of(missing),
+        )
+
+
+class ExtendVoting(ApplicationStep):
+    """Give the founders more days to vote, also after a ballot has lapsed."""
+
+    verb = balloting.extend_voting
+    usual_in: ClassVar[tuple[Status, ...]] = (Status.LAPSED,)
+    title = _("Extend the vote")
+    button = _("Extend the founders’ vote")
+    done = _("The vote was extended; the founders are being notified.")
+
+    prompts = {
+        "days": _("Enter the number of days, from 1 to 90."),
+        "reason": _("Write the reason; the founders will read it."),
+    }
+
+    days = forms.IntegerField(label=_("How many days longer?"), min_value=1, max_value=90, initial=7)
+    reason = words_field(_("Reason"), _("The founders read exactly these words."), max_length=2000, rows=4)
+
+    def preview(self) -> Preview:
+        """Describe how the new deadline is counted, and list who will be emailed."""
+        ballot = self.record.ballot
+        start = max(ballot.last_day, timezone.localdate())
+        return Preview(
+            [
+                _("Founders get as many days as you enter, counted from %(day)s.")
+                % {"day": formats.date_format(start, "DATE_FORMAT")},
+                _("Votes already cast stay and may be changed."),
+            ],
+            emails.people_of(ballot.voting),
+        )
+
+
+class CloseVoting(ApplicationStep):
+    """Close the ballot and issue its minutes without waiting for the scheduled task."""
+
+    verb = balloting.close_voting
+    usual_in = (Status.VOTING,)
+    title = _("Close the vote")
+    button = _("Close the founders’ vote")
+    done = _("The vote is closed and the minutes are written.")
+
+    def preview(self) -> Preview:
+        """State the outcome that closing the ballot now would give, and list who will be emailed."""
+        ballot = self.record.ballot
+        outcome = Ballot.Outcome(ballot.tally(settled=True).if_closed_now)
+        return Preview(
+            [
+                _("The votes are counted now: %(outcome)s.") % {"outcome": outcome.label},
+                _("The minutes will be issued; founders will no longer be able to vote or object."),
+            ],
+            without_repeats([*emails.staff(), *emails.people_of(ballot.entitled.all())]),
+        )
+
+
+class ReopenVoting(ExtendVoting):
+    """Set aside the founders' decision and start a new round of voting."""
+
+    verb = balloting.reopen_voting
+    usual_in = ()
+    is_rare = True
+    title = _("Reopen the decision")
+    button = _("Let the founders vote again")
+    done = _("The decision is reopened; the founders are being notified.")
+
+    days = forms.IntegerField(label=_("For how many days is the vote open?"), min_value=1, max_value=90, initial=14)
+
+    def preview(self) -> Preview:
+        """Describe what happens to the earlier decision and votes, and list who will be emailed."""
+        if self.record.status == Status.APPROVED:
+            effect = _(
+                "The approval is no longer valid; the applicant’s page will say again that the founders are deciding."
+            )
+        else:
+            effect = _("The applicant has not been told of the decision against it, and will not be.")
+        return Preview(
+            [
+                effect,
+                _(
+                    "The founders vote again. The votes of the first round are set aside; they stay in the history "
+                    "and its minutes."
+                ),
+                _("Recusals stay."),
+                _("Emails about the reversed decision that have not been sent yet are discarded."),
+            ],
+            emails.people_of(self.record.ballot.voting),
+        )

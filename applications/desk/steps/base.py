@@ -1,0 +1,91 @@
+"""The base class of the steps on an application, and form fields that several steps use."""
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from django import forms
+from django.utils.functional import cached_property
+from django.utils.translation import gettext_lazy as _
+
+from applications.desk.dossier import Event, history
+from applications.models import Application, Status
+from applications.workflow import balloting
+from applications.workflow.transitions import Verb
+from cluster_portal.base.required import required
+from cluster_portal.desk.admin import parse_pk
+from cluster_portal.desk.steps import Step
+from members.models import User
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+
+class ApplicationStep(Step[Application]):
+    """A confirmation form that runs a workflow verb. The form's `cleaned_data` are the verb's keyword arguments."""
+
+    verb: ClassVar[Verb[Any, ..., Any]]
+    # Titles that replace `title` when the application has a certain status.
+    title_in: "ClassVar[Mapping[str, StrOrPromise]]" = {}
+    # Whether the button is listed in the collapsed section "Other steps".
+    is_rare: ClassVar[bool] = False
+    # Whether a vote that arrives while the step's page is open makes that page stale.
+    watches_votes: ClassVar[bool] = False
+    # The statuses in which this is the coordinator's usual next step, so that its button comes first.
+    usual_in: ClassVar[tuple[Status, ...]] = ()
+
+    @classmethod
+    def title_for(cls, application: Application) -> "StrOrPromise":
+        """Return the step's title for the application's current status."""
+        return cls.title_in.get(application.status, cls.title)
+
+    @classmethod
+    def obstacle(cls, record: Application) -> str:
+        """Return the message with which the verb would refuse this application, or an empty string."""
+        refusal = cls.verb.refusal(record)
+        if refusal is None:
+            return ""
+        return refusal.message
+
+    @cached_property
+    def happened(self) -> list[Event]:
+        """Return the application's history events, without reminders.
+
+        Reminders change nothing and a scheduled task may send one at any time, so they must not make the page stale.
+        """
+        reminded = str(required(balloting.remind_voters.history_line).words)
+        return [event for event in history(self.record, with_votes=self.watches_votes) if event.what != reminded]
+
+    def state(self) -> str:
+        """Return the number of history events. The page sends it back, which reveals what has happened since."""
+        return str(len(self.happened))
+
+    def why_stale(self) -> str:
+        """Return an error message that lists what happened to the application after the page was opened."""
+        seen_count = parse_pk(Application, self.data.get("seen", ""))
+        descriptions = []
+        if seen_count:
+            for event in self.happened[seen_count:]:
+                descriptions.append(": ".join(filter(None, (event.what, event.text))))
+        message = _(
+            "While this page was open, the application changed: “%(what)s”. Your action was not carried out. If it"
+            " still applies, confirm it again."
+        )
+        return message % {"what": "; ".join(descriptions)}
+
+    def take(self, by: User) -> "StrOrPromise":
+        """Run the verb as the user `by` with the form's data, and return the success message."""
+        self.verb(self.record, by, **self.cleaned_data)
+        return self.done
+
+
+def words_field(
+    label: "StrOrPromise", help_text: "StrOrPromise", max_length: int = 5000, rows: int = 6, **options: Any
+) -> forms.CharField:
+    """Return a form field for free text, shown as a text area."""
+    widget = forms.Textarea(attrs={"rows": rows})
+    return forms.CharField(label=label, help_text=help_text, max_length=max_length, widget=widget, **options)
+
+
+def day_field(**options: Any) -> forms.DateField:
+    """Return a date field that uses the browser's date picker."""
+    return forms.DateField(widget=forms.DateInput(attrs={"type": "date"}, format="%Y-%m-%d"), **options)

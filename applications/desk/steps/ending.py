@@ -1,0 +1,146 @@
+"""Steps that reject, close or withdraw an application, or reopen a closed one."""
+
+from datetime import timedelta
+from typing import TYPE_CHECKING, Any
+
+from django import forms
+from django.utils import formats, timezone
+from django.utils.translation import gettext_lazy as _
+
+from applications import emails
+from applications.desk.steps.base import ApplicationStep, day_field, words_field
+from applications.models import Application, ClosingReason, Status
+from applications.models.application import TIME_TO_REOPEN
+from applications.workflow import closing, joining
+from cluster_portal.base.dates import day_until_now
+from cluster_portal.desk.steps import Preview
+from cluster_portal.mail.outbox import without_repeats
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+
+class Reject(ApplicationStep):
+    """Send the applicant the rejection and its reason, which makes the rejection final."""
+
+    verb = closing.reject
+    usual_in = (Status.REJECTED,)
+    is_final = True
+    title = _("Reject the application")
+    title_in = {Status.REJECTED: _("Tell the applicant of the rejection")}
+    button = _("Send the decision to the applicant")
+    done = _("The applicant is being notified of the decision.")
+
+    prompts = {"reason": _("Write the reason; the applicant will read it.")}
+
+    reason = words_field(_("Reason"), _("The applicant reads exactly these words."))
+
+    def preview(self) -> Preview:
+        """Warn that the rejection is final, and list who will be emailed."""
+        if self.record.status == Status.REJECTED:
+            effect = _(
+                "The founders have decided against the application. Once the applicant knows, it cannot be undone."
+            )
+        else:
+            effect = _("The application will be rejected. This cannot be undone.")
+        sentences = [effect, _("The applicant is notified of the decision and your reason.")]
+        return Preview(sentences, recipients=emails.applicant(self.record))
+
+
+class Close(ApplicationStep):
+    """Close the application without a decision, for example as a duplicate or as spam."""
+
+    verb = closing.close
+    title = _("Close without a decision")
+    button = _("Close the application")
+    done = _("The application is closed.")
+    from_address = ("reason",)
+
+    prompts = {"reason": _("Choose why the application is closed.")}
+
+    reason = forms.ChoiceField(
+        label=_("Why is it closed?"), choices=ClosingReason.choices, widget=forms.RadioSelect(attrs={"class": "radio"})
+    )
+    words = words_field(_("Explanation (optional)"), _("The applicant reads exactly these words."), required=False)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        field = self.fields["reason"]
+        if isinstance(field, forms.ChoiceField):
+            field.choices = [(reason.value, reason.label) for reason in closing.reasons_to_close(self.record)]
+
+    def preview(self) -> Preview:
+        """Describe the effect of closing the application, and until when it can be reopened."""
+        sentences: list[StrOrPromise] = [
+            _("The application ends without a decision, and the organisation may apply again."),
+            _("The applicant gets an email with the reason and your explanation. No email is sent for spam."),
+        ]
+        others = Application.objects.open().of_same_organisation(self.record)
+        if others.exclude(applicant=self.record.applicant).exists():
+            sentences.append(
+                _(
+                    "Somebody else has applied for the same organisation. If you close this one as a duplicate, its "
+                    "applicant learns that there is another application."
+                )
+            )
+        day = formats.date_format(timezone.localdate() + TIME_TO_REOPEN, "DATE_FORMAT")
+        sentences.append(_("You can reopen it until %(day)s.") % {"day": day})
+        return Preview(sentences)
+
+
+class WithdrawForApplicant(ApplicationStep):
+    """Withdraw the application for an applicant who asked for that by letter or email."""
+
+    verb = joining.withdraw_for_applicant
+    is_final = True
+    is_rare = True
+    title = _("Withdraw for the applicant")
+    button = _("Withdraw the application")
+    done = _("The application is withdrawn; the applicant is being notified.")
+
+    prompts = {
+        "requested_on": _("Enter the date of the applicant’s letter or email."),
+        "reference": _("Enter where the applicant’s letter or email can be found."),
+    }
+
+    requested_on = day_field(label=_("Date of the applicant’s letter or email"), validators=[day_until_now])
+    reference = forms.CharField(
+        label=_("Where can it be found?"),
+        help_text=_("For example, “email to the coordinator”. The applicant reads it too."),
+        max_length=200,
+    )
+
+    def preview(self) -> Preview:
+        """Describe the effect of the withdrawal, and list who will be emailed."""
+        application = self.record
+        voters = []
+        if application.status == Status.VOTING:
+            voters = emails.people_of(application.ballot.entitled.all())
+        sentences = [_("The application will be withdrawn. This cannot be undone; the organisation may apply again.")]
+        if voters:
+            sentences.append(_("The vote ends without a decision."))
+        return Preview(sentences, recipients=without_repeats([*emails.applicant(application), *voters]))
+
+
+class Reopen(ApplicationStep):
+    """Return an application that was closed without a decision to its previous status."""
+
+    verb = closing.reopen
+    title = _("Reopen the application")
+    button = _("Reopen it")
+    done = _("The application is open again.")
+
+    def preview(self) -> Preview:
+        """Describe what reopening will do. Raise Refused if the application cannot be reopened."""
+        application = self.record
+        closing.refuse_reopening(application)
+        status = closing.status_before(application)
+        sentences = [_("The status becomes “%(status)s” again.") % {"status": status.label}]
+        if status == Status.INFORMATION_REQUESTED:
+            day = formats.date_format(timezone.localdate() + timedelta(days=joining.DAYS_TO_ANSWER), "DATE_FORMAT")
+            sentences.append(
+                _("The applicant is asked the same question again and may answer until %(day)s.") % {"day": day}
+            )
+        elif application.closing_reason == ClosingReason.SPAM:
+            return Preview([*sentences, _("The applicant was not told that it was closed, and gets no email now.")])
+        return Preview(sentences, emails.applicant(application))

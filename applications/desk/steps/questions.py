@@ -1,0 +1,81 @@
+"""Steps for asking the applicant a question and recording the answer."""
+
+from datetime import timedelta
+from typing import Any
+
+from django import forms
+from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
+
+from applications import emails
+from applications.desk.steps.base import ApplicationStep, day_field, words_field
+from applications.models import Section, Status
+from applications.workflow import joining
+from cluster_portal.desk.steps import Preview
+
+
+class RequestInformation(ApplicationStep):
+    """Send the applicant a question, or replace the question that is still unanswered."""
+
+    verb = joining.request_information
+    title = _("Ask the applicant")
+    title_in = {Status.INFORMATION_REQUESTED: _("Ask again or set a new date")}
+    button = _("Send the question")
+    done = _("The question was sent to the applicant.")
+
+    prompts = {
+        "question": _("Write what the applicant should clarify."),
+        "answer_by": _("Enter the last day for the answer."),
+    }
+
+    question = words_field(_("What should the applicant clarify?"), _("The applicant reads exactly these words."))
+
+    section = forms.ChoiceField(
+        label=_("Which section is it about?"),
+        help_text=_("The applicant sees the question there, above the fields."),
+        choices=[("", _("The whole application")), *Section.choices],
+        required=False,
+    )
+    answer_by = day_field(
+        label=_("Until when may the applicant answer?"),
+        help_text=_(
+            "Reminders are sent one week before and again one day before. If you set no date, the applicant has two"
+            " weeks."
+        ),
+        required=False,
+        validators=[joining.validate_answer_date],
+    )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.initial.setdefault("question", self.record.information_request)
+        self.initial.setdefault("section", self.record.question_section)
+        self.initial.setdefault("answer_by", timezone.localdate() + timedelta(days=joining.DAYS_TO_ANSWER))
+
+    def preview(self) -> Preview:
+        """Describe the effect of sending the question, and list who will be emailed."""
+        if self.record.status == Status.INFORMATION_REQUESTED:
+            effect = _("The applicant gets this question in place of the earlier one.")
+        else:
+            effect = _(
+                "The status becomes “information requested”; the applicant can change the application and answer."
+            )
+        sentences = [effect, _("Voting can be opened once the answer has arrived.")]
+        return Preview(sentences, recipients=emails.applicant(self.record))
+
+
+class RecordAnswer(ApplicationStep):
+    """Record an answer that the applicant gave by email or phone."""
+
+    verb = joining.record_answer
+    title = _("Record the applicant’s answer")
+    button = _("Record the answer")
+    done = _("The answer is recorded; you can open the vote.")
+
+    prompts = {"answer": _("Write what the applicant answered.")}
+
+    answer = words_field(_("What did the applicant answer by email or phone?"), _("The founders read it too."))
+
+    def preview(self) -> Preview:
+        """Describe the change of status that recording the answer causes."""
+        return Preview([_("The status becomes “%(status)s” again.") % {"status": Status.SUBMITTED.label}])

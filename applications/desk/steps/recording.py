@@ -1,0 +1,166 @@
+"""The step that records votes cast at a meeting or on paper."""
+
+from collections.abc import Iterator
+from typing import Any
+
+from django import forms
+from django.utils import formats, timezone
+from django.utils.translation import gettext, pgettext
+from django.utils.translation import gettext_lazy as _
+
+from applications import emails
+from applications.desk.steps.base import ApplicationStep, day_field
+from applications.models import Vote
+from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
+from applications.workflow import voting
+from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.uploads.attachments import CheckedFileField, checked_files, size_limit
+from cluster_portal.desk.steps import Preview
+from cluster_portal.mail.models import BadAddress
+from members.models import Member
+
+
+class RecordVotes(ApplicationStep):
+    """Record the votes from a meeting or a paper document, in one table with a row for each founder.
+
+    A vote or recusal that a founder submitted itself cannot be overwritten.
+    """
+
+    verb = voting.record_votes
+    title = _("Record votes cast at a meeting or on paper")
+    button = _("Record the votes")
+    done = _("The votes are recorded; the founders are being notified.")
+    template = "admin/applications/application/record_votes.html"
+    watches_votes = True
+
+    prompts = {
+        "decided_on": _("Enter the date of the document or meeting."),
+        "reference": _("Enter where the document or the minutes of the meeting can be found."),
+    }
+
+    decided_on = day_field(label=_("Date of the document or meeting"), validators=[day_until_now])
+    reference = forms.CharField(
+        label=_("Document reference"), help_text=_("For example, “Minutes of the meeting no. 7”."), max_length=200
+    )
+    scan = CheckedFileField(label=_("Scanned document (optional)"), required=False)
+
+    # A date before the ballot's opening that the user was asked to confirm. The page sends it back in a hidden input.
+    early = ""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["scan"].help_text = gettext(
+            "PDF, picture or signed document, at most %(size)s. The coordinator and the founders can open it."
+        ) % {"size": size_limit()}
+        self.stands: list[FoundersVote] = []
+        # A stale page may be submitted for an application that has no ballot.
+        if hasattr(self.record, "ballot"):
+            self.stands = self.record.ballot.stands()
+            self.add_vote_fields(self.record.ballot.recordable)
+
+    def add_vote_fields(self, recordable: list[Member]) -> None:
+        """Add a radio field to the form for each founder in `recordable`, whose vote may be recorded."""
+        for stand in self.stands:
+            if stand.founder not in recordable:
+                continue
+            empty_label = gettext("leave it") if stand.vote else pgettext("founder", "was not there")
+            self.fields[vote_field_name(stand.founder)] = forms.ChoiceField(
+                label=str(stand.founder),
+                choices=[*Vote.Choice.choices, ("", empty_label)],
+                required=False,
+                widget=forms.RadioSelect,
+            )
+
+    @classmethod
+    def read(cls, files: Any) -> Any:
+        """Validate the uploaded scan. This is slow, so it happens before the application is locked."""
+        return checked_files(files)
+
+    @property
+    def lines(self) -> Iterator[tuple[FoundersVote, forms.BoundField | None, str]]:
+        """Yield a table row for each entitled founder: its current vote, its form field and any email warning.
+
+        The field is None if no vote can be recorded for the founder.
+        """
+        voter_emails: dict[Member, list[str]] = {stand.founder: [] for stand in self.stands}
+        for role in emails.voters(voter_emails):
+            voter_emails[role.member].append(role.user.email.lower())
+        undeliverable = set(BadAddress.objects.values_list("address", flat=True))
+        for stand in self.stands:
+            name = vote_field_name(stand.founder)
+            if name in self.fields:
+                yield stand, self[name], delivery_warning(voter_emails[stand.founder], undeliverable)
+            else:
+                yield stand, None, ""
+
+    def clean(self) -> dict[str, Any]:
+        """Return the verb's arguments, with the vote fields collected into `choices` by founder.
+
+        A date before the ballot's opening is rejected once, and accepted if the user submits it again.
+        """
+        super().clean()
+        data = self.cleaned_data
+        choices = {}
+        for stand in self.stands:
+            choice = data.get(vote_field_name(stand.founder))
+            if choice:
+                choices[stand.founder] = choice
+        if not choices:
+            self.add_error(None, gettext("Choose how at least one founder voted."))
+        day = data.get("decided_on")
+        opened_on = timezone.localdate(self.record.ballot.opened_at)
+        if day and day < opened_on and self.data.get("early") != day.isoformat():
+            self.early = day.isoformat()
+            message = gettext(
+                "The vote was opened later, on %(day)s. If founders have voted on this application before, confirm"
+                " again."
+            )
+            self.add_error("decided_on", message % {"day": formats.date_format(opened_on, "DATE_FORMAT")})
+        return {
+            "choices": choices,
+            "decided_on": data.get("decided_on"),
+            "reference": data.get("reference"),
+            "scan": data.get("scan"),
+        }
+
+    def preview(self) -> Preview:
+        """Describe how recorded votes count and how long founders can object to them."""
+        ballot = self.record.ballot
+        closes = formats.date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")
+        sentences = [
+            gettext("The votes count and are marked everywhere as cast on paper or at a meeting."),
+            gettext(
+                "The voters of each founder get an email. They may confirm the vote, change it or object until"
+                " %(moment)s."
+            )
+            % {"moment": closes},
+        ]
+        if ballot.ends_at - timezone.now() < TIME_TO_OBJECT_TO_RECORDED:
+            sentences.append(gettext("That is little time to object, so you may want to extend the vote first."))
+        else:
+            until = formats.date_format(
+                timezone.localtime(timezone.now() + TIME_TO_OBJECT_TO_RECORDED), "DATETIME_FORMAT"
+            )
+            sentences.append(
+                gettext(
+                    "If the recorded votes decide, you can close the vote from %(moment)s; otherwise it closes at its"
+                    " deadline."
+                )
+                % {"moment": until}
+            )
+        return Preview(sentences)
+
+
+def vote_field_name(founder: Member) -> str:
+    """Return the name of the form field for this founder's vote."""
+    return f"vote_{founder.pk}"
+
+
+def delivery_warning(voter_emails: list[str], undeliverable: set[str]) -> str:
+    """Return a warning if a founder has no voters or one of their email addresses is undeliverable, or else ""."""
+    if not voter_emails:
+        return gettext("It has no voter, so nobody will hear of the vote or be able to object.")
+    failing = [email for email in voter_emails if email in undeliverable]
+    if not failing:
+        return ""
+    return gettext("%(address)s does not accept email.") % {"address": ", ".join(failing)}
