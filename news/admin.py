@@ -126,6 +126,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
 
     @admin.display(description=_("status"), ordering="status")
     def state(self, post: Post) -> str:
+        """Return the post's status for the list, where a scheduled post is not called published."""
         return post.state
 
     @admin.display(description=_("published at"), ordering="published_at")

@@ -1,4 +1,4 @@
-"""The demo's posts, events and calls, of the entries in `seed_demo.toml`."""
+"""Creates the demo's posts, events and calls from the entries in `seed_demo.toml`."""
 
 from datetime import timedelta
 from typing import Any
@@ -16,7 +16,10 @@ ATTENDEES = ("Rūta", "Jonas", "Eglė", "Tomas", "Ieva", "Šarūnas", "Austėja"
 
 
 def example_news(examples: dict[str, Any], members: dict[str, Member]) -> None:
-    """`members` are by their addresses. Nobody is emailed, but for the open call: its link is there to be tried."""
+    """Create all example posts. `members` maps slugs to members.
+
+    Only the open call is emailed, so that its personal link can be tried out.
+    """
     for slug, entry in examples["posts"].items():
         example_post(slug=slug, member=members.get(entry.pop("member", "")), **entry)
     for slug, entry in examples["events"].items():
@@ -24,17 +27,22 @@ def example_news(examples: dict[str, Any], members: dict[str, Member]) -> None:
     for slug, entry in examples["calls"].items():
         example_call(slug, entry, members)
     entry = examples["for_members"]
-    name, content = entry.pop("file"), ContentFile(workbook(entry.pop("rows")))
-    Document(post=example_post(members_only=True, **entry)).keep(name, OFFICE_KINDS["xlsx"], content)
+    file_name = entry.pop("file")
+    content = ContentFile(workbook(entry.pop("rows")))
+    post = example_post(members_only=True, **entry)
+    Document(post=post).keep(file_name, OFFICE_KINDS["xlsx"], content)
 
 
 def example_post(days_ago: int, **fields: Any) -> Post:
-    moment = timezone.now() - timedelta(days_ago)
+    """Create a post that was published `days_ago` and is not emailed to subscribers."""
+    moment = timezone.now() - timedelta(days=days_ago)
     return Post.objects.create(status=Post.Status.PUBLISHED, published_at=moment, is_mailed=False, **fields)
 
 
 def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -> None:
-    answers, last_day = entry.pop("answers"), timezone.localdate() + timedelta(entry.pop("in_days"))
+    """Create a call with its answers, and email it to the matching members if it is open."""
+    answers = entry.pop("answers")
+    last_day = timezone.localdate() + timedelta(days=entry.pop("in_days"))
     post = example_post(slug=slug, is_call=True, answer_by=last_day, mailed_at=timezone.now(), **entry)
     emails.send_post(post, audiences.matching_members(post))
     CallAnswer.objects.bulk_create(
@@ -52,21 +60,30 @@ def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -
 
 
 def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> None:
-    """People of the members, and a guest; whoever finds no place waits, and all but one came to what is over."""
-    start = timezone.localtime().replace(hour=10, minute=0, second=0, microsecond=0) + timedelta(entry.pop("in_days"))
+    """Create an event with registrations from one guest and from the people of `members`.
+
+    Those who exceed the number of places are on the waiting list. If the event is over, all but one have attended.
+    """
+    today_at_ten = timezone.localtime().replace(hour=10, minute=0, second=0, microsecond=0)
+    start = today_at_ten + timedelta(days=entry.pop("in_days"))
     post = example_post(slug=slug, is_event=True, starts_at=start, ends_at=start + timedelta(hours=3), **entry)
-    Registration.objects.bulk_create(
-        Registration(
+    registrations = []
+    for position, name in enumerate(ATTENDEES):
+        registration = Registration(
             post=post,
             name=f"{name} (pavyzdys)",
-            email=f"dalyvis{place}@example.org",
+            email=f"dalyvis{position}@example.org",
             language="lt",
-            member=members[place % len(members)] if place else None,
-            organisation="" if place else "Pavyzdinė kolegija",
-            status=Registration.State.WAITING if post.places and place >= post.places else Registration.State.COMING,
-            attended=post.is_over and place != 1,
+            status=Registration.State.COMING,
+            attended=post.is_over and position != 1,
             created_at=post.published_at,
             changed_at=post.published_at,
         )
-        for place, name in enumerate(ATTENDEES)
-    )
+        if position == 0:
+            registration.organisation = "Pavyzdinė kolegija"
+        else:
+            registration.member = members[position % len(members)]
+        if post.places and position >= post.places:
+            registration.status = Registration.State.WAITING
+        registrations.append(registration)
+    Registration.objects.bulk_create(registrations)

@@ -111,10 +111,12 @@ class PublishStep(PostsStep):
         self.fields["to_members"].label = label % {"count": count}
 
     def state(self) -> str:
+        """Return a fingerprint of the posts, to detect a colleague's edit while the page is open."""
         shown = {str(post.pk): values(post, [*TEXTS, "members_only", "offers"]) for post in self.unpublished}
         return json.dumps(digests(shown))
 
     def obstacles(self) -> list[str]:
+        """Refuse the step if all the posts have appeared already."""
         if self.unpublished:
             return []
         # A valid submit is not refused, so that repeating it is harmless. `take` reports that nothing was published.
@@ -151,6 +153,7 @@ class PublishStep(PostsStep):
             )
 
     def preview(self) -> Preview:
+        """Describe who will see the posts, and what should be checked before publishing them."""
         sentences = notes_by_kind(self.unpublished)
         for post in self.emailed:
             audience = describe_audience(post)
@@ -196,6 +199,7 @@ class PublishStep(PostsStep):
         return reaches
 
     def take(self, by: User) -> str:
+        """Publish or schedule the posts, and return the message that reports it."""
         data = self.cleaned_data
         published = publishing.publish(self.posts, at=data["at"], is_mailed=data.get("is_mailed", True))
         # The field is missing for staff who may not email all members. A colleague's earlier choice then stays.
@@ -212,6 +216,7 @@ class UnpublishStep(PostsStep):
     title = _("Unpublish")
 
     def obstacles(self) -> list[str]:
+        """Refuse the step if the posts are drafts already, or if people have registered for one of them."""
         published = self.posts.exclude(status=Post.Status.DRAFT)
         # A submit is not refused, so that repeating it is harmless. `take` reports that nothing was unpublished.
         if not published and not self.is_bound:
@@ -220,6 +225,7 @@ class UnpublishStep(PostsStep):
         return [message % {"title": post} for post in published if publishing.expects_people(post)]
 
     def preview(self) -> Preview:
+        """Describe what unpublishing does, and how many people have already been emailed."""
         sentences = [
             gettext("It disappears from the site and the feed at once, and is a draft again; nothing of it is lost."),
             gettext("Emails about it that have not been sent yet will be cancelled."),
@@ -235,6 +241,7 @@ class UnpublishStep(PostsStep):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
+        """Unpublish the posts, and return the message that reports it."""
         drafts, cancelled_emails = publishing.take_back(self.posts)
         if not drafts:
             self.message_level = messages.WARNING

@@ -42,6 +42,7 @@ class CallKind(PostKind):
 
     @classmethod
     def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
+        """Return error messages by field name for the call's last day and its flag."""
         return checks.call_faults(data, stored)
 
     @classmethod
@@ -64,9 +65,11 @@ class CallKind(PostKind):
     desk_section_template = "admin/news/post/answers.html"
 
     def desk_context(self) -> dict[str, Any]:
+        """Return the call and its answers for the post's page at the desk."""
         return {"call": self.post, "answers": desk.answers(self.post)}
 
     def desk_summary(self) -> str:
+        """Return the last day of an open call, or the outcome of a closed one, for the desk's list of posts."""
         if self.post.takes_answers:
             return gettext("Answers until %(day)s") % {"day": short_date(required(self.post.answer_by))}
         if self.post.outcome:
@@ -76,9 +79,11 @@ class CallKind(PostKind):
     # Publishing
 
     def publishing_notes(self) -> list[str]:
+        """Return sentences on the call's last day and its matching members, to read before publishing."""
         return desk.as_called(self.post)
 
     def why_too_late(self, at: datetime) -> str:
+        """Return an error message if the call would be closed at the publication time `at`."""
         if at < required(self.post.closes_at):
             return ""
         message = gettext(
@@ -94,6 +99,7 @@ class CallKind(PostKind):
     panel_template = "news/calls/post_panel.html"
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
+        """Return the context of the panel with the answer forms on the call's page."""
         return answering.panel(self.post, user, person)
 
     def feed_updated_at(self) -> datetime:
@@ -105,6 +111,7 @@ class CallKind(PostKind):
         return edited_at
 
     def api_fields(self) -> dict[str, Any]:
+        """Return the `call` object of the post in the news API."""
         return {"call": {"last_day": self.post.answer_by, "is_open": self.post.takes_answers}}
 
     def calendar_entry(self) -> icalendar.Event:
@@ -117,6 +124,7 @@ class CallKind(PostKind):
 
     @property
     def is_inviting(self) -> bool:
+        """Return whether the call still takes answers."""
         return self.post.takes_answers
 
     @property
@@ -125,14 +133,17 @@ class CallKind(PostKind):
         return f"{self.post.topic}:call"
 
     def matching_members(self) -> QuerySet[Member] | None:
+        """Return the members whose offers match the call, or None if it is closed."""
         if not self.post.takes_answers:
             return None
         return self.post.matching_members()
 
     def responded_member_ids(self) -> Iterable[int]:
+        """Return the primary keys of the members that have answered the open call, even if they withdrew."""
         if not self.post.takes_answers:
             return []
         return self.post.answers.values_list("member", flat=True)
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
+        """Serve the page on which the person answers the call. Return `afterwards` on success."""
         return answering.answer(request, self.post, person, afterwards)

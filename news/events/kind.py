@@ -35,6 +35,7 @@ class EventKind(PostKind):
 
     @classmethod
     def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
+        """Return error messages by field name for the event's times, places and guests."""
         return checks.event_faults(data, stored)
 
     @classmethod
@@ -65,9 +66,11 @@ class EventKind(PostKind):
     desk_section_template = "admin/news/post/attendees.html"
 
     def desk_context(self) -> dict[str, Any]:
+        """Return the event and its attendees for the post's page at the desk."""
         return {"event": self.post, "attendees": desk.attendees(self.post)}
 
     def desk_summary(self) -> str | datetime | None:
+        """Return the event's start, or "Cancelled", for the desk's list of posts."""
         if self.post.cancelled_at:
             return pgettext("event", "Cancelled")
         return self.post.starts_at
@@ -75,9 +78,11 @@ class EventKind(PostKind):
     # Publishing
 
     def publishing_notes(self) -> list[str]:
+        """Return the event's time, venue and terms, for a last check before it is published."""
         return [desk.as_announced(self.post)]
 
     def why_too_late(self, at: datetime) -> str:
+        """Return an error message if registration would be closed at the publication time `at`."""
         post = self.post
         if at >= required(post.starts_at):
             message = gettext(
@@ -93,6 +98,7 @@ class EventKind(PostKind):
         return message % {"title": post.title}
 
     def expects_people(self) -> bool:
+        """Return whether the event is still to come and people have registered for it."""
         return self.post.is_ahead and self.post.registrations.active().exists()
 
     # Public pages
@@ -104,9 +110,11 @@ class EventKind(PostKind):
     panel_template = "news/events/post_panel.html"
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
+        """Return the context of the registration panel on the event's page."""
         return answering.panel(self.post, person)
 
     def linked_data(self) -> list[dict[str, Any]]:
+        """Return the event as a schema.org object."""
         return [views.linked_data(self.post)]
 
     def listed_at(self) -> datetime:
@@ -123,6 +131,7 @@ class EventKind(PostKind):
 
     @property
     def is_inviting(self) -> bool:
+        """Return whether registration is open."""
         return self.post.is_open
 
     @property
@@ -130,8 +139,10 @@ class EventKind(PostKind):
         return self.post.admits_guests
 
     def expects_guest(self, email: str) -> bool:
+        """Return whether the email address still has a registration, and its holder has not lost access."""
         is_registered = self.post.registrations.listed().filter(email=email).exists()
         return is_registered and email not in addresses_of_outsiders(self.post)
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
+        """Serve the page on which the person registers or cancels. Return `afterwards` on success."""
         return answering.answer(request, self.post, person, afterwards)
