@@ -1,8 +1,8 @@
-"""Whether anything installed has a known weakness: `python -m tests.advisories`, part of `make lint`.
+"""Check the installed packages for known vulnerabilities: `python -m tests.advisories`, part of `make lint`.
 
-`tests/advisories.json` has the advisories for each package in the version that we install, for CI reaches no service
-that knows them. It is renewed by `make audit`, where one is reached. What it lists fails; that it is old, or lacks a
-package, is said and does not: nothing turns red by the mere passing of time.
+CI cannot reach a vulnerability service, so `tests/advisories.json` stores the advisories for the package versions that
+we install. `make audit` refreshes the file on a machine that can reach one. A listed advisory fails the check. An old
+file or a missing package only causes a warning, so that the check never fails just because time has passed.
 """
 
 import json
@@ -19,12 +19,12 @@ AGE_MAX = timedelta(days=30)
 
 
 def installed() -> set[str]:
-    """What is installed, as "package==version"."""
+    """Return the installed packages as "package==version" strings."""
     return {f"{canonicalize_name(each.metadata['Name'])}=={each.version}" for each in distributions()}
 
 
 def judge(kept: dict[str, Any], packages: set[str], today: date) -> tuple[list[str], list[str]]:
-    """Faults and warnings, in words, about these packages."""
+    """Return the error messages and the warnings for `packages`, given the stored advisories `kept`."""
     advisories = kept["packages"]
     faults = [
         f"{package} has known weaknesses: {', '.join(advisories[package])}. Install a version without them."
@@ -40,7 +40,7 @@ def judge(kept: dict[str, Any], packages: set[str], today: date) -> tuple[list[s
 
 
 def renewed(report: dict[str, Any], today: date) -> dict[str, Any]:
-    """What is kept of pip-audit's report. A package that the service does not know is left out."""
+    """Convert a pip-audit report to the stored format, leaving out packages that the service does not know."""
     found = {
         f"{canonicalize_name(each['name'])}=={each['version']}": [one["id"] for one in each["vulns"]]
         for each in report["dependencies"]

@@ -1,8 +1,8 @@
-"""The check of the portal's texts: `python -m tests.catalogue`, part of `make lint`.
+"""Check the portal's texts: `python -m tests.catalogue`, part of `make lint`.
 
-It reads the catalogues under locale/lt, the Lithuanian templates (`*_lt.*`), the clusters' files and the demo's texts,
-and looks for retired words in the code; it prints one line a fault (file:entry: reason) and exits 1 when there is any.
-A part whose tool is missing is named and skipped.
+It checks the catalogues under locale/lt, the Lithuanian templates (`*_lt.*`), the cluster files and the demo texts. It
+also looks for retired words in the code. Each fault is printed as "file:entry: reason", and any fault makes the exit
+status 1. A check whose tool is not installed is skipped with a notice.
 """
 
 import ast
@@ -31,17 +31,17 @@ NOT_PROSE = re.compile(
     r"[\w.-]+\.(?:lt|org|com|xml|csv)\b",
     re.S,
 )
-# By these names go days in words, which end in „d.“: a full stop after one would be the second.
+# These placeholders hold Lithuanian dates, which already end in „d.“, so a full stop after them would be doubled.
 DOUBLED_STOP = re.compile(r"(?:%\((?:day|date)\)s|\{(?:day|deadline)\})\.(?!\.)")
 TAG = re.compile(r"</?\w+")
 WORD = re.compile(r"[^\W\d_]+")
 LITHUANIAN_LETTER = re.compile("[ąčęėįšųūž„]", re.IGNORECASE)
-# Messages that are no prose: parts of addresses, formats of dates.
+# Messages with these contexts are not prose, so their wording and spelling are not checked.
 TECHNICAL_CONTEXTS = {"url", "date format", "file name"}
 
 
 def main() -> int:
-    """Runs every part and returns the exit status."""
+    """Run all checks and return the exit status."""
     faults = []
     texts = []
     for path in project_files("*.po"):
@@ -64,7 +64,7 @@ def main() -> int:
 
 
 def project_files(pattern: str) -> list[Path]:
-    """The project's files of that name pattern, relative to its root, without installed packages and local data."""
+    """Return the relative paths that match `pattern`, skipping installed packages and local data."""
     found = []
     for folder, folders, names in os.walk(ROOT):
         folders[:] = sorted(set(folders) - SKIPPED_FOLDERS)
@@ -73,19 +73,19 @@ def project_files(pattern: str) -> list[Path]:
 
 
 def translations(entry: polib.POEntry) -> list[str]:
-    """The Lithuanian of an entry: one text, or its three plural forms."""
+    """Return the entry's translation, or its three plural forms, as a list."""
     return list(entry.msgstr_plural.values()) if entry.msgid_plural else [entry.msgstr]
 
 
 def prose(entry: polib.POEntry) -> list[str]:
-    """The Lithuanian of an entry as far as it is language, its placeholders left out."""
+    """Return the entry's translations with placeholders masked. Technical and obsolete entries have none."""
     if entry.msgctxt in TECHNICAL_CONTEXTS or entry.obsolete:
         return []
     return [PLACEHOLDER.sub("\N{OBJECT REPLACEMENT CHARACTER}", text) for text in translations(entry) if text]
 
 
 def entry_faults(entry: polib.POEntry) -> Iterator[str]:
-    """What is wrong with one entry, apart from its words: "<msgid>: reason"."""
+    """Yield the entry's structural faults, such as mismatched placeholders, as "<msgid>: reason"."""
     name = f"{entry.msgid!r}"
     texts = translations(entry)
     if entry.obsolete:
@@ -98,7 +98,7 @@ def entry_faults(entry: polib.POEntry) -> Iterator[str]:
     if not all(texts):
         yield f"{name}: untranslated"
         return
-    # The first plural form serves 21 and 31 too, so that every form needs what the English plural has.
+    # The first plural form is also used for 21 and 31, so every form is compared with the English plural.
     source = entry.msgid_plural or entry.msgid
     for text in texts:
         if set(PLACEHOLDER.findall(text)) != set(PLACEHOLDER.findall(source)):
@@ -112,7 +112,7 @@ def entry_faults(entry: polib.POEntry) -> Iterator[str]:
 
 
 def stale_entries() -> Iterator[str]:
-    """Messages of the source that the catalogue lacks, and the other way round."""
+    """Yield a fault for each message that is only in the source or only in the catalogue."""
     if not shutil.which("xgettext"):
         print("The catalogue is not compared with the source: there is no xgettext (apt-get install gettext).")
         return
@@ -125,7 +125,7 @@ def stale_entries() -> Iterator[str]:
 
 
 def lithuanian_files() -> Iterator[tuple[Path, str, str]]:
-    """(file, line or key, text) of the templates written in Lithuanian alone, the clusters' files and the demo."""
+    """Yield (file, line or key, text) for the Lithuanian-only templates, the cluster files and the demo."""
     for path in project_files("*_lt.*"):
         if path.parts[0] == "templates":
             for number, line in enumerate((ROOT / path).read_text("utf-8").splitlines(), 1):
@@ -141,15 +141,16 @@ def lithuanian_files() -> Iterator[tuple[Path, str, str]]:
 
 
 def cluster_files() -> Iterator[tuple[Path, dict[str, Any]]]:
-    """The files that lay out a cluster (docs/identity.md) and the demo's members, and what they say."""
+    """Yield the path and parsed content of the cluster files (docs/identity.md) and the demo's member files."""
     for path in project_files("*.toml"):
         if {"identity", "commands"} & set(path.parts):
             yield path, tomllib.loads((ROOT / path).read_text("utf-8"))
 
 
 def english() -> Iterator[tuple[str, str]]:
-    """(file and entry, text) of the English texts: the messages' ids, our words for allauth's, the English emails, the
-    clusters' files.
+    """Yield (location, text) for the English texts.
+
+    These are the message ids, our English wording of allauth's messages, the English emails and the cluster files.
     """
     for entry in polib.pofile(str(ROOT / CATALOGUE)):
         if entry.msgctxt not in TECHNICAL_CONTEXTS:
@@ -164,7 +165,7 @@ def english() -> Iterator[tuple[str, str]]:
 
 
 def values(data: object, ending: str, name: str = "") -> Iterator[tuple[str, str]]:
-    """(key, text) of every string in nested lists and dictionaries whose key ends so; keys are joined by full stops."""
+    """Yield (dotted key, text) for each string in nested dictionaries whose key ends with `ending`."""
     if isinstance(data, dict):
         for inner, value in data.items():
             yield from values(value, ending, f"{name}.{inner}".strip("."))
@@ -173,7 +174,7 @@ def values(data: object, ending: str, name: str = "") -> Iterator[tuple[str, str
 
 
 def typography_faults(text: str) -> Iterator[str]:
-    """Wrong quotation marks, double blanks and hyphens in the place of dashes."""
+    """Yield faults for wrong quotation marks, double spaces and hyphens used as dashes."""
     plain = NOT_PROSE.sub("\N{OBJECT REPLACEMENT CHARACTER}", text)
     if re.search(r"[\"”«»]", plain):
         yield f"quotation marks other than „ “ in {text!r}"
@@ -191,7 +192,7 @@ def typography_faults(text: str) -> Iterator[str]:
 
 
 def spelling_faults(texts: list[tuple[str, str]]) -> list[str]:
-    """The words of the texts that neither Debian's dictionary nor tests/words_lt.txt knows."""
+    """Return a fault for each word that is in neither Debian's dictionary nor tests/words_lt.txt."""
     if not (DICTIONARY / "lt_LT.dic").exists():
         print("The spelling is not checked: there is no Lithuanian dictionary (apt-get install hunspell-lt).")
         return []
@@ -205,14 +206,17 @@ def spelling_faults(texts: list[tuple[str, str]]) -> list[str]:
     faults = []
     for where, text in texts:
         for word in WORD.findall(NOT_PROSE.sub(" ", text).replace("\N{SOFT HYPHEN}", "")):
-            # One letter and abbreviations in capitals are not in dictionaries.
+            # Dictionaries do not list single letters or abbreviations in capitals.
             if len(word) > 1 and not word.isupper() and word.lower() not in known and not speller.spell(word):
                 faults.append(f"{where}: unknown word {word}")
     return faults
 
 
 def project_words() -> set[str]:
-    """Right words that the dictionary lacks, in lower case: one a line, "#" begins a comment."""
+    """Return the correct words that the dictionary lacks, in lower case.
+
+    The file has one word per line, and "#" starts a comment.
+    """
     lines = (line.partition("#")[0].strip().lower() for line in WORDS.read_text("utf-8").splitlines())
     return {line for line in lines if line}
 

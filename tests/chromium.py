@@ -1,7 +1,7 @@
-"""The browser of the journeys and of the benchmarks: Chromium, from Debian.
+"""Paths and options of Debian's Chromium, which the journeys and the benchmarks use.
 
-Its headless shell opens a window with a quarter of the work of the whole browser (0.2 s instead of 0.75 s of processor
-time), and the journeys open hundreds. Only the whole browser keeps pages for Back.
+The headless shell is preferred because the journeys open hundreds of windows, and it needs 0.2 s of CPU time for each
+instead of 0.75 s. Only the full browser has a back/forward cache.
 """
 
 import os

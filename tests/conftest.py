@@ -1,7 +1,7 @@
-"""The tests' real parts and the known cast of people.
+"""Set-up of the services that the tests run against, and fixtures for the standard users.
 
-Without DATABASE_URL / REDIS_URL the controller starts PostgreSQL and Valkey of its own in a temporary folder; the
-xdist workers inherit the addresses, and each has a database and a broker database of its own.
+If DATABASE_URL or REDIS_URL is not set, the main pytest process starts PostgreSQL or Valkey in a temporary folder. The
+xdist workers inherit the URLs, and each worker uses a separate database and broker database.
 """
 
 import gc
@@ -19,11 +19,12 @@ import django
 import pytest
 import pytest_django.fixtures
 
-os.environ.setdefault("DJANGO_ALLOW_ASYNC_UNSAFE", "1")  # playwright's loop runs beside Django's ORM
+# Playwright runs an event loop in the thread that uses Django's ORM.
+os.environ.setdefault("DJANGO_ALLOW_ASYNC_UNSAFE", "1")
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Start the services, or as a worker take a share of them, and load Django with them."""
+    """Start the services (an xdist worker reuses those of the main process) and set up Django."""
     for name in (
         "DATABASE_OWNER_URL",
         "EMAIL_URL",
@@ -44,8 +45,10 @@ def pytest_configure(config: pytest.Config) -> None:
         take_a_share(config.workerinput["workerid"])
     else:
         start_services(config)
-    os.environ["DJANGO_SETTINGS_MODULE"] = "cluster_portal.settings"  # not before
-    django.setup()  # pytest-django does it only in processes that find the settings in their environment
+    # The settings may only be loaded once the variables above are set.
+    os.environ["DJANGO_SETTINGS_MODULE"] = "cluster_portal.settings"
+    # pytest-django only does this in processes that start with the settings module in their environment.
+    django.setup()
     from django.db.models.signals import post_init, post_migrate
 
     from tests import logs
@@ -55,55 +58,55 @@ def pytest_configure(config: pytest.Config) -> None:
     logs.write_to(Path(os.environ["DATA_DIR"], "tests.log"))
     settle_for_tests()
     if config.getoption("numprocesses", None):
-        # pytest-django in a worker would read the settings by this name before the worker took its share.
+        # Otherwise pytest-django would load the settings in each worker before `take_a_share` has run there.
         del os.environ["DJANGO_SETTINGS_MODULE"]
 
 
 def settle_for_tests() -> None:
-    """Plain static files and quick password hashing.
+    """Adjust the settings for tests: plain static files, fast password hashing and no page cache.
 
-    Public pages are made each time: a test writes and looks in one transaction, in less time than a change may take to
-    be seen. `tests/page_cache/` turns their keeping on.
+    The page cache is off because a test writes and reads in one transaction, faster than the cache may notice a change.
+    `tests/page_cache/` turns it on.
     """
     from django.conf import settings
 
-    from cluster_portal.base.requests import sessions  # noqa: F401 (a test logs in before the first request loads the middleware)
+    # Tests log in before the first request has loaded the middleware, so this module is imported early.
+    from cluster_portal.base.requests import sessions  # noqa: F401
 
     settings.STORAGES["staticfiles"] = {"BACKEND": "django.contrib.staticfiles.storage.StaticFilesStorage"}
     settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
     settings.PAGE_CACHE = False
-    # pytest-django's server gives static files where it finds the app by this name; ours is made of it.
+    # pytest-django's live server only serves static files if it finds this exact name. Our app is derived from it.
     settings.INSTALLED_APPS = [*settings.INSTALLED_APPS, "django.contrib.staticfiles"]
-    # Where no test has the mark for it, pytest-django makes no database; but some tests only open connections of their
-    # own.
+    # pytest-django creates no database unless a test is marked as needing one. Some unmarked tests open their own
+    # connections, so always create it.
     pytest_django.fixtures._get_databases_for_setup = lambda items: ({"default"}, set())
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Begin with the test that takes longest: at the end one xdist worker would be busy with it, the other with
-    nothing.
-    """
+    """Run the slowest test first, so that one xdist worker is not left running it alone at the end."""
     items.sort(key=lambda item: item.path.name != "test_bench.py")
 
 
 def pytest_collection_finish() -> None:
-    """What is loaded by now stays: the garbage collector need not look at it again and again, a tenth of all time."""
+    """Exclude everything loaded so far from garbage collection, which saves a tenth of the run time."""
     gc.collect()
     gc.freeze()
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node) -> None:
-    """Of the emails of an xdist worker the controller learns here."""
+    """Collect the link tokens from the emails of an xdist worker that has finished."""
     from tests import logs
 
     logs.emailed |= set(getattr(node, "workeroutput", {}).get("emailed", ()))
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """No log that the tests have written, in whatever process, may hold a token of a link: whoever reads it
-    could vote.
+    """Fail the run if a log of any process contains a token from an emailed link.
+
+    Anyone who could read such a log could vote with the token.
     """
     from tests import logs
 
@@ -119,9 +122,7 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
 
 
 def pytest_runtest_setup() -> None:
-    """Begin no test in the last half minute of a day: what it works out itself would be of another day than the
-    portal's.
-    """
+    """Wait for midnight if it is at most 30 seconds away, so that the date does not change during a test."""
     for zone in (ZoneInfo("Europe/Vilnius"), UTC):
         now = datetime.now(zone)
         left = 24 * 3600 - (now.hour * 3600 + now.minute * 60 + now.second)
@@ -130,15 +131,15 @@ def pytest_runtest_setup() -> None:
 
 
 def take_a_share(worker: str) -> None:
-    """Give this xdist worker a broker database and a folder of its own."""
+    """Give this xdist worker a separate broker database and data folder."""
     number = int(worker.removeprefix("gw")) + 1
     os.environ["REDIS_URL"] = f"{os.environ['REDIS_URL'].rpartition('/')[0]}/{number}"
     os.environ["DATA_DIR"] = f"{os.environ['DATA_DIR']}/{number}"
-    Path(os.environ["DATA_DIR"], "static").mkdir(parents=True)  # whitenoise wants its folder
+    Path(os.environ["DATA_DIR"], "static").mkdir(parents=True)  # WhiteNoise expects this folder to exist.
 
 
 def start_services(config: pytest.Config) -> None:
-    """Start PostgreSQL and Valkey where none are given, to be stopped with the tests."""
+    """Start PostgreSQL and Valkey unless their URLs are given, and stop them when the tests end."""
     from cluster_portal.local_services.backing import BackingServices
 
     folder = Path(tempfile.mkdtemp(prefix="portal-tests-"))
@@ -164,10 +165,9 @@ def start_services(config: pytest.Config) -> None:
 
 
 def load_the_cluster(sender, **details):
-    """Our cluster's identity and areas, and the places: in a new database, and again after a transactional test's
-    flush.
+    """Load the places and our cluster's identity and areas after `migrate` and after a database flush.
 
-    Its members and posts are the tests' own.
+    Members and posts are not loaded, because the tests create their own.
     """
     from importlib import import_module
 
@@ -187,7 +187,10 @@ def load_the_cluster(sender, **details):
 
 @pytest.fixture(scope="session")
 def django_db_setup(django_db_setup, django_db_blocker):
-    """The test database; before it is dropped, connections end that killed processes or open browsers left on it."""
+    """Create the test database with its guards, and close leftover connections before it is dropped.
+
+    Killed processes and open browsers can leave connections behind.
+    """
     from django.db import connection
 
     from cluster_portal.local_services.postgres import RUNTIME_ROLE
@@ -199,7 +202,7 @@ def django_db_setup(django_db_setup, django_db_blocker):
     yield
 
     database = connection.settings_dict["NAME"]
-    # Over a connection of its own: this process's may have been cut by a test of faults.
+    # Use a new connection, because an outage test may have cut the usual one.
     with django_db_blocker.unblock(), connection._nodb_cursor() as cursor:
         cursor.execute(f'ALTER DATABASE "{database}" ALLOW_CONNECTIONS false')
         cursor.execute(
@@ -210,10 +213,10 @@ def django_db_setup(django_db_setup, django_db_blocker):
 
 
 def put_back_quickly():
-    """After a transactional test the rows that migrations have left are put back from copies.
+    """Make transactional tests restore the freshly migrated rows from copies instead of flushing.
 
-    Django would empty all tables and lay the cluster out again, which takes a second each time. Only a superuser of
-    PostgreSQL may leave triggers and foreign keys aside; another's tests go Django's way.
+    Django would empty all tables and load the cluster again, which takes a second per test. Only a PostgreSQL superuser
+    may bypass triggers and foreign keys, so any other database user gets Django's flush.
     """
     from django.db import OperationalError, connection, transaction
     from django.test import TransactionTestCase
@@ -221,11 +224,11 @@ def put_back_quickly():
     with connection.cursor() as cursor:
         cursor.execute("SELECT usesuper FROM pg_user WHERE usename = current_user")
         if cursor.fetchone() != (True,):
-            cursor.execute("DROP FUNCTION never_emptied CASCADE")  # the triggers that forbid it
+            cursor.execute("DROP FUNCTION never_emptied CASCADE")  # These triggers would forbid the flush.
             return
         tables = connection.introspection.django_table_names(only_existing=True, include_views=False)
         cursor.execute("CREATE SCHEMA as_migrated")
-        # The locks wait for whatever a server or a worker of the test is still writing.
+        # Locking the tables waits for any writes that the test's server or worker has not finished.
         script = [
             "SET LOCAL session_replication_role = replica",
             f"LOCK TABLE {', '.join(tables)}, public_mark IN ACCESS EXCLUSIVE MODE",
@@ -251,8 +254,7 @@ def put_back_quickly():
                     cursor.execute("; ".join(script))
                 return
             except OperationalError as error:
-                # A request that the browser did not wait for held one table and wanted another: it ends, and we come
-                # again.
+                # Retry after a deadlock (40P01) with a request that was still running when the browser test ended.
                 if getattr(error.__cause__, "pgcode", "") != "40P01":
                     raise
 
@@ -266,8 +268,10 @@ def module_folder(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def module_rows(django_db_setup, django_db_blocker, module_folder):
-    """A transaction around all tests of a module: rows and files that are written `with module_rows():`, in a fixture
-    of its scope, all of them find, each in a savepoint of its own. Not for a module with tests that commit.
+    """Wrap all tests of a module in one transaction, so that they can share rows and files.
+
+    A module-scoped fixture creates the shared data inside `with module_rows():`. Each test then runs in a savepoint. Do
+    not use this in a module whose tests commit.
     """
     from django.db import transaction
     from django.test import override_settings
@@ -285,9 +289,10 @@ def module_rows(django_db_setup, django_db_blocker, module_folder):
 
 @pytest.fixture(autouse=True)
 def clean_slate(request, settings, tmp_path):
-    """An empty queue, no language, no identity seen, and files in a folder of the test's own, or of its module's.
+    """Reset the broker, the active language and the cached identity, and store files in a temporary folder.
 
-    The addresses are a demo's, also where a test that is none comes first: they are read once a process.
+    The folder is the test's, or the module's if it uses `module_rows`. The URLconf is loaded only once per process. It
+    is imported here so that it has the demo's URLs even if the first test turns the demo off.
     """
     from importlib import import_module
 
@@ -297,8 +302,8 @@ def clean_slate(request, settings, tmp_path):
     from cluster_portal.identity import current
 
     import_module("cluster_portal.urls")
-    translation.deactivate()  # a request of the test before may have left its language
-    current._last.clear()  # and a test that commits the identity of its cluster
+    translation.deactivate()  # A request in the previous test may have left a language active.
+    current._last.clear()  # A test that commits may have left its cluster's identity cached.
     shared = "module_rows" in request.fixturenames
     settings.STORAGES = storages_in(request.getfixturevalue("module_folder") if shared else tmp_path)
     with Redis.from_url(os.environ["REDIS_URL"]) as broker:
@@ -306,7 +311,7 @@ def clean_slate(request, settings, tmp_path):
 
 
 def storages_in(folder: Path) -> dict[str, dict]:
-    """The storages with their files in this folder."""
+    """Return a STORAGES setting that stores public and private uploads under `folder`."""
     from django.conf import settings
 
     backend = "cluster_portal.base.uploads.disk.Disk"
@@ -319,7 +324,7 @@ def storages_in(folder: Path) -> dict[str, dict]:
 
 @pytest.fixture
 def founders(db):
-    """The five founders of the seed, each with one voter (`founder.voter`); the third coordinates."""
+    """Create the five founders, each with one voter (`founder.voter`). The third is the coordinating member."""
     from tests import factories
 
     return factories.founders()
@@ -327,7 +332,7 @@ def founders(db):
 
 @pytest.fixture
 def coordinator(db):
-    """The coordinator's person: staff."""
+    """Create a staff user who acts as the coordinator."""
     from tests import factories
 
     return factories.person("coordinator@example.org", is_staff=True)
@@ -335,7 +340,7 @@ def coordinator(db):
 
 @pytest.fixture
 def applicant(db):
-    """A person who applies, with a verified address."""
+    """Create a user with a verified email address who acts as the applicant."""
     from tests import factories
 
     return factories.person("applicant@example.org")
@@ -343,7 +348,7 @@ def applicant(db):
 
 @pytest.fixture
 def bare(db):
-    """A portal on which no cluster has been set up."""
+    """Reset the portal to its state before a cluster is set up."""
     from tests import factories
 
     factories.bare_portal()
@@ -351,7 +356,7 @@ def bare(db):
 
 @pytest.fixture
 def superuser(db):
-    """The person who runs the server: the first to log in."""
+    """Create the superuser, who administers the server and is the first to log in."""
     from tests import factories
 
     return factories.person("superuser@example.org", is_staff=True, is_superuser=True)

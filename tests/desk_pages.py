@@ -1,4 +1,4 @@
-"""The pages of the coordinator's desk that its navigation leads to, whatever apps register."""
+"""Find the desk pages that the navigation links to, including those that any app registers."""
 
 from django.contrib.admin import site
 from django.test import RequestFactory
@@ -9,7 +9,7 @@ from members.models import User
 
 
 def listed_pages(person: User) -> list[str]:
-    """The start page, the help, and all that the person's navigation has."""
+    """Return the URLs of the start page, the help page and every page in the user's navigation."""
     request = RequestFactory().get(reverse("admin:index"))
     request.user = person
     pages = [page.address for entry in navigation(request, site._registry) for page in entry.pages]

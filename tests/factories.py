@@ -1,4 +1,4 @@
-"""Making the things that tests talk about. Every call makes a new one with sensible values."""
+"""Factories for test data. Each call creates a new object with sensible defaults."""
 
 from datetime import timedelta
 from itertools import count
@@ -27,7 +27,7 @@ numbers = count(1)
 
 
 def bare_portal() -> None:
-    """Leave the portal as it is before a cluster is set up on it, with a history that knows none."""
+    """Delete the cluster's identity, its history and the areas, as before a cluster is set up."""
     with connection.cursor() as cursor:
         cursor.execute("ALTER TABLE identity_identityevent DISABLE TRIGGER never_emptied")
         cursor.execute("TRUNCATE identity_identity, identity_identityevent, identity_laidout, members_area CASCADE")
@@ -35,7 +35,7 @@ def bare_portal() -> None:
 
 
 def company_code(number: int) -> str:
-    """A nine-digit company code with a right check digit (the rule is in the glossary)."""
+    """Return a nine-digit company code with a valid check digit (the rule is in the glossary)."""
     digits = [int(digit) for digit in f"{30000000 + number:08}"]
     check = sum(i * d for i, d in enumerate(digits, 1)) % 11
     if check == 10:
@@ -44,7 +44,10 @@ def company_code(number: int) -> str:
 
 
 def person(email: str | None = None, **fields) -> User:
-    """A person with a verified email address and the password PASSWORD; staff work on everything unless it is said."""
+    """Create a user with a verified email address and the password PASSWORD.
+
+    Staff get all desk areas unless `desk_areas` is given.
+    """
     if fields.get("is_staff"):
         fields.setdefault("desk_areas", DeskArea.values)
     email = email or f"person{next(numbers)}@example.org"
@@ -54,7 +57,7 @@ def person(email: str | None = None, **fields) -> User:
 
 
 def leave_open(client: Client) -> None:
-    """Let the time pass in which whoever has logged in is not asked again who they are."""
+    """Backdate the client's log-in by five minutes, so that sensitive pages ask the user to reauthenticate."""
     session = client.session
     for record in session["account_authentication_methods"]:
         record["at"] -= 300
@@ -62,14 +65,14 @@ def leave_open(client: Client) -> None:
 
 
 def member(name: str | None = None, **fields) -> Member:
-    """An active member."""
+    """Create an active member."""
     number = next(numbers)
     name = name or f"Narys {number}"
     return Member.objects.create(**{"name": name, "slug": Member.free_slug(name), "number": number + 1000, **fields})
 
 
 def founder(name: str | None = None, **fields) -> Any:
-    """A founder with one voter, kept in its attribute `voter`."""
+    """Create a founder with one voter, who is available as its attribute `voter`."""
     organisation: Any = member(name, is_founder=True, **fields)
     organisation.voter = person(f"{organisation.slug}@example.org")
     create_voter(organisation, organisation.voter)
@@ -77,15 +80,15 @@ def founder(name: str | None = None, **fields) -> Any:
 
 
 def founders() -> list[Any]:
-    """The five founders of the seed, each with one voter (`founder.voter`); the third coordinates.
+    """Create the five founders, each with one voter (`founder.voter`). The third is the coordinating member.
 
-    Their ballots end as soon as no missing vote can change the outcome; a test of the time to object has a rule of its
-    own.
+    Unless a decision rule exists already, ballots end as soon as the remaining votes cannot change the outcome. Tests
+    of the objection period create their own rule.
     """
     if not DecisionRule.objects.exists():
         DecisionRule.objects.create(objection_hours=0)
     names = ("Aedilis", "BaltLed", "Pažangios inovacijos", "Prezicika Metrology", "Proftools")
-    # Hundreds of tests begin here: a statement for each table, not for each row.
+    # Hundreds of tests call this, so the rows are inserted in bulk.
     organisations: list[Any] = Member.objects.bulk_create(
         Member(
             name=name,
@@ -113,7 +116,7 @@ def founders() -> list[Any]:
 
 
 def event(slug: str = "mokymai", **fields) -> Post:
-    """A published training of three hours, in ten days."""
+    """Create a published three-hour event that starts in ten days."""
     start = fields.pop("starts_at", None) or timezone.now().replace(second=0, microsecond=0) + timedelta(days=10)
     usual = {
         "title_lt": "Mokymai",
@@ -128,7 +131,7 @@ def event(slug: str = "mokymai", **fields) -> Post:
 
 
 def call(slug: str = "stendas", **fields) -> Post:
-    """A published call that takes answers for ten more days."""
+    """Create a published call that accepts answers for ten more days."""
     usual = {
         "title_lt": "Stendas",
         "body_lt": "Tekstas",
@@ -147,7 +150,7 @@ def document(post: Post, name: str = "Protokolas.pdf") -> Document:
 
 
 def application(applicant: User, **fields) -> Application:
-    """A complete draft, ready to be submitted."""
+    """Create a complete draft that is ready to be submitted."""
     number = next(numbers)
     draft = Application.objects.create(
         applicant=applicant,
@@ -173,19 +176,19 @@ def submitted(applicant: User, **fields) -> Application:
 
 
 def voting(applicant: User, coordinator: User, **fields) -> Application:
-    """An application whose ballot is open."""
+    """Create an application with an open ballot."""
     return balloting.open_voting(submitted(applicant, **fields), coordinator)
 
 
 def scanned_vote(application: Application, coordinator: User, founder: Member, choice: str = "for") -> Scan:
-    """The scan of a document from which a founder's vote was recorded."""
+    """Record a founder's vote from a scanned document and return the scan."""
     file = ("protokolas.pdf", "application/pdf", ContentFile(b"%PDF"))
     [vote] = record_votes(application, coordinator, {founder: choice}, timezone.localdate(), "Protokolas Nr. 9", file)
     return required(vote.scan)
 
 
 def approved(applicant: User, coordinator: User, founders: list[Any], **fields) -> Application:
-    """An application that three founders have voted for."""
+    """Create an application that three founders have voted for."""
     opened = voting(applicant, coordinator, **fields)
     for organisation in founders[:3]:
         cast_vote(opened, organisation.voter, "for")
@@ -195,7 +198,7 @@ def approved(applicant: User, coordinator: User, founders: list[Any], **fields) 
 
 
 def rejected(applicant: User, coordinator: User, founders: list[Any], **fields) -> Application:
-    """An application that three founders have voted against; the applicant has not been told."""
+    """Create an application that three founders have voted against. The applicant is not notified yet."""
     opened = voting(applicant, coordinator, **fields)
     for organisation in founders[:3]:
         cast_vote(opened, organisation.voter, "against")
@@ -203,8 +206,9 @@ def rejected(applicant: User, coordinator: User, founders: list[Any], **fields) 
 
 
 def past_deadline(application: Application) -> None:
-    """Let the open ballot's deadline be this moment, after all that is done on it: who is at work on it is
-    waited for.
+    """Move the open ballot's deadline to the present moment.
+
+    The application is locked first, so that the deadline falls after any action that is in progress.
     """
     with transaction.atomic(), guard_lifted():
         Application.objects.select_for_update().get(pk=application.pk)
@@ -215,14 +219,17 @@ def past_deadline(application: Application) -> None:
 
 
 def lapsed(applicant: User, coordinator: User, **fields) -> Application:
-    """An application on which nobody voted in time."""
+    """Create an application on which nobody voted before the deadline."""
     opened = voting(applicant, coordinator, **fields)
     past_deadline(opened)
     return balloting.close_voting(opened, None)
 
 
 def in_status(status: str, applicant: User, coordinator: User, founders: list[Any]) -> Application:
-    """An application in `status`, reached as people reach it; a rejection is not told yet."""
+    """Create an application and take it through the workflow to `status`.
+
+    The applicant is not notified of a rejection.
+    """
     if status == Status.DRAFT:
         return application(applicant)
     if status == Status.SUBMITTED:

@@ -1,6 +1,4 @@
-"""What the tests have logged, all processes that they started included, and whether a link from an email could be taken
-from there.
-"""
+"""Check that no log of the tests, or of the processes they start, contains a token from an emailed link."""
 
 import re
 from collections.abc import Iterable, Iterator
@@ -18,21 +16,22 @@ from cluster_portal.base.requests.masking import masked
 
 ADDRESS = re.compile(r"https?://[^\s\"'<>]+")
 WORD = re.compile(r"[\w.:=-]+")
-emailed: set[str] = set()  # the tokens of all links in this process's emails
+emailed: set[str] = set()  # This collects the tokens of all links in this process's emails.
 
 
 def remember(text: str) -> None:
-    """Note the tokens of the links in an email. The addresses of the portal tell them, not the patterns
-    that mask them.
+    """Add the tokens of the links in an email's text to `emailed`.
+
+    The tokens are found through the URLconf, so that the check does not depend on the patterns that mask them.
     """
     for address in ADDRESS.findall(text):
         emailed.update(tokens_in(urlsplit(address).path))
 
 
-@cache  # each text is looked at when it is written and when it is read, and most links are in many
+@cache  # Each email is scanned when it is written and when it is read, and most links occur in many emails.
 def tokens_in(path: str) -> frozenset[str]:
-    """The tokens in a path of the portal."""
-    from cluster_portal.base.requests.middleware import SECRETS  # Django is there by now
+    """Return the secret URL arguments in a path of the portal."""
+    from cluster_portal.base.requests.middleware import SECRETS  # This import needs Django to be set up.
 
     with translation.override("en" if path.startswith("/en/") else "lt"):
         try:
@@ -43,19 +42,19 @@ def tokens_in(path: str) -> frozenset[str]:
 
 
 def remember_content(instance: Any, **_signal: Any) -> None:
-    """The same for each text of the outbox that is written or read."""
+    """Remember the tokens of an outbox email whenever its content is created or loaded (`post_init`)."""
     remember(vars(instance).get("text", ""))
 
 
 def write_to(log: Path) -> None:
-    """Let this process log into a file as a server does: by the same handler, with its filters."""
+    """Send this process's log to the file `log`, through the same handler and filters as on a server."""
     configuration: Any = settings.LOGGING
     configuration["handlers"]["console"]["stream"] = log.open("a")
     dictConfig(configuration)
 
 
 def leaks(folders: Iterable[Path], tokens: set[str]) -> Iterator[str]:
-    """Every line of a log with one of the tokens, or with an address whose token is not masked."""
+    """Yield each log line that contains one of `tokens` or a URL with an unmasked token."""
     for log in sorted({log for folder in folders for log in folder.rglob("*.log")}):
         for number, line in enumerate(log.read_text(errors="replace").splitlines(), 1):
             words = {word.strip(".:=-") for word in WORD.findall(unquote(unquote(line)))}

@@ -1,5 +1,7 @@
-"""The messages of the source beside their Lithuanian catalogue: `make messages` adds the new ones, untranslated, takes
-out those that neither the source nor a package has any longer, and changes nothing else.
+"""Update the Lithuanian catalogue from the source code (`make messages`).
+
+New messages are added untranslated. Messages that neither the source nor a third-party package uses are removed.
+Nothing else changes.
 """
 
 import subprocess
@@ -17,7 +19,8 @@ from django.utils.translation.template import templatize
 ROOT = Path(__file__).resolve().parent.parent
 CATALOGUE = ROOT / "cluster_portal/locale/lt/LC_MESSAGES/django.po"
 SOURCES = ("*.py", "*.html", "*.txt", ":!tests/")
-# Those of Django's own `makemessages`, which writes its files into the work tree and takes half a minute.
+# These are the keywords of Django's `makemessages`. That command is not used because it writes files into the work tree
+# and takes half a minute.
 KEYWORDS = (
     "gettext_noop",
     "gettext_lazy",
@@ -32,7 +35,7 @@ Key = tuple[str, str, str]
 
 
 def main() -> None:
-    """Brings the catalogue up to date, and says what changed."""
+    """Update the catalogue and print what changed."""
     catalogue = read()
     before = {key(entry) for entry in catalogue}
     update(catalogue, in_source(), of_packages())
@@ -45,13 +48,15 @@ def main() -> None:
 
 
 def read() -> polib.POFile:
-    """The catalogue; its lines stay as long as they are."""
+    """Load the catalogue with line wrapping turned off."""
     return polib.pofile(str(CATALOGUE), wrapwidth=0)
 
 
 def update(catalogue: polib.POFile, extracted: polib.POFile, others: Set[Key] = frozenset()) -> None:
-    """Gives the catalogue the entries of the source; a new one comes after the one that it follows there. Of the
-    `others` it keeps what it has.
+    """Add the new `extracted` entries to the catalogue and remove the unused ones.
+
+    A new entry is inserted after the entry that precedes it in the source. Existing entries whose keys are in `others`
+    are not removed.
     """
     kept = {key(entry) for entry in extracted} | others
     catalogue[:] = [entry for entry in catalogue if key(entry) in kept]
@@ -65,7 +70,7 @@ def update(catalogue: polib.POFile, extracted: polib.POFile, others: Set[Key] = 
 
 
 def in_source() -> polib.POFile:
-    """The messages of the source, in its order."""
+    """Extract the messages from the source code, in source order."""
     command = ["xgettext", "--language=Python", "--from-code=UTF-8", "--no-location", "--output=-", "--files-from=-"]
     command += [f"--keyword={keyword}" for keyword in KEYWORDS]
     with tempfile.TemporaryDirectory(prefix="messages-") as folder:
@@ -77,20 +82,22 @@ def in_source() -> polib.POFile:
 
 
 def of_packages() -> set[Key]:
-    """The messages of Django and others. What people meet of them here is in our catalogue, which wins over theirs:
-    those have gaps, mistakes, and our nouns in the wrong case.
+    """Return the keys of the messages of Django, allauth and phonenumber_field.
+
+    Our catalogue overrides the ones that users see, because the packages' translations have gaps and mistakes and put
+    our nouns in the wrong grammatical case.
     """
     return {
         key(entry)
         for package in (django, allauth, phonenumber_field)
-        for language in ("en", "lt")  # neither has all of them
+        for language in ("en", "lt")  # Neither language's catalogue has all the messages.
         for file in Path(package.__path__[0]).glob(f"**/locale/{language}/LC_MESSAGES/*.po")
         for entry in polib.pofile(str(file))
     }
 
 
 def python_files(folder: Path) -> Iterator[str]:
-    """Writes each source into the folder, a template as the calls that it makes, and gives its name there."""
+    """Copy each source file into `folder` and yield its name there. Templates become gettext calls."""
     listed = subprocess.run(
         ["git", "ls-files", "-co", "--exclude-standard", *SOURCES],
         cwd=ROOT,
@@ -108,7 +115,7 @@ def python_files(folder: Path) -> Iterator[str]:
 
 
 def key(entry: polib.POEntry) -> Key:
-    """By what gettext tells messages apart, and whether there is a plural."""
+    """Return the (context, msgid, plural msgid) that identifies an entry."""
     return entry.msgctxt or "", entry.msgid, entry.msgid_plural
 
 

@@ -1,6 +1,4 @@
-"""The processes beside the web server that a story needs: an SMTP server that keeps what it gets, and
-Celery workers.
-"""
+"""Servers and processes that tests run (SMTP, S3, Celery, gunicorn), and helpers for concurrency."""
 
 import asyncio
 import logging
@@ -37,7 +35,7 @@ T = TypeVar("T")
 
 
 class Inbox:
-    """What the SMTP server was given: (recipient, message) pairs, in order."""
+    """An aiosmtpd handler that stores the received emails as (recipient, message) pairs, in order."""
 
     def __init__(self) -> None:
         self.mails: list[tuple[str, EmailMessage]] = []
@@ -53,10 +51,10 @@ class Inbox:
 
 
 def free_port() -> int:
-    """A port of this machine that nothing listens on now.
+    """Return a local port that is currently free.
 
-    It lies below those that the system gives to whoever asks for any (from 32768 on): such a one could be given to
-    another test's connection before we listen on it, or while a server that a test has stopped is away.
+    The port is below the ephemeral range, which starts at 32768. An ephemeral port could be assigned to another test's
+    connection before we listen on it, or while a test has stopped its server.
     """
     while True:
         with socket.socket() as probe:
@@ -68,7 +66,7 @@ def free_port() -> int:
 
 
 class MailServer(Controller):
-    """aiosmtpd's server in a thread; on a busy machine it may take longer to start than aiosmtpd's five seconds."""
+    """An SMTP server in a thread. It may take longer to start than aiosmtpd's default of five seconds."""
 
     def __init__(self, handler: object, port: int = 0) -> None:
         super().__init__(handler, hostname="127.0.0.1", port=port or free_port(), ready_timeout=60)
@@ -80,14 +78,15 @@ class MailServer(Controller):
         return conversation
 
     def cancel_tasks(self, stop_loop: bool = True) -> None:
-        """What a stop does in the loop: hang up on everybody first, or sockets stay open until they are collected."""
+        """Close all connections before stopping, or their sockets stay open until garbage collection."""
         self.loop.create_task(self.hang_up())
 
     async def hang_up(self) -> None:
         server: Any = self.server
         for listening in server.sockets:
             self.loop.remove_reader(listening.fileno())
-        for _turn in range(5):  # a connection that was just taken has its conversation some turns later
+        # A connection that was just accepted only gets its SMTP session a few loop iterations later.
+        for _turn in range(5):
             for conversation in self.conversations:
                 if isinstance(conversation.transport, asyncio.WriteTransport):
                     conversation.transport.abort()
@@ -97,7 +96,7 @@ class MailServer(Controller):
 
 @contextmanager
 def smtp_server(inbox: Inbox):
-    """A real SMTP server on the loopback while the block runs; gives its EMAIL_URL."""
+    """Run a real SMTP server on localhost during the block and yield its EMAIL_URL."""
     controller = MailServer(inbox)
     controller.start()
     try:
@@ -108,9 +107,10 @@ def smtp_server(inbox: Inbox):
 
 @contextmanager
 def as_the_portal():
-    """Connections that are opened in this block are those of the portal's own role, which owns nothing, as on a
-    server; the test's own stays its owner's as long as it is open. A server that asks for passwords has none for that
-    role.
+    """Make connections opened in the block use the portal's unprivileged database role, as in production.
+
+    The test's own connection keeps the owner role while it stays open. If the database requires a password, the role is
+    not switched, because the portal's role has no password there.
     """
     connection.ensure_connection()
     owner = connection.settings_dict["USER"]
@@ -123,7 +123,7 @@ def as_the_portal():
 
 
 def database_url() -> str:
-    """The address of the test's own database, for another process; as the role that new connections have here."""
+    """Return the test database's URL for another process, with the role that new connections currently use."""
     parts = urlsplit(os.environ["DATABASE_URL"])
     role = parts.netloc.replace(str(parts.username), connection.settings_dict["USER"], 1)
     return urlunsplit(parts._replace(netloc=role, path=f"/{connection.settings_dict['NAME']}"))
@@ -131,11 +131,11 @@ def database_url() -> str:
 
 @contextmanager
 def s3_bucket():
-    """An S3 server on the loopback with an empty bucket while the block runs; gives its STORAGE_URL."""
+    """Run an S3 server with an empty bucket on localhost during the block and yield its STORAGE_URL."""
     from moto.s3.models import s3_backends
-    from moto.server import ThreadedMotoServer  # only here: it takes a second
+    from moto.server import ThreadedMotoServer  # This is imported late because the import takes a second.
 
-    logging.getLogger("werkzeug").setLevel(logging.WARNING)  # it writes a line for every request
+    logging.getLogger("werkzeug").setLevel(logging.WARNING)  # Werkzeug would log every request.
     server = ThreadedMotoServer("127.0.0.1", 0, verbose=False)
     server.start()
     host, port = server.get_host_and_port()
@@ -149,12 +149,12 @@ def s3_bucket():
 
 
 def in_procfile(name: str, *options: str) -> list[str]:
-    """The command that starts one of the portal's processes, as Procfile has it, with more options."""
+    """Return the command that starts the Procfile's process `name`, with `options` appended."""
     return ["sh", "-c", f'PATH="{Path(sys.executable).parent}:$PATH"; exec {process_line(name)} "$@"', name, *options]
 
 
 class Worker:
-    """A Celery worker (with the beat inside) on the test's database and broker."""
+    """A Celery worker, by default with an embedded beat, that uses the test's database and broker."""
 
     def __init__(self, log: Path, email_url: str, broker_url: str = "", beat: bool = True) -> None:
         self.log = log
@@ -178,7 +178,7 @@ class Worker:
             )
 
     def wait_until_ready(self, seconds: float = 120) -> None:
-        """Return once the worker takes tasks."""
+        """Wait until the worker accepts tasks."""
         until = time.monotonic() + seconds
         while b" ready." not in self.log.read_bytes():
             assert self.process.poll() is None, self.log.read_text()
@@ -186,7 +186,7 @@ class Worker:
             time.sleep(0.1)
 
     def stop(self, how: int = signal.SIGTERM) -> None:
-        """End the worker: SIGTERM lets it finish its task, SIGKILL does not."""
+        """Stop the worker with the signal `how`. SIGTERM lets it finish its task, and SIGKILL does not."""
         if self.process.poll() is None:
             self.process.send_signal(how)
             try:
@@ -199,7 +199,7 @@ class Worker:
 
 @contextmanager
 def web_server(log: Path, processes: int = 2, **environment: str):
-    """The portal's web server on the test's database as in production; gives a function that visits."""
+    """Run gunicorn on the test database as in production, and yield a function that sends GET requests."""
     port = free_port()
     environment = {
         **os.environ,
@@ -247,10 +247,10 @@ def web_server(log: Path, processes: int = 2, **environment: str):
 
 
 def eventually(condition, seconds: float = 90):
-    """Wait until `condition()` is true and return its value; fail after `seconds`.
+    """Wait until `condition()` is true and return its value. Fail after `seconds`.
 
-    That is longer than the sweep of the mail (20 s) and the turn of the scheduled task (60 s), which do what a lost
-    wake-up did not: on a busy machine the broker may not answer within the second that a request gives it.
+    The default is longer than the intervals of the mail sweep (20 s) and the scheduled task (60 s). These catch up when
+    a wake-up is lost, which happens if a busy broker does not answer within a request's one-second limit.
     """
     until = time.monotonic() + seconds
     while not (value := condition()):
@@ -260,9 +260,9 @@ def eventually(condition, seconds: float = 90):
 
 
 def after(first: Callable[[], Any], second: Callable[[], T], then: Callable[[], Any] = lambda: None) -> T:
-    """What `second` gives when it comes, over a connection of its own, between what `first` does and its commit.
+    """Run `second` on another connection after `first` has run but before it commits, and return its result.
 
-    `then` is done once `second` waits, before the commit.
+    `then` is called before the commit, once `second` is waiting for a lock or has finished.
     """
 
     def is_waiting() -> bool:
@@ -289,12 +289,12 @@ def after(first: Callable[[], Any], second: Callable[[], T], then: Callable[[], 
 
 @contextmanager
 def broker_at(url: str):
-    """Let this process publish to another broker while the block runs, over connections of its own."""
+    """Make this process publish Celery tasks to the broker at `url` during the block."""
     from cluster_portal.celery import app
 
     def use(*urls: str) -> None:
         app.conf.broker_url, app.conf.broker_write_url = urls
-        app._after_fork()  # the pool of the other address is left as it is; kombu keeps one for each
+        app._after_fork()  # Kombu has one pool for each URL, so the other broker's pool is unaffected.
 
     before = app.conf.broker_url, app.conf.broker_write_url
     use(url, url)

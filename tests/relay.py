@@ -1,6 +1,4 @@
-"""Stands between the portal and its PostgreSQL, as a process of its own: stopped, it is a server that hangs
-(`Relay`).
-"""
+"""A proxy process between the portal and PostgreSQL. Pausing it simulates a database that hangs."""
 
 import asyncio
 import os
@@ -14,14 +12,15 @@ SOCKET = ".s.PGSQL.5432"
 
 
 class Relay:
-    """A folder with a socket that leads to the PostgreSQL at `url`, while the block runs; `url` then leads there."""
+    """A context manager that runs the proxy on a Unix socket in `folder`. Connect to it through `self.url`."""
 
     def __init__(self, folder: Path, url: str) -> None:
         self.folder, self.target = folder, url
         self.url = urlsplit(url)._replace(netloc=f"{urlsplit(url).username}@", query=f"host={folder}").geturl()
 
     def __enter__(self) -> "Relay":
-        from tests.processes import eventually  # only here: the relay's own process would load all that it needs
+        # This is imported late so that the proxy process does not load everything that `tests.processes` needs.
+        from tests.processes import eventually
 
         command = [sys.executable, "-m", "tests.relay", str(self.folder / SOCKET), self.target]
         self.process = subprocess.Popen(command)
@@ -40,7 +39,7 @@ class Relay:
 
 
 async def serve(path: str, url: str) -> None:
-    """Pass on what comes, both ways."""
+    """Forward traffic in both directions between the socket at `path` and the database at `url`."""
     target = urlsplit(url)
     folder = parse_qs(target.query).get("host")
 

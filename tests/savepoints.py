@@ -1,4 +1,4 @@
-"""Trying things on the same rows one after the other."""
+"""A helper for trying several actions on the same rows, one after another."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -8,7 +8,7 @@ from django.db import connection, transaction
 
 @contextmanager
 def taken_back() -> Iterator[None]:
-    """At the end of the block take back what it wrote; what a commit would check of it is checked first."""
+    """Roll back the block's writes at its end, after checking the deferred constraints."""
     with transaction.atomic():
         yield
         connection.check_constraints()

@@ -1,8 +1,8 @@
-"""What SQL does to the database."""
+"""Recognise SQL statements that write or lock."""
 
 import re
 
-# Begins with a word that writes or locks (a WITH may hold one in its brackets), or locks the rows that it reads.
+# This matches a writing or locking keyword at the start or after a bracket (as in WITH), and SELECTs that lock rows.
 WRITES = re.compile(
     r"(^|\()\s*(INSERT|UPDATE|DELETE|MERGE|COPY|LOCK|TRUNCATE|CREATE|ALTER|DROP)\b|\bFOR (NO KEY )?UPDATE\b|\bFOR (KEY"
     r" )?SHARE\b",
@@ -11,5 +11,5 @@ WRITES = re.compile(
 
 
 def writing(statements: list[str]) -> list[str]:
-    """Those of `statements` that write or lock."""
+    """Return the statements that write or lock."""
     return [sql for sql in statements if WRITES.search(sql)]

@@ -1,4 +1,4 @@
-"""What is said of the packages that are installed."""
+"""Tests of the check for known vulnerabilities in installed packages."""
 
 import json
 from datetime import date

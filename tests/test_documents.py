@@ -1,4 +1,4 @@
-"""The documents name files, code, tests and figures that are there."""
+"""Tests that the files, code, tests and figures named in the documents exist."""
 
 import re
 import subprocess
@@ -18,14 +18,14 @@ LINKED = re.compile(r"\]\(([^):#]*)(?:#([\w-]+))?\)")
 
 
 def project_paths() -> set[str]:
-    """All files of the project and their folders; a folder ends in a slash."""
+    """Return the paths of all project files and folders. Folder paths end in a slash."""
     listed = subprocess.run(["git", "ls-files", "-co", "--exclude-standard"], cwd=ROOT, capture_output=True, text=True)
     files = {name for name in listed.stdout.splitlines() if (ROOT / name).exists()}
     return files | {f"{parent}/" for name in files for parent in Path(name).parents}
 
 
 def missing(text: str, paths: set[str]) -> list[str]:
-    """The paths that the text names, in full or by their ends, and the project lacks."""
+    """Return the paths named in `text` that match neither a project path nor the end of one."""
     return [
         named
         for named in NAMED.findall(FENCED.sub("", text))
@@ -46,7 +46,7 @@ def test_every_name_of_the_code_that_a_document_names_is_there(document):
 
 
 def places(document: str) -> set[str]:
-    """The headings of a document as links name them."""
+    """Return the link anchors of a document's headings."""
     headings = re.findall(r"^#+ (.+)$", FENCED.sub("", DOCUMENTS[document]), re.M)
     return {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}
 
@@ -104,7 +104,7 @@ def test_every_test_that_a_document_names_is_there():
         assert re.search(rf"^ *def test_{name}\(", (ROOT / "tests" / file).read_text(), re.M), (file, name)
 
 
-# The requirements of OWASP ASVS 5.0.0 up to level 2
+# These are the requirements of OWASP ASVS 5.0.0 up to level 2.
 ASVS = """
 1.1.1-2 1.2.1-9 1.3.1-11 1.4.1-3 1.5.1-2 2.1.1-3 2.2.1-3 2.3.1-4 2.4.1 3.2.1-2 3.3.1-4 3.4.1-6 3.5.1-5 3.7.1-2
 4.1.1-3 4.2.1 4.3.1-2 4.4.1-4 5.1.1 5.2.1-3 5.3.1-2 5.4.1-3 6.1.1-3 6.2.1-12 6.3.1-4 6.4.1-4 6.5.1-5 6.6.1-3
@@ -117,7 +117,7 @@ REASONS = ("Does not apply", "Operator's responsibility", "Accepted risk")
 
 
 def requirements() -> set[str]:
-    """Every number of ASVS."""
+    """Expand the ranges in `ASVS` to single requirement numbers."""
     found = set()
     for numbers in ASVS.split():
         section, _dot, run = numbers.rpartition(".")
@@ -127,7 +127,7 @@ def requirements() -> set[str]:
 
 
 def rows() -> dict[str, list[str]]:
-    """The cells of the table's rows, by their numbers; a row may stand for a whole section or chapter."""
+    """Return the cells of the ASVS table by row number. A row may cover a whole section or chapter."""
     lines = re.findall(r"^\| (\d[\d.]*) \|(.*)\|$", DOCUMENTS["docs/asvs.md"], re.M)
     return {number: [cell.strip() for cell in cells.split("|")] for number, cells in lines}
 

@@ -1,6 +1,4 @@
-"""Imports run one way (docs/architecture.md, “Layers”): a room sees those below it and never those above. Names of
-classes are the project's: each is there once.
-"""
+"""Tests that packages import only from lower layers (docs/architecture.md) and that class names are unique."""
 
 import ast
 import re
@@ -36,12 +34,12 @@ SEES = {
 
 
 def room(module: str) -> str | None:
-    """The room that a module of ours is in; None for other packages and for the roof."""
+    """Return the layered package that contains `module`, or None for third-party and top-level modules."""
     return next((name for name in SEES if module == name or module.startswith(f"{name}.")), None)
 
 
 def imports(path: Path) -> Iterator[tuple[int, str]]:
-    """(line, module) of everything that a file imports, those for the type checker aside: they never run."""
+    """Yield (line, module) for each import in a file, except those under TYPE_CHECKING, which never run."""
     tree = ast.parse(path.read_text())
     for_types = {
         inner
@@ -60,7 +58,7 @@ def imports(path: Path) -> Iterator[tuple[int, str]]:
 
 @pytest.mark.parametrize("name", SEES)
 def test_a_room_imports_only_what_is_below_it(name):
-    """Any of them may tell the portal's version, which is no room."""
+    """Every package may import `cluster_portal.__version__`, which belongs to no layer."""
     files = sorted((ROOT / name.replace(".", "/")).rglob("*.py"))
     assert files
     wrong = [
@@ -91,7 +89,7 @@ def test_the_rooms_of_members_read_from_top_to_bottom(name):
 
 
 def test_what_the_verbs_of_an_application_need_knows_no_forms_and_pages():
-    """The verbs, their emails and minutes, and the models are below all that is filled in and shown."""
+    """The verbs, their emails and minutes, and the models must not import forms or views."""
     below = {"models", "workflow", "minutes.py", "minutes_words.py", "emails.py", "vote_links.py", "copies.py"}
     wrong = [
         f"{path.relative_to(ROOT)}:{line} imports {module}"
@@ -103,7 +101,7 @@ def test_what_the_verbs_of_an_application_need_knows_no_forms_and_pages():
     assert wrong == []
 
 
-# By what a room is known besides its modules: namespaces of addresses and labels of tables.
+# These are the URL namespaces and table prefixes by which code could refer to an app without importing it.
 KNOWN_AS = {"members": ("members",), "news": ("news",), "applications": ("applications", "ballots")}
 
 
@@ -112,7 +110,7 @@ def known_above(name: str) -> tuple[str, ...]:
 
 
 def accessors_above(name: str) -> set[str]:
-    """The reverse accessors by which a room's models, or those of a room below, reach the rows of a room above."""
+    """Return the reverse accessors that lead from models in this layer or below to models in a higher one."""
     return {
         str(relation.get_accessor_name())
         for model in apps.get_models()
@@ -124,7 +122,7 @@ def accessors_above(name: str) -> set[str]:
 
 @pytest.mark.parametrize("name", SEES)
 def test_a_room_knows_nothing_above_it_by_name(name):
-    """Neither an address, nor a table or model, nor what is at the other end of a relation; migrations name tables."""
+    """A package must not name a higher layer's URL, table, model or reverse accessor. Migrations are exempt."""
     words = re.compile(rf"\b(?:{'|'.join(known_above(name)) or '(?!)'})(?::[a-z]|_[a-z]+\b|\.[A-Z])")
     accessors = accessors_above(name)
     wrong = []
@@ -138,9 +136,7 @@ def test_a_room_knows_nothing_above_it_by_name(name):
 
 
 def test_no_two_classes_have_one_name():
-    """So that a name means one thing, wherever one meets it. Management commands are found by the name of
-    their file.
-    """
+    """A class name should mean the same everywhere. `Command` is exempt, because Django requires that name."""
     places: dict[str, list[str]] = {}
     folders = ("applications", "cluster_portal", "members", "news")
     for path in (path for folder in folders for path in sorted((ROOT / folder).rglob("*.py"))):

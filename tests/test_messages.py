@@ -1,4 +1,4 @@
-"""`make messages` touches only what the source has changed."""
+"""Tests that `make messages` changes only the entries that changed in the source."""
 
 import ast
 import re
@@ -40,7 +40,7 @@ def test_what_a_package_says_stays_translated():
 
 
 def test_no_message_stands_in_an_f_string():
-    """xgettext does not look there: it would stay English."""
+    """xgettext does not look inside f-strings, so such a message would stay untranslated."""
     folders = ("applications", "cluster_portal", "members", "news")
     hidden = [
         f"{path}:{text.lineno}"

@@ -1,4 +1,4 @@
-"""The version before works on the tables that a new migration makes."""
+"""Tests that each new migration declares whether the previous release still works after it."""
 
 from importlib import import_module
 
@@ -11,7 +11,7 @@ from tests.released import surface
 
 
 def breaks_old_code(operation: Operation) -> bool:
-    """Whether code that does not know of the change fails on it, whatever it does."""
+    """Return whether the operation is certain to break code written for the previous schema."""
     if isinstance(operation, AddField):
         field = operation.field
         return not (field.null or field.has_db_default() or field.generated or field.many_to_many)

@@ -1,6 +1,4 @@
-"""The portal as a package: installed from the source that is published, in an environment of its own, and run from any
-folder.
-"""
+"""Test that the portal installs from its source distribution into a new virtualenv and runs from any folder."""
 
 import re
 import signal
@@ -26,11 +24,15 @@ CLUSTER = ROOT / "tests" / "identity" / "baltijos-mediena.toml"
 
 
 def install(folder: Path) -> Path:
-    """Builds and installs the package; what it needs comes from the tests' own environment. Returns its command."""
+    """Build and install the package and return the path of its command.
+
+    The dependencies come from the tests' own environment.
+    """
     subprocess.run([sys.executable, "-m", "venv", "--without-pip", folder], check=True)
     (packages,) = folder.glob("lib/python3*/site-packages")
     (packages / "needed.pth").write_text(sysconfig.get_path("purelib"))
-    (folder / "servers").symlink_to(Path(sys.prefix, "servers"))  # there is none where the packages have them
+    # The target does not exist if installed packages provide the servers.
+    (folder / "servers").symlink_to(Path(sys.prefix, "servers"))
     source = folder / "source"
     subprocess.run([sys.executable, "-m", "hatchling", "build", "-t", "sdist", "-d", source], cwd=ROOT, check=True)
     pip = [sys.executable, "-m", "pip", "--python", folder / "bin" / "python", "install", "--quiet"]
@@ -40,7 +42,7 @@ def install(folder: Path) -> Path:
 
 
 def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_data(tmp_path):
-    """One story, as a first start costs seconds: another cluster's file, kill -9, a later run, Ctrl-C."""
+    """One test covers another cluster's file, kill -9, a restart and Ctrl-C, because a first start is slow."""
     command, home, port = install(tmp_path / "environment"), tmp_path / "home", free_port()
     home.mkdir()
     data = home / ".local" / "share" / "cluster-portal"

@@ -1,4 +1,4 @@
-"""What is installed is locked, and may be run and passed on beside code under the MIT licence."""
+"""Tests that the dependencies are pinned and that their licences are compatible with the MIT licence."""
 
 import re
 from email.message import Message
@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 ROOT = Path(__file__).resolve().parent.parent
-# MPL and LGPL ask to publish changes to the package itself: we make none.
+# MPL and LGPL only require publishing changes to the package itself, and we make none.
 COMPATIBLE = re.compile(r"\b(MIT|BSD|Apache|PSF|OFL|MPL|Mozilla|LGPL|Lesser General Public)")
 
 
@@ -30,7 +30,7 @@ def test_the_lock_has_what_is_required_and_a_hash_for_every_package(requirements
 
 
 def incompatible(package: Any) -> list[str]:
-    """Those licences of a package that do not go with ours, or that nobody knows."""
+    """Return the package's licences that are unknown or incompatible with ours."""
     if expression := package.get("License-Expression"):
         licences = expression.split(" AND ")
     else:
@@ -44,7 +44,7 @@ def test_every_package_of_a_server_has_a_licence_that_goes_with_ours():
     for name in re.findall(r"^[\w-]+", (ROOT / "deploy/requirements.lock").read_text(), re.M):
         try:
             found[name] = incompatible(metadata(name))
-        except PackageNotFoundError:  # it is for other systems
+        except PackageNotFoundError:  # The package is only installed on other platforms.
             continue
     assert len(found) > 60
     assert {name: licences for name, licences in found.items() if licences} == {}

@@ -1,6 +1,6 @@
-"""Every address of the project as everybody who might ask for it, against explicit tables.
+"""Request every URL as every kind of user and compare the responses with explicit tables.
 
-The addresses come from the URL configuration: one that is in no table fails.
+The URLs come from the URLconf, so a URL that is missing from the tables fails a test.
 """
 
 import logging
@@ -48,60 +48,63 @@ from tests import factories
 pytestmark = pytest.mark.django_db
 PICTURE = "news/0123456789abcdef-10x10.webp"
 
-# Who asks, by what they have to do with the objects of the addresses: a draft, a member's page, a founders' ballot.
+# The users are named after their relation to the objects in the URLs: a draft, a member and a ballot. "applicant" has
+# the draft, "other applicant" the application on the ballot, and "former applicant" a withdrawn one. "colleague" may
+# edit the draft, and "viewer" may only read it. "owner" and "editor" represent the member, and "other owner" and "other
+# editor" represent another member.
 PEOPLE = (
-    "stranger",  # not logged in
-    "newcomer",  # an account and nothing else
+    "stranger",  # This user is not logged in.
+    "newcomer",  # This user has an account and nothing else.
     "applicant",
     "other applicant",
-    "former applicant",  # of the draft; of what is on the ballot; of what was withdrawn
+    "former applicant",
     "colleague",
     "viewer",
-    "former colleague",  # the first fills in the draft with its applicant, the second looks at it
+    "former colleague",
     "owner",
     "editor",
     "other owner",
     "other editor",
-    "former owner",  # of the member; of another one
+    "former owner",
     "voter",
     "second voter",
     "founder’s owner",
-    "later voter",
-    "former voter",  # the later one's founder is not entitled
+    "later voter",  # This user's founder is not entitled to vote on the ballot.
+    "former voter",
     "coordinator",
-    "news coordinator",
+    "news coordinator",  # This user works only on the news.
     "former coordinator",
-    "superuser",  # the second works on the news alone
+    "superuser",
 )
 
 
 def only(*people: str, answer: int = 200, others: int = 403) -> dict[str, int]:
-    """What a GET answers: `answer` to these people, the log-in to a stranger, `others` to everybody else."""
+    """Return the expected GET status by user: `answer` for `people`, 302 for a stranger, else `others`."""
     return {**dict.fromkeys(PEOPLE, others), "stranger": 302, **dict.fromkeys(people, answer)}
 
 
 ALL = dict.fromkeys(PEOPLE, 200)
 SIGNED_IN = only(others=200)
 OWN = only("applicant", "colleague", "viewer", others=404)
-FILLED_IN = {**OWN, "viewer": 302}  # to the status page
+FILLED_IN = {**OWN, "viewer": 302}  # The viewer is redirected to the status page.
 DONE_BY_A_BUTTON = only("applicant", "colleague", "viewer", answer=302, others=404)
 STAFF = ("coordinator", "superuser")
 VOTERS = ("voter", "second voter", "later voter")
 ENTITLED = {**only("voter", "second voter"), "later voter": 404}
-ACTION = {**ENTITLED, "voter": 302, "second voter": 302}  # a GET leads to the ballot
-# The link in a voter's email is its own key; to others it does nothing while they are logged in. Only a POST does
+ACTION = {**ENTITLED, "voter": 302, "second voter": 302}  # A GET redirects to the ballot.
+# The link in a voter's email works without a log-in, but not while another user is logged in. Only a POST changes
 # anything.
 LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "voter": 200}
 LINK_ACTION = {**LINK, "stranger": 302, "voter": 302}
-OWNERS_LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "owner": 200}  # likewise
+OWNERS_LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "owner": 200}  # This works like a voter's link.
 MEMBERS_PEOPLE = ("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS)
 FOR_MEMBERS = {**dict.fromkeys(PEOPLE, 404), **dict.fromkeys([*MEMBERS_PEOPLE, *STAFF, "news coordinator"], 200)}
 
 FOR_WATCHERS = dict.fromkeys(
     PEOPLE, 403
-)  # whoever they are: for this machine and the bearer of a token (tests/operations)
+)  # Only localhost and requests with a token are allowed, whoever the user is (see tests/operations).
 
-# The name of an address; after a comma, of which object, where it is another than the one above.
+# Each key is a URL name. Text after a comma describes the object, if it is not the default one.
 TABLE = {
     "home": ALL,
     "about": ALL,
@@ -148,8 +151,8 @@ TABLE = {
     "events:answer, for members": {**FOR_MEMBERS, "stranger": 302},
     "events:link": OWNERS_LINK,
     "events:link, of a call": OWNERS_LINK,
-    "events:link, of an outsider": dict.fromkeys(PEOPLE, 410),  # to what is for members only
-    "events:link, of a guest": ALL,  # an address without an account is nobody else’s
+    "events:link, of an outsider": dict.fromkeys(PEOPLE, 410),  # The event is for members only.
+    "events:link, of a guest": ALL,  # A guest's email address belongs to no account.
     "events:link, of a draft": dict.fromkeys(PEOPLE, 410),
     "mail-leave": ALL,
     "my-organisation": only("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS, answer=302),
@@ -158,14 +161,14 @@ TABLE = {
     "organisation-person": {
         **only("owner"),
         "editor": 302,
-    },  # this is the editor's page: all that they do here is leave
+    },  # This is the editor's page, and all that the editor can do on it is leave.
     "organisation-person-remove": only("owner", "editor"),
-    "invitation-revoke": only("owner", "editor", answer=302),  # only its button does anything, and for the owner
-    "access-request": only("former owner", "owner", *STAFF, others=404),  # the first has asked
+    "invitation-revoke": only("owner", "editor", answer=302),  # Only the owner's POST changes anything.
+    "access-request": only("former owner", "owner", *STAFF, others=404),  # The former owner asked for access.
     "invitation": ALL,
     "invitation, expired": dict.fromkeys(PEOPLE, 410),
     "organisation-record": only("owner", "editor"),
-    "take-change-back": only(others=405),  # only its button
+    "take-change-back": only(others=405),  # It accepts only POST.
     "organisation-history": only("owner", "editor"),
     "leave-cluster": only("owner"),
     "stay-in-cluster": only(others=405),
@@ -174,14 +177,14 @@ TABLE = {
     "certificate-pdf": only("owner", "editor", *STAFF, others=404),
     "announcements": SIGNED_IN,
     "my-details": SIGNED_IN,
-    "my-data": SIGNED_IN,  # one's own; of an organisation only its owner's
+    "my-data": SIGNED_IN,  # Users get their own data. Only an owner gets an organisation's data.
     "ask-erasure": SIGNED_IN,
     "log-ins": SIGNED_IN,
     "log-in-again": SIGNED_IN,
-    "second-factor-later": only(others=405),  # only its button
+    "second-factor-later": only(others=405),  # It accepts only POST.
     "stop-change": OWNERS_LINK,
     "reset-second-factor": OWNERS_LINK,
-    "one-time-link": ALL,  # a log-in: its page says whom it lets in, and who is logged out
+    "one-time-link": ALL,  # The page says who will be logged in and who will be logged out.
     "applications:list": SIGNED_IN,
     "applications:new": only("applicant", answer=302, others=200),
     "applications:detail": OWN,
@@ -194,12 +197,12 @@ TABLE = {
     "applications:colleagues": OWN,
     "applications:ask": OWN,
     "applications:preview": OWN,
-    "applications:access": only(others=302),  # without a company code
+    "applications:access": only(others=302),  # The request has no company code.
     "suggest-tags": SIGNED_IN,
     "applications:colleague-revoke": DONE_BY_A_BUTTON,
     "applications:access-request": only(
         "former applicant", "other applicant", *STAFF, others=404
-    ),  # the first has asked
+    ),  # The former applicant asked for access.
     "applications:copy": only("other applicant", others=404),
     "applications:copy-pdf": only("other applicant", others=404),
     "applications:attachment": OWN,
@@ -227,14 +230,14 @@ OWN_PAGES = (
     "leave-cluster",
     "stay-in-cluster",
 )
-# The desk is for the coordinator’s staff, but for these addresses of it.
+# The coordinator's staff may use the whole desk except these paths.
 FOR_SUPERUSERS = {
     "identity/identity/set-up/",
     "members/user/…/reset-second-factor/",
     "members/user/…/superuser/",
     "members/user/…/no-superuser/",
 }
-# Of which lists records are added and removed by a form; of all others nobody may.
+# Records of these models can be added (ADDED) or deleted (REMOVED) at the desk. Nobody may do so for the others.
 ADDED = {
     "applications/decisionrule",
     "desk/note",
@@ -247,7 +250,7 @@ ADDED = {
     "news/post",
 }
 REMOVED = {"desk/note", "desk/task", "members/area", "members/representative"}
-# Where somebody who is not logged in has something to do; everything else about accounts asks for a log-in.
+# These account pages are open to anonymous users. All others require a log-in.
 ENTRANCE = {
     "account_login",
     "account_request_login_code",
@@ -264,7 +267,7 @@ PACKAGES = ("api-", "account_", "mfa_", "socialaccount_", "usersessions_")
 
 
 class Address(NamedTuple):
-    """One of the URL configuration: its name with the namespaces, its path with examples for what it takes."""
+    """A URL pattern with its namespaced name and an example path."""
 
     name: str
     pattern: URLPattern
@@ -284,7 +287,7 @@ EXAMPLES = {
 
 
 def addresses(resolver: URLResolver, names: tuple[str, ...] = (), before: str = "/") -> Iterator[Address]:
-    """Every address below `resolver`."""
+    """Yield every URL pattern under `resolver`, recursively."""
     for entry in resolver.url_patterns:
         route = before + str(entry.pattern).removeprefix("^").removesuffix("$")
         if isinstance(entry, URLResolver):
@@ -295,7 +298,7 @@ def addresses(resolver: URLResolver, names: tuple[str, ...] = (), before: str = 
 
 
 def example(argument: re.Match[str]) -> str:
-    """Something for an argument of a route; at the desk the first record of the list's model."""
+    """Return an example value for a URL argument. For a desk record, use the model's first primary key."""
     name = argument[1] or argument[2]
     if name not in ("pk", "object_id"):
         return EXAMPLES.get(name, "1")
@@ -312,32 +315,32 @@ def test_every_address_is_in_the_table():
 
 @dataclass
 class World:
-    """The people, and what the rows' addresses name."""
+    """The test users, and the URL arguments for the rows of `TABLE`."""
 
     people: dict[str, User | None]
     arguments: dict[str, list[Any]]
     draft: Application
 
     def paths(self) -> dict[str, str]:
-        """The address of each row of the table."""
+        """Return the path for each row of `TABLE`."""
         return {row: reverse(row.partition(",")[0], args=self.arguments.get(row, [])) for row in TABLE}
 
 
 @pytest.fixture(autouse=True)
 def no_words_on_refusals(caplog):
-    """There are a thousand of them, and to write each into the log takes longer than to refuse."""
+    """Silence the log of refused requests. Logging a thousand of them takes longer than refusing them."""
     caplog.set_level(logging.ERROR, "django.request")
 
 
 @pytest.fixture(autouse=True)
 def from_elsewhere(client):
-    """Whoever asks on the server itself is shown more."""
+    """Send requests from a remote IP address, because requests from localhost may see more."""
     client.defaults["REMOTE_ADDR"] = "203.0.113.7"
 
 
 @pytest.fixture
 def blank_pages(monkeypatch):
-    """Who may see a page is settled before it is written, and writing it takes most of the time: it comes out empty."""
+    """Render templates as empty strings. Rendering takes most of the time, and permissions are checked first."""
     monkeypatch.setattr("django.template.backends.django.Template.render", lambda *_given, **_named: "")
 
 
@@ -353,7 +356,7 @@ def world(db, shared):
 
 
 def create_records() -> World:
-    """An applicant's draft with an attachment, a ballot, a decision, a member, a post, a picture; and everybody."""
+    """Create all users, a draft with an attachment, a ballot, a decision, a member, a post and a picture."""
     founders = factories.founders()
     person = {name: factories.person() for name in PEOPLE[1:]}
     person["voter"] = founders[0].voter
@@ -409,7 +412,7 @@ def create_records() -> World:
     scan = factories.scanned_vote(on_ballot, person["former coordinator"], founders[0])
     decided = factories.approved(factories.person(), person["coordinator"], founders)
 
-    # What was, is no more: of the ballots a founder that came later knows nothing.
+    # Add a founder that joined after the ballots opened, and take the former users' roles away.
     create_voter(factories.member("Vėlesnis", is_founder=True), person["later voter"])
     Representative.objects.filter(user__in=[person["former owner"], person["former voter"]]).delete()
     User.objects.filter(pk=person["former coordinator"].pk).update(is_staff=False)
@@ -491,7 +494,7 @@ def create_records() -> World:
 
 
 class Answer(NamedTuple):
-    """What a GET answers; `stored`: a browser or a proxy may keep it."""
+    """The response to a GET. `stored` is true if a browser or a proxy may cache it."""
 
     status: int
     stored: bool
@@ -499,14 +502,14 @@ class Answer(NamedTuple):
 
 
 def answers(client, paths: dict[str, str]) -> dict[str, Answer]:
-    """What GET answers at each named path."""
+    """Request each of the named paths and return the responses by name."""
     found = {}
     for name, path in paths.items():
         response = client.get(path)
-        if ":" in path:  # a link from an email leads on to its page, whose address does not hold its token
+        if ":" in path:  # An emailed link redirects to a page whose URL does not contain the token.
             response = client.get(response.url)
         if response.streaming:
-            list(response.streaming_content)  # read to its end, the file is closed
+            list(response.streaming_content)  # Reading to the end closes the file.
         stored = "no-store" not in response.get("Cache-Control", "")
         found[name] = Answer(response.status_code, stored, len(response.cookies))
     return found
@@ -521,7 +524,7 @@ def stored(found: dict[str, Answer]) -> set[str]:
     return {name for name, answer in found.items() if answer.stored}
 
 
-# Pictures that are the same for everybody and say so.
+# These pictures are the same for everybody, and their headers allow caching.
 PUBLIC_FILES = {"colours", "media", "members:picture", "picture"}
 ELSEWHERE = {
     "admin": "/admin/",
@@ -537,7 +540,7 @@ ELSEWHERE = {
 
 @pytest.mark.parametrize("who", PEOPLE[1:])
 def test_what_each_may_see_and_do_and_that_nothing_of_it_is_stored(who, client, world, blank_pages):
-    """What is open to all is asked for by two of them."""
+    """Pages that are open to everybody are requested by only two of the logged-in users."""
     paths = {row: path for row, path in world.paths().items() if TABLE[row] != ALL or who in ("newcomer", "superuser")}
     log_in(client, world.people[who])
     found = answers(client, {**paths, **(ELSEWHERE if who in ("newcomer", "superuser") else {})})
@@ -568,7 +571,7 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
     found = answers(client, {**paths, **ELSEWHERE, **entrance})
     assert {name: found[name].status for name in TABLE} == {name: row["stranger"] for name, row in TABLE.items()}
     public = {name for name, row in TABLE.items() if row["stranger"] == 200}
-    # What one person's own link opens, from an email.
+    # These pages are opened by a personal link from an email.
     own_account = {"stop-change", "reset-second-factor", "one-time-link", "confirm-organisation"}
     private = {
         "healthz",
@@ -584,17 +587,18 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
         "members:write",
         *own_account,
     }
-    passing = {"no page", "no member", "log out"}  # "log out" leads a stranger home
+    passing = {"no page", "no member", "log out"}  # "log out" redirects a stranger to the home page.
     passing |= {
         name for name, row in TABLE.items() if name.endswith(("for members", "of a draft")) and row["stranger"] == 404
     }
-    assert stored(found) == (public - private - {"news:file"}) | passing  # a post may be closed at any time
-    # What a link from an email opens is no page for strangers: a cookie holds its token.
+    # A post may be hidden at any time, so its files must not be cached.
+    assert stored(found) == (public - private - {"news:file"}) | passing
+    # Pages opened by an emailed link are private, and they store the token in a cookie.
     assert {name for name in public if found[name].cookies} == private - {"healthz"}
 
 
 def test_no_page_that_a_stranger_reads_writes_or_locks_anything(client, world):
-    """Nor opens a session. Held by the database, which refuses functions and triggers that write as well."""
+    """No session is created either. The database enforces this, so writes by functions and triggers fail too."""
     public = [name for name, row in TABLE.items() if row["stranger"] == 200]
     public += ["account_login", "account_request_login_code", "account_reset_password"]
     paths = []
@@ -621,7 +625,7 @@ def test_a_failure_under_a_log_in_is_not_stored(client, applicant, monkeypatch):
 
 
 def test_the_desk_is_the_coordinators(client, world, blank_pages):
-    """Each of its addresses, on a record where there is one."""
+    """Every desk URL is requested, with an existing record where there is one."""
     paths = {one.path for one in addresses(get_resolver()) if one.name.startswith("admin:")} - {"/admin/nera"}
     for ask in (client.get, client.post):
         assert [path for path in paths if not leads_to_log_in(ask(path))] == []
@@ -638,7 +642,7 @@ def test_the_desk_is_the_coordinators(client, world, blank_pages):
 
 
 def test_a_coordinator_sees_only_what_they_work_on(client, world):
-    """Each address of the desk, and every link on the pages that they may see."""
+    """This checks every desk URL, and every link on the pages that the user may see."""
     Note.objects.create(
         record=Member.objects.get(slug="narys"), text="Kalbėta tyliai", author=world.people["coordinator"], kind="other"
     )
@@ -649,8 +653,7 @@ def test_a_coordinator_sees_only_what_they_work_on(client, world):
     lists = {path for path in seen if path.count("/") == 4 and path.split("/")[2] not in ("desk", "password_change")}
     assert lists == {"/admin/news/post/", "/admin/news/registration/"}
     areas = ("members", "applications", "mail", "identity", "reports")
-    # To another page, for everybody: Django's addresses of apps, its former ones of records, and pages that were
-    # merged.
+    # These paths redirect for everybody: Django's app indexes, its legacy record URLs, and the desk's `REDIRECTS`.
     leads_on = re.compile(rf"/admin/(\w+/(\w+/\d+/)?|{'|'.join(site.REDIRECTS)})")
     foreign = [path for path in paths if path.split("/")[2] in areas and not leads_on.fullmatch(path)]
     assert len(foreign) > 80
@@ -670,7 +673,7 @@ def without_key(path: str) -> str:
 
 
 def test_the_pages_of_accounts_ask_for_a_log_in_but_for_the_entrance(client, world):
-    """Those that allauth brings, the present ones and any that will come."""
+    """This covers allauth's pages, including any that a later version adds."""
     pages = [one for one in addresses(get_resolver()) if one.name.startswith(PACKAGES[1:])]
     for ask in (client.get, client.post):
         assert {page.name for page in pages if not leads_to_log_in(ask(page.path))} == ENTRANCE

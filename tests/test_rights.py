@@ -1,4 +1,4 @@
-"""A right that is taken away while a request waits for others is gone: nothing that the request did stays."""
+"""Tests that a request changes nothing if its permission is revoked while it waits for a lock."""
 
 from collections.abc import Callable
 from typing import Any
@@ -35,19 +35,19 @@ def close(person: User) -> Callable[[], Any]:
 
 
 def let_go(person: User) -> Callable[[], Any]:
-    """From the desk."""
+    """Return a function that takes away the user's staff status."""
     return lambda: User.objects.filter(pk=person.pk).update(is_staff=False)
 
 
 def form_of(client: Client, address: str) -> dict[str, Any]:
-    """The page's form as it was opened."""
+    """Return the initial values of the page's form."""
     page = client.get(address).context
     form = page["adminform"].form if "adminform" in page else page["form"]
     return {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
 
 
 class Story:
-    """Somebody whose request waits for `lock` and is posted to `address`, while `revoke` takes the right away."""
+    """A scenario in which a POST to `address` waits for `lock` while `revoke` takes the permission away."""
 
     lock: Callable[[], Any]
     revoke: Callable[[], Any]
@@ -78,7 +78,7 @@ class EditingByAClosedAccount(Editing):
 
 
 class Inviting(Story):
-    """By an owner whose role is taken away."""
+    """An owner sends an invitation while their role is taken away."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -90,7 +90,7 @@ class Inviting(Story):
 
 
 class Accepting(Inviting):
-    """An invitation of an owner whose role is taken away."""
+    """An invitation is accepted while the owner who sent it loses their role."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -100,7 +100,7 @@ class Accepting(Inviting):
 
 
 class Removing(Inviting):
-    """Two main representatives remove each other at once."""
+    """Two main representatives remove each other at the same time."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -156,7 +156,7 @@ class HandingIn(FillingIn):
 
 
 class FillingInTogether(FillingIn):
-    """By a colleague whom the applicant sends away."""
+    """A colleague edits the draft while the applicant removes them."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -169,7 +169,7 @@ class FillingInTogether(FillingIn):
 
 
 class AtTheDesk(Story):
-    """A step of the coordinator's."""
+    """The coordinator takes a step at the desk while losing the permission for it."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -180,7 +180,7 @@ class AtTheDesk(Story):
 
 
 class AfterLosingTheArea(AtTheDesk):
-    """The person still works at the desk, on something else."""
+    """The user stays on the desk's staff but loses the area that the step belongs to."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -188,7 +188,7 @@ class AfterLosingTheArea(AtTheDesk):
 
 
 class LettingAColleagueIn(AtTheDesk):
-    """By who gets a last day, and so no longer leads."""
+    """A user adds a colleague to the desk while being given a last day, which ends their right to do so."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -245,7 +245,7 @@ class Merging(AtTheDesk):
 
 
 def state() -> list[Any]:
-    """All that the stories' requests would change."""
+    """Return a snapshot of all data that the scenarios' requests would change."""
     return [
         list(Member.objects.order_by("pk").values_list("summary_lt", "is_founder")),
         list(Member.objects.filter(is_founder=False).values_list("status")),
@@ -294,7 +294,7 @@ def test_what_waited_while_the_right_was_taken_away_changes_nothing(story):
 
 @pytest.mark.parametrize("story", STORIES)
 def test_the_same_request_is_done_where_the_right_stays(story):
-    """Else the test above proves nothing."""
+    """This is the control: the test above would prove nothing if the requests failed anyway."""
     one, before = story(), state()
     assert one.client.post(one.address, one.data).status_code == 302
     assert state() != before
@@ -302,7 +302,7 @@ def test_the_same_request_is_done_where_the_right_stays(story):
 
 @pytest.mark.parametrize("how", ["the account is closed", "the role is taken away", "the founder is suspended"])
 def test_a_right_is_taken_away_only_after_what_was_done_by_it(how):
-    """There is no moment between the last look at the right and the end of what is done."""
+    """A permission cannot be revoked between its last check and the commit of the action."""
     one = Voting()
     founder, done = one.founders[0], []
     desk = browser(factories.person(is_staff=True, is_superuser=True))

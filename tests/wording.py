@@ -1,7 +1,7 @@
-"""Words that the portal and its code do not use, each with what to write instead; `tests/catalogue.py` looks for them
-in the texts and in the code, `python -m tests.wording` in the code alone.
+"""Words that the portal's texts and code must not use, each with its replacement.
 
-The lists come from the copy edits: a kind of mistake once corrected is named here, so that it does not come back.
+`tests/catalogue.py` looks for them in the texts and the code, and `python -m tests.wording` only in the code. The lists
+name mistakes that were corrected in copy edits, so that they do not come back.
 """
 
 import io
@@ -149,7 +149,7 @@ ENGLISH = {
     r"Lithuanian letters do not matter": "try a different or shorter word",
     r"Save and go back to the application": "save and continue later",
 }
-# Comments, docstrings and documents.
+# These patterns apply to comments, docstrings and documents.
 CODE = {
     r"\banew\b": "again",
     r"\bclockwork\b": "scheduled task",
@@ -168,7 +168,7 @@ CODE = {
     r"\b(?:[Aa]|[Tt]his|[Tt]hat|[Ee]very|[Ee]ach) mail\b(?![- ](?:server|program|app|log|queue|worker|client"
     r"|folder))": ("email"),
 }
-# Names are nouns for things and verbs for actions.
+# These identifiers are not allowed. Use nouns for things and verbs for actions.
 NAMES = {
     "told": "what it holds: lines, notices, events",
     "taken": "in_use, used",
@@ -185,14 +185,14 @@ NAMES = {
 
 
 def faults(words: dict[str, str], text: str) -> Iterator[str]:
-    """What is found in the text of the words that are not used: "word → instead"."""
+    """Yield "word → replacement" for each pattern of `words` that occurs in `text`."""
     for pattern, instead in words.items():
         if found := re.search(pattern, text):
             yield f"{found.group()!r} → {instead}"
 
 
 def code_faults() -> Iterator[str]:
-    """The same in the code's own prose and names: "file:line: word → instead"."""
+    """Yield "file:line: word → replacement" for the retired words in comments, documents and identifiers."""
     listed = subprocess.run(["git", "ls-files"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
     for name in listed.splitlines():
         path = ROOT / name
@@ -225,9 +225,9 @@ COMMENTS = {
 
 
 def python_faults(text: str) -> Iterator[str]:
-    """ "line: word → instead" of comments, docstrings, the sentences that tests are named by, and other names."""
+    """Yield "line: word → replacement" for a Python file's comments, docstrings, test names and identifiers."""
     before = ""
-    begins = True  # a statement: a string there is a docstring
+    begins = True  # A string at the start of a statement is a docstring.
     for token in tokenize.generate_tokens(io.StringIO(text).readline):
         line, prose = token.start[0], ""
         if token.type == tokenize.COMMENT or (token.type == tokenize.STRING and begins):

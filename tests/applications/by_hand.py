@@ -1,7 +1,6 @@
-"""The founders' ballot counted by hand: the design's rule in its own words, and every way to go on, one founder at a
-time.
+"""A brute-force reference count of a ballot, which tries every way that the open founders could vote.
 
-Slow and simple on purpose; `applications/counting.py` is held against it.
+It is slow and simple on purpose. The tests compare `applications/counting.py` with it.
 """
 
 from collections import Counter
@@ -9,18 +8,19 @@ from fractions import Fraction
 from functools import cache
 from itertools import product
 
-# The positions that one founder may be in. A recorded vote is the coordinator's word for the founder, who may still
-# speak for itself.
+# These are the positions that a founder can be in. A recorded vote was entered by the coordinator, and the founder may
+# still replace it.
 CAST = ("for", "against", "abstain")
 RECORDED = {f"recorded {choice}": choice for choice in (*CAST, "recused")}
 OPEN_POSITIONS = ("missing", *RECORDED)
 POSITIONS = (*CAST, "recused", *OPEN_POSITIONS)
-WAYS_ON = (*CAST, "recused", "missing")  # to object to a recorded vote is to be missing again
+WAYS_ON = (*CAST, "recused", "missing")  # A founder that objects to a recorded vote is "missing" again.
 
 
 def verdict(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> str:
-    """What a ballot closed with so many founders in each position decides. A fraction as threshold is a share of all
-    entitled.
+    """Return the result of closing a ballot with the given number of founders in each position.
+
+    A threshold that is a fraction means that share of all entitled founders.
     """
     positions = Counter(positions)
     for_, against, abstain = (positions[choice] + positions[f"recorded {choice}"] for choice in CAST)
@@ -41,14 +41,14 @@ def verdict(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
 
 @cache
 def completions(open_founders: int) -> frozenset[frozenset[tuple[str, int]]]:
-    """Every way in which so many founders may each go on, as numbers of positions."""
+    """Return every combination of final positions for `open_founders` founders, as counts by position."""
     return frozenset(frozenset(Counter(way).items()) for way in product(WAYS_ON, repeat=open_founders))
 
 
 def outcome(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> str:
-    """The outcome that every completion has, or "open" where they differ.
+    """Return the outcome that all completions of the ballot share, or "open" if they differ.
 
-    The votes that founders cast themselves stay; missing founders and those with a recorded vote may do anything.
+    Votes that founders cast themselves are fixed. Founders with no vote or a recorded vote may end in any position.
     """
     settled = Counter({position: number for position, number in positions.items() if position not in OPEN_POSITIONS})
     return outcome_to_come(frozenset(settled.items()), sum(positions.values()) - settled.total(), quorum, threshold)
@@ -58,7 +58,7 @@ def outcome(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
 def outcome_to_come(
     settled: frozenset[tuple[str, int]], open_founders: int, quorum: Fraction, threshold: str | Fraction
 ) -> str:
-    """`outcome` of what alone matters to it: the positions that stay, and how many founders have none of these."""
+    """Compute `outcome` from the fixed positions and the number of founders that are still open."""
     ways = completions(open_founders)
     found = (verdict(Counter(dict(settled)) + Counter(dict(way)), quorum, threshold) for way in ways)
     first = next(found)
@@ -66,9 +66,7 @@ def outcome_to_come(
 
 
 def turned(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> bool:
-    """Whether one founder that has voted or recused itself could turn a decided ballot, or open it, by saying something
-    else.
-    """
+    """Return whether one founder could change or reopen a decided outcome by changing its vote or recusal."""
     decided = outcome(positions, quorum, threshold)
     return decided != "open" and any(
         outcome(Counter(positions) - Counter([said]) + Counter([other]), quorum, threshold) != decided

@@ -7,32 +7,32 @@ from django.utils import timezone
 
 
 class Clock:
-    """The portal's clock, moved by the test; the database's own clock goes on."""
+    """A fake `timezone.now` that the test controls. The database's clock keeps running."""
 
     def __init__(self, monkeypatch) -> None:
         self.moment = timezone.now()
         monkeypatch.setattr("django.utils.timezone.now", lambda: self.moment)
 
     def set(self, year: int, month: int, day: int, hour: int = 0, minute: int = 0, second: int = 0) -> None:
-        """To this wall-clock time in Vilnius."""
+        """Set the clock to this local time in Vilnius."""
         self.moment = timezone.make_aware(
             datetime(year, month, day, hour, minute, second), timezone.get_default_timezone()
         )
 
     def move(self, **by: float) -> None:
-        """On by so many days, hours, minutes or seconds of real time."""
+        """Advance the clock by elapsed time, given as `timedelta` arguments."""
         self.moment += timedelta(**by)
 
 
 @pytest.fixture
 def clock(monkeypatch):
-    """A clock that stands still until the test moves it."""
+    """Return a clock that only moves when the test moves it."""
     return Clock(monkeypatch)
 
 
 @pytest.fixture(scope="module")
 def cast(module_rows):
-    """The known people, made once for a module whose mark uses this; each of its tests has copies of its own."""
+    """Create the standard users once for a module that uses this fixture. Each test gets copies."""
     from tests import factories
 
     with module_rows():
@@ -45,7 +45,7 @@ def cast(module_rows):
 
 @pytest.fixture
 def people(request):
-    """The test's copies of its module's cast, if it has one."""
+    """Return copies of the module's shared users, or None if the module does not use `cast`."""
     return deepcopy(request.getfixturevalue("cast")) if "cast" in request.fixturenames else None
 
 
@@ -66,14 +66,14 @@ def applicant(request, people):
 
 @pytest.fixture
 def desk(client, coordinator):
-    """The coordinator's browser."""
+    """Return a client that is logged in as the coordinator."""
     client.force_login(coordinator)
     return client
 
 
 @pytest.fixture(scope="module")
 def opened(cast, module_rows):
-    """An open ballot, made once for a module whose mark uses this."""
+    """Create an application with an open ballot, once per module."""
     from tests import factories
 
     with module_rows():
@@ -82,13 +82,13 @@ def opened(cast, module_rows):
 
 @pytest.fixture
 def application(db, opened):
-    """The test's own copy of the application on the open ballot."""
+    """Return this test's copy of the application with the open ballot."""
     return deepcopy(opened)
 
 
 @pytest.fixture(scope="module")
 def standings(cast, module_rows):
-    """An application in each status, made once for a module whose mark uses this."""
+    """Create an application in each status, once per module."""
     from applications.models import Status
     from tests import factories
 
@@ -99,5 +99,5 @@ def standings(cast, module_rows):
 
 @pytest.fixture
 def standing(db, standings):
-    """The test's own copies of them, by status."""
+    """Return this test's copies of the shared applications, by status."""
     return deepcopy(standings)

@@ -1,4 +1,4 @@
-"""What the database guards, statements that it must refuse, and a ballot on which they could do something."""
+"""The tables that database triggers guard, SQL statements that must be refused, and data to run them on."""
 
 from dataclasses import dataclass
 from typing import Any
@@ -12,7 +12,7 @@ from tests import factories
 REFUSED_BY_GUARD = "change only through the workflow"
 REFUSED_FOR_GOOD = "Cannot update or delete rows from"
 
-# One row of each guarded table comes from `create_records`. {ballot}, {founder}, {person} are numbers of its rows.
+# `create_records` puts a row in each guarded table. {ballot}, {founder} and {person} are primary keys of its rows.
 CHANGES = {
     "applications_vote": [
         (
@@ -61,9 +61,9 @@ RECORDS = [
     "applications_applicationhistory",
     "applications_minutes",
     "applications_decisionrule",
-    "pghistory_context",  # who did what the histories tell
+    "pghistory_context",  # This table records who made each change in the histories.
 ]
-# A column of each that somebody might like to change.
+# For each table, this is an assignment that somebody might use to tamper with it.
 COLUMNS = {
     "applications_votehistory": "choice = 'against'",
     "applications_recusalhistory": "interest = 'other'",
@@ -83,7 +83,7 @@ STATEMENTS = [
 
 @dataclass
 class Guarded:
-    """An application whose ballot is open, and the numbers that the statements name."""
+    """An application with an open ballot, and the primary keys that the statements refer to."""
 
     application: Application
     founders: list[Any]
@@ -91,7 +91,7 @@ class Guarded:
 
 
 def create_records() -> Guarded:
-    """A ballot with a vote and a recusal that was closed once."""
+    """Create an open ballot that has a vote and a recusal and has been closed once."""
     founders, coordinator = factories.founders(), factories.person(is_staff=True)
     application = factories.voting(factories.person(), coordinator)
     voting.recuse(application, founders[0].voter, "competitor")
@@ -102,7 +102,7 @@ def create_records() -> Guarded:
     factories.scanned_vote(application, coordinator, founders[4])
     application = Application.objects.get(pk=application.pk)
     assert (application.status, application.minutes.count()) == (Status.VOTING, 1)
-    connection.check_constraints()  # those that wait for the commit would refuse a TRUNCATE before our guard does
+    connection.check_constraints()  # Pending deferred constraints would refuse a TRUNCATE before our guard does.
     numbers = {
         "ballot": application.ballot.pk,
         "founder": founders[3].pk,
@@ -113,18 +113,18 @@ def create_records() -> Guarded:
 
 
 def everything():
-    """All rows of the guarded tables."""
+    """Return a snapshot of all rows in the guarded tables."""
     with connection.cursor() as cursor:
         found = {}
         for table in (*CHANGES, *RECORDS):
             cursor.execute(f"SELECT md5(string_agg(t::text, '|' ORDER BY t::text)), count(*) FROM {table} t")
             found[table] = cursor.fetchone()
-            assert found[table][1] > 0, table  # a guard of an empty table proves nothing
+            assert found[table][1] > 0, table  # Testing the guard on an empty table would prove nothing.
         return found
 
 
 def guard_setting():
-    """What the setting says in this transaction."""
+    """Return this transaction's value of `portal.door`, the setting that lifts the guard."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT current_setting('portal.door', true)")
         return cursor.fetchone()[0]

@@ -1,4 +1,4 @@
-"""The coordinator's desk: what waits, one screen an application, only the legal steps, each confirmed."""
+"""Tests of applications at the desk: pending work, the application page, and confirming the allowed steps."""
 
 import re
 from datetime import timedelta
@@ -176,7 +176,7 @@ def test_staff_edit_members_posts_and_people(desk, founders):
     post = Post.objects.create(slug="a", title_lt="A", body_lt="a")
     for kind, thing in (("members_member", founders[0]), ("news_post", post), ("members_user", founders[0].voter)):
         assert desk.get(reverse(f"admin:{kind}_change", args=[thing.pk])).status_code == 200
-        # A member's history stands on its record; the address leads there.
+        # A member's history is shown on its change page, so the history URL redirects there.
         assert desk.get(reverse(f"admin:{kind}_history", args=[thing.pk]), follow=True).status_code == 200
 
 
@@ -194,7 +194,8 @@ def test_the_tally_is_asked_for_live_while_a_vote_is_open(desk, applicant, coord
 
 
 def test_the_timeline_tells_who_did_what_from_where(desk, applicant, coordinator, founders):
-    # All in one transaction, so that the rows' own times are alike: what counts is when a step held the lock.
+    # The test runs in one transaction, so the rows' timestamps are equal. The order comes from when each step held the
+    # lock.
     application = factories.rejected(applicant, coordinator, founders)
     balloting.reopen_voting(application, coordinator, 7, "Paaiškėjo naujų aplinkybių.")
     voting.record_votes(application, coordinator, {founders[0]: "for"}, timezone.localdate(), "Posėdis Nr. 7")
@@ -242,7 +243,7 @@ def test_a_new_rule_is_read_in_plain_words_before_it_holds(desk, founders):
     )
     assert "nuo paskutinio balso dar turi 12 valandų" in page.content.decode()
     before = DecisionRule.objects.count()
-    # Changed after it was read: the new words are shown first.
+    # The values changed after the user read the summary, so the new summary is shown before saving.
     page = desk.post(address, {**typed, "voting_days": 22, "agreed": " ".join(page.context["words"])})
     assert DecisionRule.objects.count() == before
     desk.post(address, {**typed, "voting_days": 22, "agreed": " ".join(page.context["words"])})
@@ -322,7 +323,7 @@ def test_the_list_of_rules_says_which_is_in_force(desk):
 
 
 def test_a_former_member_takes_up_its_record_again(desk, applicant, coordinator, founders):
-    """But for its people of then and a founder's vote, on which nobody has decided."""
+    """Its former representatives and its founder's vote are not restored, because nobody decided on those."""
     former = factories.founder("Baltijos zona")
     Member.objects.filter(pk=former.pk).update(company_code=factories.company_code(900), status=Member.Status.FORMER)
     former.refresh_from_db()
@@ -342,7 +343,7 @@ def test_a_former_member_takes_up_its_record_again(desk, applicant, coordinator,
 
 
 def test_the_desk_says_so_when_nothing_waits(desk, applicant):
-    Member.objects.all().delete()  # the founders wait for a main representative
+    Member.objects.all().delete()  # Founders without a main representative would be listed as pending work.
     words = "Šiuo metu nieko atlikti nereikia"
     assert words in desk.get("/admin/").content.decode()
     factories.submitted(applicant, name="Alfa")

@@ -1,4 +1,4 @@
-"""Admitting at the desk: what its page says, and the emails that can be looked at before."""
+"""Tests of the desk's admission page and its email previews."""
 
 from copy import deepcopy
 
@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("approved")]
 
 @pytest.fixture(scope="module")
 def approved(cast, module_rows):
-    """Two applications that wait for their admission."""
+    """Create two approved applications that are waiting for admission."""
     with module_rows():
         return [
             factories.approved(cast.applicant, cast.coordinator, cast.founders, name="Alfa"),
@@ -85,9 +85,10 @@ def test_after_all_recused_the_decision_taken_elsewhere_is_asked_for(desk, appro
     assert 'name="outside_decision"' in page.content.decode()
     assert (
         len(page.context["preview"].addressed) == len(founders) + 1
-    )  # the emails can be looked at before the decision is known
+    )  # The emails can be previewed before the decision is entered.
     assert "Kreipkitės dėl sprendimo kitur" in desk.get(url(application)).content.decode()
-    page = desk.post(url(application, "admit"), ANNOUNCEMENT | {"text_lt": "{vardas}"})  # both faults at once
+    # This request has two errors, and both are reported.
+    page = desk.post(url(application, "admit"), ANNOUNCEMENT | {"text_lt": "{vardas}"})
     assert list(page.context["step"].errors) == ["outside_decision", "text_lt"]
     refused = page.content.decode()
     assert ("Nurodykite sprendimą" in refused, "Ura: {organisation}" in refused) == (True, True)
@@ -117,7 +118,7 @@ def test_each_email_of_an_admission_can_be_looked_at_before_it(desk, application
     typed = desk.post(url(application, "admit"), ANNOUNCEMENT | {"_preview": ""})
     assert "Sveikiname!" in markup(typed).split('id="letters"')[1]
     faulty = markup(desk.post(url(application, "admit"), {"text_lt": "{vardas}", "_preview": ""}))
-    assert "{vardas}" not in faulty.split('id="letters"')[1]  # the usual words stand there
+    assert "{vardas}" not in faulty.split('id="letters"')[1]  # The preview shows the default text instead.
     application.refresh_from_db()
     assert (application.status, Post.objects.count()) == (Status.APPROVED, 0)
     admission.admit(application, coordinator)

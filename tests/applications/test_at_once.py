@@ -1,4 +1,4 @@
-"""What two people do at the same moment, each over a connection of their own."""
+"""Tests of concurrent actions, each on a separate database connection."""
 
 import threading
 
@@ -34,7 +34,7 @@ def test_of_two_for_an_organisation_put_to_the_vote_at_once_one_is(applicant, co
 
 
 def refused_by(application: Application, coordinator) -> type[Refused] | None:
-    """How an admission is refused; None for one that is done."""
+    """Try to admit the application. Return the class of the refusal, or None on success."""
     try:
         admission.admit(application, coordinator)
     except Refused as refusal:
@@ -91,21 +91,21 @@ def posting(link, choice, answers):
 
 
 def test_two_posts_of_one_link_at_once_give_one_vote(applicant, coordinator, founders):
-    DecisionRule.objects.create()  # whatever is decided, one may still vote
+    DecisionRule.objects.create()  # With the default rule, voting stays open after the outcome is decided.
     application = factories.voting(applicant, coordinator)
     for founder in founders:
         link, answers = VoteLink.make(application.ballot, founder, founder.voter), []
         assert in_threads(*(posting(link, choice, answers) for choice in ("for", "against"))) == []
         statuses = sorted(status for status, _choice in answers)
         assert statuses[0] == 302
-        assert statuses[1] in (410, 422)  # it came to a spent link, or was refused while voting
+        assert statuses[1] in (410, 422)  # The link was already used (410), or the vote itself was refused (422).
         vote = application.ballot.votes.get(founder=founder)
         assert (302, vote.choice) in answers
         assert vote.history.count() == 1
 
 
 def in_threads(*works) -> list[Exception]:
-    """Run the works at the same moment, each over a connection of its own; returns what they raised."""
+    """Run the functions at the same time on separate connections, and return the exceptions they raised."""
     start, raised = threading.Barrier(len(works)), []
 
     def run(work) -> None:

@@ -1,4 +1,4 @@
-"""The database's own guard: votes, recusals and ballots change only through the workflow, the record never."""
+"""Tests that the database lets only the workflow change votes, recusals and ballots, and nobody the history."""
 
 from copy import deepcopy
 
@@ -82,7 +82,7 @@ def test_djangos_own_ways_are_refused(records, change):
     assert everything() == before
 
 
-# The guard is back afterwards
+# The guard is active again after each step.
 
 
 def refused():
@@ -92,7 +92,7 @@ def refused():
 
 
 def test_it_is_back_after_a_step(records):
-    assert connection.in_atomic_block  # the test's transaction goes on after the step's
+    assert connection.in_atomic_block  # The test's transaction continues after the step's has ended.
     voting.cast_vote(records.application, records.founders[2].voter, "abstain")
     assert guard_setting() == ""
     assert refused()
@@ -106,7 +106,7 @@ def test_it_is_back_after_a_refusal_within_the_step(records):
 
 
 def test_it_is_back_after_a_failure_within_the_step(records, monkeypatch):
-    def fail(*arguments, **about):  # an email template that breaks cannot be had otherwise
+    def fail(*arguments, **about):  # This simulates a broken email template.
         raise RuntimeError
 
     monkeypatch.setattr("applications.emails.tell_staff", fail)
@@ -124,7 +124,7 @@ def test_it_is_back_after_the_database_itself_refused_a_row(records):
     ):
         Vote.objects.create(
             ballot=locked.ballot,
-            founder=records.founders[1],  # has voted
+            founder=records.founders[1],  # This founder has already voted.
             voter=records.founders[1].voter,
             choice="for",
             cast_at=timezone.now(),
@@ -141,7 +141,7 @@ def test_it_is_not_lifted_for_a_step_that_is_not_legal(records):
     assert refused()
 
 
-# Constraints with the guard lifted
+# Constraints apply even while the guard is lifted.
 
 
 @pytest.mark.parametrize(

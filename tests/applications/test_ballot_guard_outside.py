@@ -1,4 +1,4 @@
-"""The database's own guard as other connections meet it."""
+"""Tests of the database's ballot guard from other connections."""
 
 import psycopg2
 import pytest

@@ -1,4 +1,4 @@
-"""The founders' pages: the list, the ballot by log-in and by the mailed link, recusal and objection."""
+"""Tests of the founders' pages: the ballot list, voting by log-in or emailed link, recusals and objections."""
 
 import re
 from datetime import timedelta
@@ -25,7 +25,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
 
 @pytest.fixture
 def link(client, application, founders):
-    """Where the link in the email of the first founder's voter has led this client."""
+    """Follow the vote link of the first founder's voter and return the URL that it redirects to."""
     return client.get(VoteLink.make(application.ballot, founders[0], founders[0].voter).path).url
 
 
@@ -45,7 +45,7 @@ def test_the_list_says_what_waits_what_goes_on_and_what_was_decided(client, appl
 
     assert lists() == [[application], [], []]
     record(application, coordinator, founders[0])
-    assert lists() == [[application], [], []]  # a vote on paper waits for the founder's own word
+    assert lists() == [[application], [], []]  # A recorded vote still needs the founder's confirmation.
     voting.cast_vote(application, voter, "for")
     assert lists() == [[], [application], []]
     for founder in founders[1:3]:
@@ -75,7 +75,7 @@ def test_the_ballot_bears_the_signal_only_while_it_waits_for_a_vote(client, appl
 
     assert is_marked()
     record(application, coordinator, founders[0])
-    assert is_marked()  # a vote on paper waits for the founder's own word
+    assert is_marked()  # A recorded vote still needs the founder's confirmation.
     voting.cast_vote(application, founders[0].voter, "for")
     assert not is_marked()
     for founder in founders[1:3]:
@@ -282,7 +282,7 @@ def test_ballots_that_end_on_one_day_stand_in_the_order_in_which_they_were_opene
 ):
     opened = [application, *(factories.voting(factories.person(), coordinator) for _number in range(2))]
     with guard_lifted():
-        for application in reversed(opened):  # a row that is written again is found last
+        for application in reversed(opened):  # Without ORDER BY, PostgreSQL returns an updated row last.
             Ballot.objects.filter(application=application).update(reminded_at=timezone.now())
             Application.objects.filter(pk=application.pk).update(summary_lt="Kita")
     client.force_login(founders[0].voter)
@@ -345,7 +345,7 @@ def test_what_was_typed_before_a_log_out_is_shown_again_and_not_done(
         if by_link
         else reverse(f"ballots:{action}", args=[application.pk])
     )
-    if by_link:  # the token of its form is stale
+    if by_link:  # The form's CSRF token is stale.
         client.handler.enforce_csrf_checks = True
         client.get(link)
         stale = client.post(url, {**typed, "csrfmiddlewaretoken": "x"}, HTTP_ORIGIN="http://testserver")
@@ -456,7 +456,7 @@ def test_the_list_marks_a_vote_from_paper_and_forgets_one_objected_to(client, ap
 
 
 def test_a_decided_ballot_stays_to_be_read_after_the_applicant_withdrew(client, coordinator, applicant, founders):
-    """What founders may see minutes of, they may see the page of; what the applicant wrote of itself goes."""
+    """Founders that may read the minutes may see the page, but without the applicant's self-description."""
     application = factories.approved(applicant, coordinator, founders, name="Alfa", motivation="Norime dirbti drauge.")
     attachment = Attachment(application=application, name="a.pdf", content_type="application/pdf", size=4)
     attachment.file.save("a.pdf", ContentFile(b"%PDF"))
@@ -477,7 +477,7 @@ def test_a_decided_ballot_stays_to_be_read_after_the_applicant_withdrew(client, 
     assert client.get(shown).status_code == 404
 
 
-# Two voters of one founder, and one that is no more
+# Two voters of one founder, and a former voter
 
 
 def test_a_colleagues_vote_is_not_replaced_unseen(client, application, founders):
@@ -495,7 +495,7 @@ def test_a_colleagues_vote_is_not_replaced_unseen(client, application, founders)
     assert Vote.objects.get().choice == "against"
     again = {**typed, "seen": page.context["form"]["seen"].value()}
     assert client.post(address, again).status_code == 302
-    assert client.post(address, again).status_code == 302  # a second press on the button is no colleague
+    assert client.post(address, again).status_code == 302  # A double click is not mistaken for a colleague's vote.
     assert Vote.objects.get().choice == "for"
     receipts = OutgoingMail.objects.filter(key__contains=":vote_receipt:")
     assert set(receipts.values_list("to", flat=True)) == {founders[0].voter.email, colleague.email}
@@ -515,12 +515,12 @@ def test_who_loses_the_role_while_the_page_is_open_gets_back_what_was_typed(clie
     assert (Vote.objects.count(), Recusal.objects.count()) == (0, 0)
 
 
-# A comment stands with the vote with which it was sent
+# A comment belongs to the vote that it was sent with.
 
 
 @pytest.fixture
 def voted(client, application, founders):
-    """A founder has voted for, with a comment; its voter is at the ballot's page."""
+    """Cast a founder's vote in favour with a comment, log its voter in, and return the ballot's URL."""
     voting.cast_vote(application, founders[0].voter, "for", "Gera įmonė.")
     client.force_login(founders[0].voter)
     return reverse("ballots:detail", args=[application.pk])

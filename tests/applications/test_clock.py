@@ -1,6 +1,6 @@
-"""Deadlines and reminders in Vilnius time, on both sides of both clock changes, with a moved clock.
+"""Tests of deadlines and reminders in Vilnius time, around both daylight saving changes.
 
-The clocks of 2027 change on 28 March (03:00 becomes 04:00) and on 31 October (04:00 becomes 03:00).
+In 2027 the clocks change on 28 March (03:00 becomes 04:00) and on 31 October (04:00 becomes 03:00).
 """
 
 from datetime import UTC, date, datetime, timedelta
@@ -24,7 +24,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("submitted")]
 
 @pytest.fixture(scope="module")
 def submitted(cast, module_rows):
-    """On New Year’s Day of 2027."""
+    """Create an application that was submitted on 1 January 2027."""
     with module_rows(), pytest.MonkeyPatch.context() as patched:
         patched.setattr(timezone, "now", lambda: datetime(2027, 1, 1, 9, tzinfo=UTC))
         return factories.submitted(cast.applicant)
@@ -32,7 +32,7 @@ def submitted(cast, module_rows):
 
 @pytest.fixture
 def opened(clock, submitted, coordinator):
-    """Opens a ballot at a wall-clock time in Vilnius."""
+    """Return a function that opens a ballot at a given local time in Vilnius."""
 
     def at(*moment):
         clock.set(*moment)
@@ -46,32 +46,32 @@ def status_of(application):
 
 
 def reminders():
-    """Who was emailed a reminder so far, sorted."""
+    """Return the sorted recipients of all reminders so far."""
     return sorted(OutgoingMail.objects.filter(key__contains=":ballot_reminder:").values_list("to", flat=True))
 
 
-# The deadline is the end of a day
+# The deadline is the end of a day.
 
 
 @pytest.mark.parametrize(
     ("opening", "closing_in_utc"),
     [
-        # Winter to winter, summer to summer: the same distance to UTC.
+        # Within winter or within summer, the UTC offset stays the same.
         ((2027, 1, 10, 12, 0), datetime(2027, 1, 24, 21, 59, 59, tzinfo=UTC)),
         ((2027, 6, 10, 12, 0), datetime(2027, 6, 24, 20, 59, 59, tzinfo=UTC)),
-        # Across the change in March: opened at UTC+2, closed at UTC+3. Fourteen times 24 hours would be an hour late.
+        # This opens at UTC+2 and closes at UTC+3 after the March change. Adding 14 × 24 hours would be an hour late.
         ((2027, 3, 20, 23, 30), datetime(2027, 4, 3, 20, 59, 59, tzinfo=UTC)),
-        # On the day of the change itself, before and after it.
+        # These close on the day of the change and on the day before.
         ((2027, 3, 14, 12, 0), datetime(2027, 3, 28, 20, 59, 59, tzinfo=UTC)),
         ((2027, 3, 13, 23, 30), datetime(2027, 3, 27, 21, 59, 59, tzinfo=UTC)),
-        # Across the change in October: opened at UTC+3, closed at UTC+2. 14 times 24 hours would be an hour early.
+        # This opens at UTC+3 and closes at UTC+2 after the October change. Adding 14 × 24 hours would be an hour early.
         ((2027, 10, 20, 23, 30), datetime(2027, 11, 3, 21, 59, 59, tzinfo=UTC)),
         ((2027, 10, 17, 12, 0), datetime(2027, 10, 31, 21, 59, 59, tzinfo=UTC)),
         ((2027, 10, 16, 23, 30), datetime(2027, 10, 30, 20, 59, 59, tzinfo=UTC)),
         # Half an hour after midnight it is still yesterday in UTC.
         ((2027, 6, 11, 0, 30), datetime(2027, 6, 25, 20, 59, 59, tzinfo=UTC)),
         ((2027, 12, 20, 23, 59, 59), datetime(2028, 1, 3, 21, 59, 59, tzinfo=UTC)),
-        # In the hour that there is twice.
+        # This opens in the hour that occurs twice.
         ((2027, 10, 31, 3, 30), datetime(2027, 11, 14, 21, 59, 59, tzinfo=UTC)),
     ],
 )
@@ -106,7 +106,7 @@ def test_the_year_of_the_minutes_is_that_in_vilnius(clock, opened, founders):
 
 
 def test_what_the_deadline_of_31_december_closes_bears_its_day(clock, opened, applicant, coordinator, founders):
-    """The scheduled task comes to it after midnight, here even after a ballot of the new year."""
+    """The scheduled task closes it after midnight, in this case even after a ballot of the new year."""
     application = opened(2027, 12, 17, 12, 0)
     for founder in founders[:3]:
         voting.record_votes(application, coordinator, {founder: "against"}, date(2027, 12, 17), "Posėdis Nr. 7")
@@ -144,7 +144,7 @@ def votes(application, founders, choices):
     ("choices", "status"),
     [
         ("", Status.LAPSED),
-        ("for for", Status.LAPSED),  # three of five must vote
+        ("for for", Status.LAPSED),  # The quorum is three of five.
         ("for abstain abstain", Status.APPROVED),
         ("for against abstain", Status.REJECTED),
         ("for for against against", Status.REJECTED),
@@ -189,14 +189,14 @@ def test_one_broken_ballot_does_not_hold_up_the_others(clock, opened, coordinato
     with connection.cursor() as cursor:
         cursor.execute("SET CONSTRAINTS ALL IMMEDIATE")
         cursor.execute("ALTER TABLE applications_minutes DROP CONSTRAINT broken")
-    assert tasks.close_due_ballots() == 1  # once it is fixed, the next turn closes it
+    assert tasks.close_due_ballots() == 1  # Once the fault is fixed, the next run closes the ballot.
 
 
 # Reminders
 
 
 def test_those_are_reminded_who_have_not_voted_seven_days_and_one_day_before(clock, opened, founders):
-    application = opened(2027, 3, 20, 23, 30)  # closes on 3 April; summer time begins between
+    application = opened(2027, 3, 20, 23, 30)  # It closes on 3 April, after summer time has begun.
     votes(application, founders, "for against")
     voting.recuse(application, founders[2].voter, "competitor")
     voting.record_votes(
@@ -219,10 +219,10 @@ def test_those_are_reminded_who_have_not_voted_seven_days_and_one_day_before(clo
 @pytest.mark.parametrize(
     ("opening", "morning_in_utc"),
     [
-        # Seven days before 31 March is the 24th, still winter time; the deadline's own distance to UTC would be an hour
-        # off.
+        # Seven days before 31 March is the 24th, which is still winter time. Using the deadline's UTC offset would be
+        # an hour off.
         ((2027, 3, 17, 12, 0), datetime(2027, 3, 24, 7, 0, tzinfo=UTC)),
-        ((2027, 3, 21, 12, 0), datetime(2027, 3, 28, 6, 0, tzinfo=UTC)),  # the morning after the change
+        ((2027, 3, 21, 12, 0), datetime(2027, 3, 28, 6, 0, tzinfo=UTC)),  # This is the morning after the change.
         ((2027, 10, 22, 12, 0), datetime(2027, 10, 29, 6, 0, tzinfo=UTC)),
         ((2027, 10, 24, 12, 0), datetime(2027, 10, 31, 7, 0, tzinfo=UTC)),
     ],
@@ -237,7 +237,7 @@ def test_nine_in_the_morning_is_nine_in_vilnius(clock, opened, founders, opening
 
 
 def test_a_scheduled_task_that_stood_still_reminds_once(clock, opened, founders):
-    opened(2027, 5, 1, 10, 0)  # closes on 15 May; reminders on the 8th and 14th
+    opened(2027, 5, 1, 10, 0)  # It closes on 15 May, with reminders due on the 8th and the 14th.
     clock.set(2027, 5, 14, 18, 0)
     assert [tasks.remind_voters() for _turn in range(3)] == [1, 0, 0]
     assert len(reminders()) == len(founders)
@@ -251,7 +251,8 @@ def test_after_the_deadline_nobody_is_reminded(clock, opened):
 
 
 def test_the_rule_says_on_which_days(clock, opened, founders):
-    DecisionRule.objects.create(voting_days=5, reminder_days=[7, 3])  # the seventh day before is before the opening
+    # The seven-day reminder would fall before the opening.
+    DecisionRule.objects.create(voting_days=5, reminder_days=[7, 3])
     opened(2027, 5, 10, 8, 0)
     sent = []
     for day in range(10, 16):
@@ -282,7 +283,7 @@ def test_after_an_extension_the_reminders_follow_the_new_deadline(clock, opened,
     clock.set(2027, 5, 8, 9, 0)
     assert tasks.remind_voters() == 1
     clock.set(2027, 5, 12, 10, 0)
-    balloting.extend_voting(application, coordinator, 7, "Ne visi spėjo.")  # closes on the 22nd
+    balloting.extend_voting(application, coordinator, 7, "Ne visi spėjo.")  # It now closes on the 22nd.
     sent = []
     for day in range(12, 23):
         clock.set(2027, 5, day, 9 if day > 12 else 11, 0)
@@ -291,14 +292,14 @@ def test_after_an_extension_the_reminders_follow_the_new_deadline(clock, opened,
 
 
 def test_no_reminder_of_a_past_morning_follows_an_extension(clock, opened, coordinator):
-    """The extension's mail has just come; seven days before its deadline is past."""
+    """The extension email has just been sent, and the reminder day for the new deadline is already past."""
     DecisionRule.objects.create(reminder_days=[7])
-    application = opened(2027, 5, 1, 10, 0)  # closes on the 15th
+    application = opened(2027, 5, 1, 10, 0)  # It closes on the 15th.
     clock.set(2027, 5, 8, 9, 0)
     assert tasks.remind_voters() == 1
     clock.set(2027, 5, 16, 10, 0)
     tasks.close_due_ballots()
-    balloting.extend_voting(application, coordinator, 2, "Ne visi spėjo.")  # seven days before the 18th is the 11th
+    balloting.extend_voting(application, coordinator, 2, "Ne visi spėjo.")  # Seven days before the 18th is the 11th.
     clock.move(minutes=10)
     assert tasks.remind_voters() == 0
 
@@ -307,7 +308,7 @@ def test_a_new_round_has_reminders_of_its_own(clock, opened, coordinator, founde
     application = opened(2027, 5, 1, 10, 0)
     votes(application, founders, "against against against")
     clock.set(2027, 5, 10, 10, 0)
-    balloting.reopen_voting(application, coordinator, 14, "Paaiškėjo naujų aplinkybių.")  # closes on the 24th
+    balloting.reopen_voting(application, coordinator, 14, "Paaiškėjo naujų aplinkybių.")  # It now closes on the 24th.
     sent = []
     for day in range(11, 25):
         clock.set(2027, 5, day, 9, 0)
@@ -321,7 +322,7 @@ def test_a_new_round_has_reminders_of_its_own(clock, opened, coordinator, founde
 @pytest.mark.parametrize(
     ("opening", "now", "days", "last_day"),
     [
-        ((2027, 3, 10, 12, 0), (2027, 3, 20, 12, 0), 7, date(2027, 3, 31)),  # from the deadline, 24 March
+        ((2027, 3, 10, 12, 0), (2027, 3, 20, 12, 0), 7, date(2027, 3, 31)),  # The old deadline is 24 March.
         ((2027, 10, 15, 12, 0), (2027, 10, 29, 23, 30), 3, date(2027, 11, 1)),
         ((2027, 5, 1, 12, 0), (2027, 5, 15, 23, 59), 1, date(2027, 5, 16)),
     ],
@@ -334,7 +335,7 @@ def test_an_extension_counts_from_the_deadline_ahead(clock, opened, coordinator,
 
 
 def test_a_lapsed_ballot_is_extended_from_today(clock, opened, coordinator, founders):
-    application = opened(2027, 3, 10, 12, 0)  # closes on 24 March
+    application = opened(2027, 3, 10, 12, 0)  # It closes on 24 March.
     votes(application, founders, "for")
     clock.set(2027, 3, 25, 0, 1)
     assert tasks.close_due_ballots() == 1

@@ -1,6 +1,4 @@
-"""An application that several people fill in: who may do what, who changed what, and what the admission
-makes of them.
-"""
+"""Tests of applications that several people fill in: their permissions, history and roles after admission."""
 
 import re
 from typing import Any
@@ -33,7 +31,7 @@ def draft(applicant) -> Application:
 
 
 def invited(draft: Application, role: str, email: str = "", **fields: Any) -> User:
-    """A colleague who was invited and has accepted."""
+    """Invite a colleague to the draft, accept the invitation, and return the user."""
     person = factories.person(email or None, **fields)
     page = reverse("applications:colleagues", args=[draft.pk])
     assert browser(draft.applicant).post(page, {"email": person.email, "role": role}).url == page
@@ -154,7 +152,7 @@ def test_the_history_says_who_changed_which_fields(draft, applicant):
     for person, changed in ((applicant, {"address": "Kita g. 2"}), (editor, {"address": "Nauja g. 1"})):
         client, page = browser(person), reverse("applications:section", args=[draft.pk, "organisation"])
         client.post(page, {**form_of(client, page), **changed})
-        client.post(page, {**form_of(client, page), **changed})  # changes nothing
+        client.post(page, {**form_of(client, page), **changed})  # The repeated request changes nothing.
     client, page = browser(editor), reverse("applications:section", args=[draft.pk, "activity"])
     client.post(page, {**form_of(client, page), "summary_lt": "Kita santrauka.", "areas": [draft.areas.all()[0].pk]})
     assert [(edit.person, str(edit)) for edit in draft.edits.all()] == [

@@ -1,4 +1,4 @@
-"""The tally against every way in which a ballot can go on, counted by hand."""
+"""Tests that compare the tally with the brute-force count in `by_hand.py`."""
 
 from collections import Counter
 from fractions import Fraction
@@ -14,12 +14,12 @@ from tests.applications import by_hand
 
 HALF = Fraction(1, 2)
 MAJORITY, TWO_THIRDS, UNANIMITY, SHARE = Majority
-# A share of all entitled founders stands for itself.
+# A fraction means that share of all entitled founders.
 THRESHOLDS = (MAJORITY, TWO_THIRDS, UNANIMITY, HALF, Fraction(2, 3), Fraction(1))
 
 
 def counted(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> counting.Tally:
-    """The portal's tally of founders in these positions."""
+    """Return the portal's tally for the given number of founders in each position."""
     positions = Counter(positions)
     threshold, share = (SHARE, threshold) if isinstance(threshold, Fraction) else (threshold, counting.ALL)
     return counting.count(
@@ -34,13 +34,13 @@ def counted(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
 
 
 def agrees(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> None:
-    """Assert that the portal and the count by hand say the same of these positions."""
+    """Assert that the portal's tally and the brute-force count agree for these positions."""
     found = counted(positions, quorum, threshold)
     assert found.outcome == by_hand.outcome(positions, quorum, threshold), (positions, quorum, threshold)
     assert found.if_closed_now == by_hand.verdict(positions, quorum, threshold), (positions, quorum, threshold)
 
 
-# Examples a person can check
+# Examples that a reader can check by hand
 
 
 @pytest.mark.parametrize(
@@ -86,7 +86,8 @@ def test_a_tie_rejects():
     ("choices", "outcome"),
     [
         ("for for for for against", Result.APPROVED),
-        ("for for against abstain abstain", Result.APPROVED),  # exactly two thirds; who abstained is not counted
+        # Exactly two thirds are in favour, because abstentions are not counted.
+        ("for for against abstain abstain", Result.APPROVED),
         ("for for for against against", Result.REJECTED),
         ("for abstain abstain abstain abstain", Result.APPROVED),
         ("abstain abstain abstain abstain abstain", Result.REJECTED),
@@ -105,9 +106,9 @@ def test_unanimity_is_of_the_entitled_not_of_those_who_voted():
 @pytest.mark.parametrize(
     ("choices", "outcome"),
     [
-        ("for for for", Result.OPEN),  # two thirds of five are four
+        ("for for for", Result.OPEN),  # Two thirds of five founders rounds up to four.
         ("for for for for", Result.APPROVED),
-        ("for for for abstain abstain", Result.REJECTED),  # of the votes for and against it would be all
+        ("for for for abstain abstain", Result.REJECTED),  # This would pass if abstentions were ignored.
         ("against against", Result.REJECTED),
     ],
 )
@@ -137,7 +138,7 @@ def test_nobody_entitled_decides_nothing():
     assert (found.outcome, found.all_recused) == (Result.INQUORATE, False)
 
 
-# Against the count by hand
+# Comparison with the brute-force count
 
 
 @pytest.mark.parametrize("founders", range(6))
@@ -156,7 +157,7 @@ def test_all_entitled_in_favour_are_a_share_of_one(founders):
 
 
 def test_an_early_end_waits_for_those_who_have_voted():
-    """Why a decided ballot does not close at once: in most of them one founder that has spoken could still turn it."""
+    """A decided ballot stays open for a while because in most cases one changed vote could still overturn it."""
     decided = turned = 0
     for positions in combinations_with_replacement(by_hand.POSITIONS, 5):
         for threshold in THRESHOLDS:
@@ -183,7 +184,7 @@ def test_a_ballot_of_up_to_seven_is_decided_exactly_when_no_completion_changes_i
 @settings(max_examples=150, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
 @given(positions=ballots, quorum=quorums, threshold=thresholds, data=st.data())
 def test_what_is_decided_stays_decided_and_what_is_open_can_be_turned(positions, quorum, threshold, data):
-    """Played on founder by founder, a decided ballot ends as decided; an open one has two ends to show."""
+    """As the remaining founders vote, a decided ballot keeps its outcome. An open one can end in two ways."""
     before = counted(Counter(positions), quorum, threshold)
     ends = set()
     for _game in range(2):

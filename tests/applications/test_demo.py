@@ -1,4 +1,4 @@
-"""The demo, made once for all these tests."""
+"""Tests of the demo data, which is created once for the whole module."""
 
 import re
 
@@ -58,7 +58,8 @@ def test_the_demo_has_an_example_at_each_stage():
         "vote_receipt",
         "taken_back",
     }
-    shown = OutgoingMail.objects.filter(topic__startswith="application:").exclude(status="discarded")  # at /demo/mail/
+    # These are the emails that /demo/mail/ shows.
+    shown = OutgoingMail.objects.filter(topic__startswith="application:").exclude(status="discarded")
     assert ballots_mails <= {mail.key.split(":")[2] for mail in shown}
     results = {(mail.key.split(":")[2], mail.subject.split(":")[0]) for mail in shown.filter(language="lt")}
     for words in ("Steigėjai pritarė", "Steigėjai nepritarė", "Balsavimas baigėsi be kvorumo"):
@@ -75,7 +76,7 @@ def test_made_up_members_and_posts_say_so_and_find_one_another():
     assert all(member.name.endswith("(pavyzdys)") and member.logo for member in members)
     assert {tag for member in members for tag in member.seeks} <= {tag for member in members for tag in member.offers}
     cluster = Post.objects.exclude(title_lt__endswith="(pavyzdys)", title_en__endswith="(example)")
-    assert cluster.count() == 3  # those of its own file
+    assert cluster.count() == 3  # These posts come from the cluster file.
     assert not cluster.filter(member__is_example=True).exists()
     assert mail_new_posts() == 0
 

@@ -1,4 +1,4 @@
-"""Members and applications that may be of the same organisation, as the page of an application shows them."""
+"""Tests of the possible duplicates (members and applications) that an application's page lists."""
 
 from typing import Any
 
@@ -73,7 +73,7 @@ def test_what_many_have_tells_nothing(application):
 
 def test_other_applications_come_with_the_one_that_may_be_closed(client, coordinator, application, applicant):
     rival = factories.submitted(factories.person(), **OURS)
-    factories.application(factories.person(), **OURS)  # a draft is nobody's to see
+    factories.application(factories.person(), **OURS)  # Drafts are private, so this one is not listed.
     other = factories.submitted(applicant, name="Nieko bendra")
     found = {one.record: one for one in dossier.alike(application)}
     assert found.keys() == {rival, other}
@@ -93,7 +93,7 @@ def test_near_codes_are_one_slip_away():
 
 
 def test_the_contact_person_is_in_the_register_and_on_no_public_page(client, coordinator, founders):
-    """The coordinator knows whom to call; with the person's data the contact is erased too."""
+    """The coordinator can see whom to call. Erasing the person's data erases the contact details too."""
     from applications.workflow import admission
     from members.privacy.erasure import anonymise
 

@@ -1,5 +1,6 @@
-"""The early end: once no missing vote can change the outcome, founders have time to object to what was done in their
-name.
+"""Tests of ending a ballot early, once the remaining votes cannot change the outcome.
+
+Founders first get time to object to anything that was done in their name.
 """
 
 from collections import Counter
@@ -29,7 +30,7 @@ OPENING = datetime(2027, 5, 1, 7, tzinfo=UTC)
 
 @pytest.fixture(scope="module")
 def opened(cast, module_rows):
-    """Until the end of 15 May, under the rule that a cluster begins with."""
+    """Open a ballot that runs until the end of 15 May, under the default decision rule."""
     with module_rows(), pytest.MonkeyPatch.context() as patched:
         patched.setattr(timezone, "now", lambda: OPENING)
         DecisionRule.objects.create()
@@ -66,7 +67,7 @@ def test_a_decided_ballot_closes_after_a_day(clock, application, founders):
     assert tasks.close_due_ballots() == 0
     clock.move(hours=0.1)
     with pytest.raises(VotingClosed):
-        voting.cast_vote(application, founders[4].voter, "against")  # the scheduled task has still to come
+        voting.cast_vote(application, founders[4].voter, "against")  # The scheduled task has not run yet.
     end = clock.moment
     clock.move(seconds=50)
     assert tasks.close_due_ballots() == 1
@@ -88,7 +89,7 @@ def test_a_changed_vote_is_counted_and_opens_the_ballot_again(clock, application
 
 @pytest.mark.parametrize("what", ["recuse", "take_back"])
 def test_a_recusal_and_a_vote_taken_back_are_counted(clock, application, founders, what):
-    """Three for of five: two of four, or of five, may still be outvoted."""
+    """Three of five votes decide the ballot, but two of four or two of five do not."""
     vote(application, founders, "for for for")
     clock.move(hours=23)
     if what == "recuse":
@@ -99,7 +100,7 @@ def test_a_recusal_and_a_vote_taken_back_are_counted(clock, application, founder
 
 
 def test_whatever_is_done_in_a_founders_name_leaves_it_the_whole_time(clock, application, coordinator, founders):
-    """A vote cast by a stranger in the last minute decides nothing before its founder has had its day."""
+    """A last-minute vote by an impostor decides nothing until the founder has had a full day to object."""
     vote(application, founders, "for for for")
     clock.move(hours=23)
     voting.cast_vote(application, founders[3].voter, "for")
@@ -110,7 +111,7 @@ def test_whatever_is_done_in_a_founders_name_leaves_it_the_whole_time(clock, app
 
 
 def test_an_application_costs_each_person_few_emails(clock, applicant, coordinator, founders):
-    """From its submission to the result; a receipt comes where somebody else may have voted, or has."""
+    """This counts from submission to result. A receipt is sent if somebody else voted or could have voted."""
     application = factories.application(applicant)
     joining.submit(application, applicant)
     ballot = balloting.open_voting(application, coordinator).ballot
@@ -182,7 +183,7 @@ def test_pages_say_when_it_ends(client, clock, application, coordinator, founder
 
 
 def test_the_applicant_sees_nothing_of_an_early_end(client, clock, application, applicant, founders):
-    """It would tell a rejection that the coordinator has not told yet."""
+    """An early end would reveal a rejection before the coordinator has announced it."""
     client.force_login(applicant)
     address = reverse("applications:detail", args=[application.pk])
 
@@ -221,7 +222,7 @@ def test_a_new_voter_is_called_when_its_wait_is_over_and_once(clock, application
     clock.move(hours=22)
     assert [tasks.call_new_voters() for _turn in range(3)] == [1, 0, 0]
     assert mails("please_vote").count(person.email) == 1
-    assert other.email not in mails("please_vote")  # its founder has voted
+    assert other.email not in mails("please_vote")  # This voter's founder has already voted.
     clock.move(hours=1)
     balloting.remind_voters(application, coordinator)
     assert person.email in mails("ballot_reminder")

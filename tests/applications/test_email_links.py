@@ -1,4 +1,4 @@
-"""Whoever gets an email may open the pages to which it leads."""
+"""Tests that the recipient of an email may open every page that it links to."""
 
 import re
 from collections.abc import Callable
@@ -28,7 +28,7 @@ LOG_IN = ("/paskyra/login", "/en/account/login")
 
 @pytest.fixture
 def follow() -> Callable[[], None]:
-    """Opens each link of the emails since the last call as who has got it, logged in where there is an account."""
+    """Return a function that opens the links in all new emails, logged in as the recipient if possible."""
     last = 0
 
     def open_links() -> None:
@@ -43,7 +43,7 @@ def follow() -> Callable[[], None]:
                     continue
                 followed.add((mail.to, link))
                 answer = client.get(link, follow=True)
-                # 410: a ballot has closed since, and the page says so.
+                # 410 is acceptable: the ballot has closed since the email was sent, and the page says so.
                 if answer.status_code not in (200, 410) or answer.request["PATH_INFO"].startswith(LOG_IN):
                     closed.append((mail.to, mail.subject, link, answer.status_code))
         assert closed == []
@@ -52,7 +52,7 @@ def follow() -> Callable[[], None]:
 
 
 def test_the_emails_of_an_admission_lead_where_each_recipient_may_go(applicant, coordinator, founders, follow):
-    """The contact person has no account, a colleague fills the application in, a stranger reads the news."""
+    """The recipients include a contact without an account, a colleague, and an unrelated reader of the news."""
     application = factories.application(applicant, contact_email="kontaktas@example.org", name="Alfa")
     colleague, partner = factories.person("kolege@example.org"), factories.person("partneris@example.org")
     Colleague.objects.create(
@@ -102,12 +102,12 @@ def test_the_emails_of_an_application_that_is_not_admitted_do_too(applicant, coo
     follow()
     assert (
         BALLOT.value({"application": withdrawn}) == ""
-    )  # for the coordinator's own words: founders see no ballot then
+    )  # The placeholder is empty in the coordinator's own text, because founders cannot see this ballot.
     assert OutgoingMail.objects.filter(to="kontaktas@example.org").count() == 4
 
 
 def test_the_emails_about_a_founders_people_and_membership_do_too(coordinator, founders, follow):
-    """Its voter may not open the page of its data, and who was removed not that of its people."""
+    """A voter may not open the member's data page, and a removed person may not open its people page."""
     founder, owner, editor = founders[0], factories.person(), factories.person()
     for person, role in ((owner, "owner"), (editor, "editor")):
         Representative.objects.create(member=founder, user=person, role=role)

@@ -1,4 +1,4 @@
-"""Who is mailed what at each step of an application."""
+"""Tests of who receives which email at each step of an application."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -19,8 +19,9 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
 @pytest.fixture
 def mails():
-    """Asks for the emails queued since the last asking, as sorted (recipient, subject). Receipts have tests of their
-    own.
+    """Return a function that lists the emails queued since its last call, as sorted (recipient, subject).
+
+    Vote receipts are left out, because they have separate tests.
     """
     seen: set[Any] = set()
 
@@ -54,7 +55,7 @@ def test_the_whole_story_emails_each_person_once_a_step(mails, application, appl
     assert [to for to, _subject in mails()] == voters
     voting.cast_vote(application, founders[0].voter, "for")
     balloting.extend_voting(application, coordinator, 3, "Ne visi spėjo.")
-    assert [to for to, _subject in mails()] == voters  # who has voted may change the vote
+    assert [to for to, _subject in mails()] == voters  # Those who have voted may still change their vote.
     for founder in founders[1:3]:
         voting.cast_vote(application, founder.voter, "for")
     decided = "Steigėjai pritarė: „Alfa & Ko“"
@@ -103,7 +104,7 @@ def test_calls_to_vote_that_still_wait_are_discarded_when_voting_ends(
 
 @pytest.fixture
 def opened(application, applicant, coordinator, founders, mails):
-    """A ballot just opened; the second founder's voter reads English."""
+    """Open a ballot. The second founder's voter receives emails in English."""
     founders[1].voter.language = "en"
     founders[1].voter.save()
     joining.submit(application, applicant)
@@ -113,7 +114,7 @@ def opened(application, applicant, coordinator, founders, mails):
 
 
 def texts(kind, to):
-    """The last email of a kind to somebody: its subject, text and HTML, with plain blanks in dates."""
+    """Return the subject, text and HTML of the last `kind` email to `to`, with plain spaces in the bodies."""
     mail = OutgoingMail.objects.filter(key__contains=f":{kind}:", to=to).latest("pk")
     return mail.subject, *(text.replace("\xa0", " ") for text in (mail.text, mail.html))
 
@@ -192,7 +193,7 @@ def test_a_vote_on_paper_is_told_to_its_founders_voters_only(opened, coordinator
 
 
 def test_each_record_of_one_moment_is_told(clock, opened, coordinator, founders, mails):
-    """A wrong vote and its correction come in one second; so may two founders' objections."""
+    """A wrong vote and its correction can arrive within one second, and so can two founders' objections."""
     for choice in ("for", "against"):
         voting.record_votes(opened, coordinator, {founders[0]: choice}, date(2026, 9, 4), "Nr. 7")
         clock.move(milliseconds=1)
@@ -258,7 +259,8 @@ def test_when_all_have_recused_themselves_all_are_told_what_that_means(opened, c
     assert subject == "Nusišalino visi steigėjai: „Alfa & Ko“"
     assert "Sprendimą reikia priimti ne portale" in text
     for founder in founders:
-        assert "gali jį pratęsti" not in texts("ballot_result", founder.voter.email)[1]  # nobody can
+        # Nobody can extend this ballot.
+        assert "gali jį pratęsti" not in texts("ballot_result", founder.voter.email)[1]
 
 
 def test_an_extension_discards_what_was_not_yet_sent_of_the_lapse(opened, coordinator, founders):
@@ -268,7 +270,8 @@ def test_an_extension_discards_what_was_not_yet_sent_of_the_lapse(opened, coordi
     sent = lapse.get(to=founders[0].voter.email)
     OutgoingMail.objects.filter(pk=sent.pk).update(status="sent", sent_at=timezone.now())
     balloting.extend_voting(opened, coordinator, 3, "Ne visi spėjo.")
-    assert lapse.filter(status="discarded").count() == len(founders)  # the other four voters and the coordinator
+    # These were for the other four voters and the coordinator.
+    assert lapse.filter(status="discarded").count() == len(founders)
     assert [mail.pk for mail in lapse.exclude(status="discarded")] == [sent.pk]
 
 

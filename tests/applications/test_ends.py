@@ -1,4 +1,4 @@
-"""Every application has a legal end: closing and reopening, withdrawing for the applicant, questions with a day."""
+"""Tests that every application can be ended: closing, reopening, withdrawing, and deadlines for answers."""
 
 from datetime import timedelta
 
@@ -38,7 +38,7 @@ def mails_to(person, kind: str) -> list[OutgoingMail]:
 
 @pytest.mark.parametrize("status", [status for status in Status.values if status != Status.DRAFT])
 def test_the_coordinator_can_bring_every_application_to_an_end_without_anybodys_request(status):
-    """Over the table of the steps, which `test_workflow.py` takes one by one; a draft was never handed in."""
+    """This uses the table of steps, which `test_workflow.py` verifies. Drafts are exempt as never submitted."""
     reached = {status}
     for _step in Status.values:
         reached |= {
@@ -58,7 +58,8 @@ def test_a_closed_application_frees_its_code_and_the_applicant_reads_why(desk, c
     [mail] = mails_to(applicant, "application_closed")
     assert "Negavome atsakymo į savo klausimą." in mail.text
     assert "Skambinome dukart." in mail.text
-    assert mails_to(applicant, "information_requested") == []  # it has not left yet, and nobody waits for an answer
+    # The unsent question was discarded, because no answer is needed.
+    assert mails_to(applicant, "information_requested") == []
     client.force_login(applicant)
     page = client.get(asked.get_absolute_url()).content.decode()
     assert "Negavome atsakymo į savo klausimą." in page
@@ -122,7 +123,8 @@ def test_what_is_in_the_way_of_reopening_is_said_before_it(change, words, desk, 
 def test_closing_never_replaces_a_vote(desk, applicant, coordinator, founders):
     application = factories.approved(applicant, coordinator, founders)
     assert "baigti jį be jų sprendimo negalima" in desk.get(step(application, "close"), follow=True).content.decode()
-    member = factories.member(company_code=application.company_code)  # by an import: it can no longer be admitted
+    # An import adds the same company, so the application cannot be admitted.
+    member = factories.member(company_code=application.company_code)
     with pytest.raises(AlreadyKnown):
         admission.admit(application, coordinator)
     with pytest.raises(Refused):
@@ -148,7 +150,7 @@ def test_the_database_knows_no_end_without_its_reason_and_no_question_without_it
             Application.objects.filter(pk=asked.pk).update(**change)
 
 
-# Two at once
+# Two applications at once
 
 
 def test_what_is_decided_on_a_stale_page_is_refused_once_with_the_answer_and_what_was_typed(desk, applicant, asked):
@@ -214,7 +216,7 @@ def test_of_two_applications_for_an_organisation_one_is_closed_as_a_duplicate(st
     assert "?reason=duplicate" not in desk.get(step(first, "change")).content.decode()
 
 
-# Withdrawing for the applicant, and an approval that rests on a wrong vote
+# Withdrawing on the applicant's behalf, and an approval based on a wrong vote
 
 
 def test_an_approved_application_is_withdrawn_by_the_applicants_letter(desk, client, applicant, coordinator, founders):
@@ -242,7 +244,7 @@ def test_an_approval_is_taken_back_until_the_admission(applicant, coordinator, f
     assert "Vienas balsas įrašytas ne tam steigėjui." in mails_to(voter, "voting_reopened")[0].text
 
 
-# The day of a question
+# The deadline for answering a question
 
 
 @pytest.mark.parametrize("days", [-1, 0, 366, 366 * 2000])
@@ -259,7 +261,7 @@ def test_the_applicant_is_reminded_a_week_and_a_day_before_and_then_waits_at_the
     clock, desk, applicant, coordinator, asked
 ):
     def reminded_on() -> list[int]:
-        """How many days are left at each reminder."""
+        """Advance the clock past the deadline and return the days left at each reminder."""
         days = []
         while timezone.localdate() <= asked.answer_by:
             clock.move(hours=3)
@@ -279,7 +281,7 @@ def test_the_applicant_is_reminded_a_week_and_a_day_before_and_then_waits_at_the
     assert waiting() == [asked.name]
     asked = joining.request_information(asked, coordinator, "Kiek?", timezone.localdate() + timedelta(days=3))
     assert waiting() == []
-    assert reminded_on() == [1]  # the question itself was asked in the last week
+    assert reminded_on() == [1]  # The question was asked less than a week before the deadline.
 
 
 def test_a_reminder_that_waits_is_taken_back_by_the_answer(clock, applicant, asked):

@@ -1,4 +1,4 @@
-"""The pages of an application in each status: the steps that they offer, and that looking changes nothing."""
+"""Tests of an application's pages in each status: which steps they offer, and that a GET changes nothing."""
 
 import re
 from datetime import timedelta
@@ -72,7 +72,7 @@ ANSWERS = {
 
 @pytest.mark.parametrize("status", [status for status in Status.values if status != Status.DRAFT])
 def test_every_page_of_a_step_answers_in_every_status(status, desk, standing):
-    """A refusal comes in its own words, with what was typed and whether or not that would do."""
+    """A refused step shows its specific message and keeps the input, whether or not the input is valid."""
     application = standing[status]
     refusals = {name: step.verb.refusal(application) for name, step in STEPS.items()}
     for name in (name for name, refusal in refusals.items() if not refusal):
@@ -80,7 +80,8 @@ def test_every_page_of_a_step_answers_in_every_status(status, desk, standing):
         assert (page.status_code, page.context["obstacles"]) == (200, [])
     refused = {url(application, name): refusal.message for name, refusal in refusals.items() if refusal}
     for address, message in refused.items():
-        for typed in [{}] * (status == Status.WITHDRAWN) + [ANSWERS]:  # there every step is refused
+        # An empty form is only tried for WITHDRAWN, where every step is refused.
+        for typed in [{}] * (status == Status.WITHDRAWN) + [ANSWERS]:
             page = desk.post(address, typed)
             assert (page.status_code, page.context["obstacles"]) == (200, [message])
         assert "Taip reikia." in page.content.decode() or "reason" not in page.context["step"].fields

@@ -1,4 +1,4 @@
-"""Filling in an application: steps, drafts, replays, stale pages, and everything that may be typed wrong."""
+"""Tests of the application form: steps, drafts, repeated requests, stale pages and invalid input."""
 
 import re
 import threading
@@ -41,7 +41,7 @@ def draft(applicant):
 
 
 def code(**changes) -> dict[str, str]:
-    """The first step, rightly filled in by somebody without a name."""
+    """Return valid data for the first step, for a user whose account has no name yet."""
     number = factories.company_code(next(factories.numbers))
     return {"company_code": number, "first_name": "Rasa", "last_name": "Vadovė", **changes}
 
@@ -83,7 +83,7 @@ def codes_of_applications(applicant) -> list[str]:
     return list(applicant.applications.order_by("pk").values_list("company_code", flat=True))
 
 
-# The plain way
+# The normal path
 
 
 def test_each_step_leads_to_the_next_that_lacks_something_and_in_the_end_to_the_review(signed_in, applicant):
@@ -92,7 +92,8 @@ def test_each_step_leads_to_the_next_that_lacks_something_and_in_the_end_to_the_
     for step in ("organisation", "activity"):
         assert response.url == address(draft, step)
         response = signed_in.post(response.url, SECTIONS[step]())
-    assert response.url == address(draft, "review")  # the applicant is the contact person
+    # The contact step is skipped, because the applicant is the contact person.
+    assert response.url == address(draft, "review")
     response = signed_in.get(address(draft, "review"))
     assert response.context["missing"] == []
     response = signed_in.post(address(draft, "review"), {"consent": "on"})
@@ -195,7 +196,7 @@ def test_who_applies_in_english_writes_the_summary_in_english_alone(signed_in, a
         Application.objects.filter(pk=draft.pk).update(**begun)
         assert (
             "summary_en" in signed_in.get(address(draft, "activity")).context["form"].fields
-        )  # on a Lithuanian page, too
+        )  # The English summary is offered on the Lithuanian page too.
 
 
 @pytest.mark.parametrize("keeping", [{}, {"keep": "1"}])
@@ -212,7 +213,7 @@ def test_a_draft_is_resumed_not_doubled(signed_in, draft):
 
 
 def test_what_else_the_database_refuses_of_a_draft_is_told_as_no_open_application(draft):
-    """Another rule than that of the one open application, which has words of its own."""
+    """Only the constraint that allows one open application is turned into a message for the user."""
     draft.outside_decision = "Posėdis"
     with pytest.raises(IntegrityError, match="outside_decision_admits"):
         filling.save(HttpRequest(), SECTION_FORMS["activity"](instance=draft))
@@ -330,7 +331,7 @@ def test_more_text_than_the_portal_takes_is_told_in_both_languages(signed_in, dr
     assert "what you typed is still in the form" in page(response)
 
 
-# Codes that are known already
+# Codes that are already known
 
 
 @pytest.mark.parametrize(("field", "value"), [("company_code", "121215434"), ("vat_code", "LT100001919017")])
@@ -366,9 +367,7 @@ class TestAKnownCode:
     def test_of_anothers_application_is_taken_all_the_same(
         self, signed_in, applicant, coordinator, founders, draft, field, value
     ):
-        """By the company code one may ask to join in; who begins another application confirms it, and the coordinator
-        sees both.
-        """
+        """The user may ask to join the other application or confirm a separate one. The coordinator sees both."""
         first = factories.rejected(factories.person(), coordinator, founders, **{field: value})
         if field == "company_code":
             response = self.enter(signed_in, draft, field, value)
@@ -414,7 +413,8 @@ def test_who_belongs_to_a_known_organisation_asks_its_people_for_access(signed_i
         asked = signed_in.post(url, {"message": "Dirbu čia.", "first_name": "Rasa", "last_name": "Vadovė"})
         assert signed_in.get(asked["Location"]).status_code == 200
         assert OutgoingMail.objects.filter(to=whose.email).exists()
-    assert signed_in.get("/prasymai/prieiga/?code=121215434")["Location"] == NEW["lt"]  # which no form has refused
+    # No form has rejected this code, so there is nothing to ask access to.
+    assert signed_in.get("/prasymai/prieiga/?code=121215434")["Location"] == NEW["lt"]
 
 
 def test_who_asks_for_access_gives_a_name_where_the_portal_has_none(client):
@@ -423,7 +423,7 @@ def test_who_asks_for_access_gives_a_name_where_the_portal_has_none(client):
     client.force_login(nameless)
     refused = client.post(NEW["lt"], code(company_code="121215434", first_name="Rasa", last_name="Vadovė"))
     url = required(re.search(r'href="([^"]+)"', errors(refused)["company_code"][0]))[1]
-    assert list(client.get(url).context["form"].fields) == ["message"]  # the name was given on the page before
+    assert list(client.get(url).context["form"].fields) == ["message"]  # The name was entered on the previous page.
     User.objects.filter(pk=nameless.pk).update(first_name="", last_name="")
     assert errors(client.post(url, {"message": "Dirbu čia."})) == {
         "first_name": ["Įrašykite savo vardą."],
@@ -474,7 +474,7 @@ def test_the_summary_has_no_link_within_a_link(signed_in):
     assert summary.count("<a ") == summary.count("</a>") == 1
 
 
-# Replays, double clicks, other windows
+# Repeated requests, double clicks and other browser windows
 
 
 def test_the_same_form_sent_twice_makes_one_draft(signed_in, applicant):
@@ -510,7 +510,7 @@ def test_what_was_typed_can_then_replace_the_draft_knowingly(signed_in, draft):
 
 
 def as_shown(draft, **changes) -> dict[str, str]:
-    """The organisation's section as its page has it, with what was changed there."""
+    """Return the organisation section's POST data as its page shows it, with `changes` applied."""
     form = OrganisationForm(instance=draft)
     shown = {
         name: form[name].value() or "" for name in ("name", "legal_name", "kind", "municipality", "address", "seen")
@@ -545,7 +545,8 @@ def test_what_is_typed_is_kept_while_it_is_typed(signed_in, draft):
     answer = signed_in.post(url, {**data, "website": "", "seen": answer["seen"], "keep": "1"}).json()
     assert answer["words"].startswith("Išsaugota ")
     data |= {"address": "Nauja g. 1", "website": "", "seen": answer["seen"]}
-    assert signed_in.post(url, data).status_code == 302  # what was kept on the way is nobody else's change
+    # What the earlier request saved does not count as somebody else's change.
+    assert signed_in.post(url, data).status_code == 302
 
 
 def test_keeping_overwrites_nothing_of_another_window(signed_in, draft):
@@ -587,7 +588,7 @@ def test_a_new_form_replayed_after_the_submission_is_refused(signed_in, applican
     assert codes_of_applications(applicant) == [first.company_code]
 
 
-# Stale pages: the application has moved on while the form was open
+# Stale pages: the application's status changed while the form was open.
 
 
 @pytest.mark.parametrize("language", ["lt", "en"])
@@ -691,7 +692,7 @@ def test_an_answer_sent_twice_is_one_answer(signed_in, asked):
         assert response.url == f"/prasymai/{asked.pk}/"
 
 
-# Beginning again
+# Starting again
 
 
 @pytest.mark.parametrize("status", [Status.WITHDRAWN, Status.REJECTED])
@@ -759,7 +760,7 @@ def test_a_draft_given_up_is_withdrawn_and_a_second_click_is_no_error(signed_in,
     assert draft.status == "withdrawn"
 
 
-# Others' ids
+# Other users' primary keys
 
 
 def test_anothers_application_is_not_found(signed_in):
@@ -778,11 +779,11 @@ def test_an_id_that_cannot_be_is_not_found(signed_in, path):
     assert signed_in.get(path).status_code == 404
 
 
-# Double clicks over real connections
+# Double clicks on separate database connections
 
 
 def at_once(applicant, *requests) -> list[int]:
-    """Send the POSTs (path, data) at the same moment, each over a database connection of its own; their statuses."""
+    """Send the (path, data) POSTs at the same time on separate connections, and return their status codes."""
     gate, statuses = threading.Barrier(len(requests)), []
 
     def send(path, data):
@@ -856,7 +857,7 @@ def test_the_list_asks_the_same_of_the_database_however_many_there_are(
 
 
 def test_one_person_begins_few_applications_a_day(client, applicant):
-    """Each may hold ten files, which a discarded draft keeps."""
+    """The limit protects storage: each application may have ten files, which a discarded draft keeps."""
     client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
     for _number in range(filling.BEGUN_A_DAY):
         assert client.post(NEW["lt"], code()).status_code == 302

@@ -1,4 +1,4 @@
-"""What applicants may attach: known by its content, redrawn, counted, kept where nobody else finds it."""
+"""Tests of attachments: type detection by content, re-encoding of pictures, limits and private storage."""
 
 import io
 import struct
@@ -27,7 +27,7 @@ def draft(applicant):
 
 @pytest.fixture
 def attach(client, applicant, draft):
-    """Sends one file to the attachments' page; gives the response."""
+    """Return a function that uploads one file to the attachments page and returns the response."""
     client.force_login(applicant)
 
     def send(name: str, content: bytes, prefix: str = "/prasymai", **more):
@@ -45,7 +45,7 @@ def picture(image_format: str, mode: str = "RGB", **options) -> bytes:
 
 
 def bomb() -> bytes:
-    """A PNG of a few hundred bytes that claims 30 000 × 30 000 pixels."""
+    """Return a PNG of a few hundred bytes that claims to have 30,000 × 30,000 pixels."""
 
     def chunk(kind: bytes, data: bytes) -> bytes:
         return struct.pack(">I", len(data)) + kind + data + struct.pack(">I", zlib.crc32(kind + data))
@@ -56,7 +56,7 @@ def bomb() -> bytes:
 
 
 def locked(password: str) -> bytes:
-    """A PDF that its author restricts; it opens with `password`."""
+    """Return an encrypted PDF that opens with `password`."""
     writer, output = PdfWriter(), io.BytesIO()
     writer.add_blank_page(200, 200)
     writer.encrypt(password, "author", algorithm="AES-256")
@@ -75,7 +75,7 @@ def kept(draft) -> list[str]:
         ("UAB „Alfa“ – apie  mus .pdf", PDF, "UAB „Alfa“ – apie mus.pdf"),
         ((CASES / "attachment-name-nfd.txt").read_text().strip(), PDF, "Įmonės įstatai (2024), Šiauliai.pdf"),
         ('a<b>: "c" | d?*.pdf', PDF, 'a<b>: "c" | d?*.pdf'),
-        ("UAB %22Šviesos žiedas%22.pdf", PDF, 'UAB "Šviesos žiedas".pdf'),  # as browsers send it
+        ("UAB %22Šviesos žiedas%22.pdf", PDF, 'UAB "Šviesos žiedas".pdf'),  # Browsers send quotation marks as %22.
         ("_ES&parama; 100%, 10.30\u202fAM.pdf", PDF, "_ES&parama; 100%, 10.30 AM.pdf"),
         ("Sutartis Nr. 5", PDF, "Sutartis Nr. 5.pdf"),
         ("\u202efdp.exe\u200b.pdf", PDF, "fdp.exe.pdf"),
@@ -98,7 +98,7 @@ def test_pdf_and_pictures_are_kept_under_the_name_that_the_person_gave(attach, d
 
 
 def container(kind: bytes = b"application/vnd.etsi.asic-e+zip", name: str = "mimetype", **files: bytes) -> bytes:
-    """A container as programs for signing make it."""
+    """Return a ZIP container like those that e-signature programs produce."""
     output = io.BytesIO()
     with ZipFile(output, "w", ZIP_DEFLATED) as file:
         file.writestr(name, kind, ZIP_STORED)

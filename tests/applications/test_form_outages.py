@@ -1,4 +1,4 @@
-"""The session ends, the form's token is stale, the database or the broker is away: nothing typed is lost."""
+"""Tests that no input is lost to an expired session, a stale CSRF token, or a database or broker outage."""
 
 import re
 import time
@@ -37,7 +37,7 @@ def activity(**changes) -> dict:
 
 
 def log_in(client, url: str, person, **extra):
-    """Log in by password from the page that `url` led to, as a person does: the form carries `next` on."""
+    """Log in with a password from the log-in page at `url`, passing `next` on as the form does."""
     url = client.get(url, **extra).context["login_url"] if "/code/" in url else url
     next_page = client.get(url, **extra).context["redirect_field_value"]
     data = {"login": person.email, "password": factories.PASSWORD, "next": next_page}
@@ -173,7 +173,8 @@ def test_what_strangers_send_takes_little_room_for_a_short_time(client, draft, m
             kept.append(browser.cookies[unsent.COOKIE].value if unsent.COOKIE in browser.cookies else "")
             assert "sessionid" not in browser.cookies
     assert [bool(key) for key in kept] == [True, True, True, False, False] * 3
-    assert set(UnsentForm.objects.values_list("key", flat=True)) == {*list(filter(None, kept))[-5:]}  # the newest
+    # Only the newest ones are stored.
+    assert set(UnsentForm.objects.values_list("key", flat=True)) == {*list(filter(None, kept))[-5:]}
     assert Session.objects.count() == 0
 
 
@@ -188,12 +189,12 @@ def test_other_forms_are_not_kept(client, founders):
     assert not UnsentForm.objects.exists()
 
 
-# The form's token
+# The CSRF token
 
 
 @pytest.fixture
 def strict(applicant):
-    """A browser whose forms are checked for their token, with a cookie of it, logged in."""
+    """Return a logged-in client that has a CSRF cookie and enforces CSRF checks."""
     browser = Client(enforce_csrf_checks=True)
     browser.force_login(applicant)
     browser.cookies["csrftoken"] = "x" * 32
@@ -232,7 +233,7 @@ def test_without_cookies_the_page_says_so(applicant, draft):
     assert "slapukus" in response.content.decode()
 
 
-# The database, the broker
+# Outages of the database and the broker
 
 
 @pytest.mark.django_db(transaction=True)

@@ -1,7 +1,7 @@
-"""Histories of ballots in which everybody acts at once, over connections of their own.
+"""Randomised tests of ballots on which everybody acts at the same time, on separate connections.
 
-Who does what in which order is drawn from a seed; how the threads interleave is the machine's. Whatever happens, every
-closing must have the outcome that the votes recorded by then give when counted by hand, and its own minutes.
+A seed determines each actor's actions, but not how the threads interleave. In every case, each closing must have its
+own minutes, and its outcome must match a brute-force count of the votes at that moment.
 """
 
 import threading
@@ -29,8 +29,8 @@ from tests import factories
 from tests.applications import by_hand
 
 HISTORIES = 20
-LANES = 3  # histories that go on at the same moment
-ACTORS = 5  # threads of one history: two crowds of voters, the coordinator, the applicant's side, the clock
+LANES = 3  # This many histories run at the same time.
+ACTORS = 5  # Each history has a thread for two groups of voters, the coordinator, the applicant and the clock.
 RULES = [
     (1, 2, "simple_majority"),
     (1, 2, "two_thirds"),
@@ -38,7 +38,7 @@ RULES = [
     (1, 1, "unanimity"),
     (1, 2, "share_of_entitled"),
 ]
-# pghistory's tables, generated from the models
+# pghistory generates these models.
 BallotHistory, VoteHistory, RecusalHistory = (
     Application._meta.apps.get_model("applications", name)
     for name in ("BallotHistory", "VoteHistory", "RecusalHistory")
@@ -46,7 +46,7 @@ BallotHistory, VoteHistory, RecusalHistory = (
 
 
 class History:
-    """One ballot with what its actors will do, and what came of it."""
+    """One ballot with its actors' planned actions and their results."""
 
     def __init__(self, seed: int, applicant, coordinator, voters) -> None:
         self.seed, self.random = seed, Random(seed)
@@ -68,7 +68,7 @@ class History:
         self.refused: Counter[type] = Counter()
         self.faults: list[BaseException] = []
         record = self.coordinators_action("record_votes")
-        self.play_one(record)  # something that may be confirmed or objected to
+        self.play_one(record)  # This gives the voters a recorded vote to confirm or object to.
         self.prepare(recorded=next(iter(record[1][1])))
         half = len(voters) // 2
         self.scripts = [
@@ -80,9 +80,9 @@ class History:
         ]
 
     def prepare(self, recorded) -> None:
-        """In some histories, what the races come to by chance only has come about before they begin.
+        """For some seeds, set up a situation that the races would only reach by chance.
 
-        So it comes about in every run, however the threads interleave on a machine that does other things as well.
+        This ensures that the situation occurs in every run, however the threads interleave.
         """
         if self.seed % 10 == 3:
             self.play_one(("remind_voters", (self.coordinator,), {}))
@@ -98,8 +98,9 @@ class History:
         if self.seed % 10 == 5:
             _founder, person = self.voters[0]
             self.play_one(("recuse", (person, "competitor"), {}))
-            self.play_one(("cast_vote", (person, "for"), {}))  # refused: it has recused itself
-        # In 2 and 9 nobody withdraws or reopens afterwards: one of each decision stays to the end.
+            # This is refused, because the founder has recused itself.
+            self.play_one(("cast_vote", (person, "for"), {}))
+        # Nobody withdraws or reopens in histories 2 and 9, so one rejection and one approval last until the end.
         if choice := {2: "against", 9: "for"}.get(self.seed % 10):
             for founder in dict.fromkeys(founder for founder, _person in self.voters):
                 what = ({founder: choice}, timezone.localdate(), "Protokolas Nr. 7")
@@ -110,12 +111,13 @@ class History:
         return self.random.choices(["for", "against", "abstain"], self.mood)[0]
 
     def recorded_choice(self) -> str:
-        """Now and then the founder has recused itself in the meeting."""
+        """Return a random choice for a recorded vote, which is occasionally a recusal."""
         return "recused" if self.random.random() < 0.1 else self.choice()
 
     def voters_action(self, voters):
-        """(verb, arguments) of a founder's person: mostly a vote, by page or link; or a recusal, or an objection,
-        or taking back what was said.
+        """Return a voter's random action as (verb, args, kwargs).
+
+        It is usually a vote, on the page or by link. Otherwise it is a recusal, an objection or a retraction.
         """
         _founder, person = self.random.choice(voters)
         link = self.random.choice([None, self.links[person]])
@@ -141,7 +143,7 @@ class History:
         return verb, (self.coordinator, *what), {}
 
     def applicants_action(self):
-        """Seldom the withdrawal, by the applicant or its letter; else one more vote."""
+        """Return either a withdrawal (by the applicant or on their behalf) or, more often, another voter's action."""
         by_letter = (self.coordinator, timezone.localdate(), "Raštas Nr. 3")
         withdrawals: list[Any] = [("withdraw", (self.applicant,), {}), ("withdraw_for_applicant", by_letter, {})]
         return self.random.choice(withdrawals) if self.random.random() < 0.3 else self.voters_action(self.voters)
@@ -150,7 +152,7 @@ class History:
         return self.random.choice(["the deadline passes", "the task closes", "the task closes"]), (), {}
 
     def play(self, actor: int) -> None:
-        """Do what this actor's script says; a refusal is part of the story, anything else is a fault."""
+        """Run this actor's script. Refusals are expected, and any other exception is a fault."""
         for action in self.scripts[actor]:
             self.play_one(action)
 
@@ -167,12 +169,14 @@ class History:
             self.done[verb] += 1
         except Refused as refusal:
             self.refused[type(refusal)] += 1
-        except BaseException as fault:  # raised in a thread, it is reported by the test
+        except BaseException as fault:  # This runs in a thread, so the test reports the exception later.
             self.faults.append(fault)
 
     def end(self) -> None:
-        """The deadline passes for good, and the scheduled task closes what is still open; the decisions of one half of
-        the histories are reopened before that, for the races seldom leave the coordinator the time.
+        """Let the final deadline pass and run the scheduled task to close the ballot if it is still open.
+
+        In half of the histories a decision is reopened first, because the coordinator rarely gets to do that in the
+        races.
         """
         application = Application.objects.get(pk=self.application.pk)
         if application.status in (Status.APPROVED, Status.REJECTED) and self.seed >= HISTORIES // 2:
@@ -184,9 +188,7 @@ class History:
 
 
 class BeforeTheVote(History):
-    """An application on which two coordinators and the applicant act at once: questions, answers, closing and
-    reopening.
-    """
+    """A history before the ballot, in which two coordinators and the applicant ask, answer, close and reopen."""
 
     def __init__(self, seed: int, applicant, coordinators) -> None:
         self.seed, self.random = seed, Random(seed)
@@ -210,7 +212,7 @@ class BeforeTheVote(History):
 
 
 def play_at_once(histories: Sequence[History]) -> None:
-    """Play the histories, LANES of them at a time, every actor a thread with a connection of its own."""
+    """Run the histories, LANES at a time, with a separate thread and connection for each actor."""
 
     def act(lane: Sequence[History], actor: int, together: threading.Barrier) -> None:
         try:
@@ -231,10 +233,10 @@ def play_at_once(histories: Sequence[History]) -> None:
 
 
 def steps_of(ballot: Ballot) -> list[list]:
-    """The history rows of a ballot, step by step, each step's votes and recusals before the ballot's own row.
+    """Return a ballot's history rows grouped by step, with votes and recusals before the ballot's own row.
 
-    The rows of one step share pghistory's context. Every step notes its moment while it holds the application's lock,
-    so the moments are in the order in which the steps came (the rows' own `pgh_created_at` is when the waiting began).
+    The rows of one step share a pghistory context. Each step records its time while it holds the application's row
+    lock, so these times give the true order. `pgh_created_at` does not, because it is when the step started to wait.
     """
     steps = defaultdict(list)
     for model, mine in [
@@ -248,8 +250,8 @@ def steps_of(ballot: Ballot) -> list[list]:
 
 
 def moment(step: list):
-    """When a step was taken; `step` holds its history rows."""
-    if verb_of(step) == "take_back":  # its rows tell when that was said which is no more
+    """Return the time of a step, given its history rows."""
+    if verb_of(step) == "take_back":  # Its rows carry the time of the retracted vote or recusal.
         return datetime.fromisoformat(step[0].pgh_context.metadata["moment"])
     name = {
         "cast_vote": "cast_at",
@@ -267,7 +269,7 @@ def verb_of(step: list) -> str:
 
 
 class Replay:
-    """A ballot rebuilt from its history rows alone, and counted by hand after each step."""
+    """A ballot rebuilt from its history rows alone, with a brute-force count after each step."""
 
     def __init__(self, ballot: Ballot) -> None:
         self.ballot, self.founders = ballot, list(ballot.entitled.values_list("pk", flat=True))
@@ -329,9 +331,7 @@ VOTE_FIELDS = [field.attname for field in Vote._meta.concrete_fields]
 
 
 def follow_the_table(application: Application) -> list[str]:
-    """The verbs that moved the application, each from one of its sources to one of its targets, whoever
-    came between.
-    """
+    """Assert that each status change matches its verb's declared sources and targets, and return the verbs."""
     rows = application.history.select_related("pgh_context").order_by("pgh_id")
     verbs = []
     for before, row in pairwise(rows):
@@ -342,29 +342,29 @@ def follow_the_table(application: Application) -> list[str]:
 
 
 def check(history: History) -> None:
-    """What must hold of every history, however it went."""
+    """Assert the invariants that every history must satisfy."""
     application = Application.objects.get(pk=history.application.pk)
     follow_the_table(application)
     ballot = Ballot.objects.select_related("rule").get(application=application)
     replay = Replay(ballot)
 
-    # The outcome is that of the recorded votes; a withdrawn application may have had none.
+    # The outcome matches the stored votes. A withdrawn application may have no outcome.
     if application.status != Status.WITHDRAWN:
         assert application.status == STATUS_OF[ballot.outcome]
         assert ballot.outcome == replay.closings[-1] == ballot.tally().if_closed_now
         assert ballot.outcome == by_hand.verdict(replay.positions, *replay.rule)
-        # The last minutes tell each extension and reopening, and nothing else of that kind.
+        # The last minutes list exactly the extensions and reopenings that happened.
         course = Counter(event["event"] for event in required(application.minutes.last()).content["course"])
         assert course["extend_voting"] == replay.steps["extend_voting"]
         assert course["reopen_voting"] == replay.steps["reopen_voting"]
 
-    # One set of minutes a closing, and no other.
+    # Each closing has exactly one set of minutes.
     assert list(application.minutes.order_by("sequence").values_list("edition", "content__outcome")) == [
         (1, outcome) for outcome in replay.closings
     ]
     assert BallotHistory.objects.filter(pgh_obj=ballot.pk).exclude(outcome="").count() == len(replay.closings)
 
-    # The history is complete: its last row of each founder is the vote, and each step that was taken is there.
+    # The history is complete: each founder's last row matches its vote, and every step appears.
     votes = {vote.founder_id: vote for vote in ballot.votes.all()}
     assert len(votes) == ballot.votes.count()
     assert votes.keys() == replay.votes.keys()
@@ -383,7 +383,7 @@ def check(history: History) -> None:
         assert replay.steps[verb] == history.done[verb], verb
     assert replay.recused == set(ballot.recusals.values_list("founder_id", flat=True))
 
-    # Nobody is called to vote on a ballot that is closed, and the coordinator hears of each closing once.
+    # No call to vote stays queued for a closed ballot, and the coordinator is notified once of each closing.
     calls = OutgoingMail.objects.filter(topic=application.topic, status="queued")
     assert not any(mail.key.split(":")[2] in emails.CALLS_TO_VOTE for mail in calls)
     results = OutgoingMail.objects.filter(key__startswith=f"{application.topic}:voting_closed:")
@@ -392,10 +392,10 @@ def check(history: History) -> None:
 
 @pytest.mark.django_db(transaction=True)
 def test_every_history_ends_as_its_votes_say(monkeypatch, caplog, applicant, coordinator, founders):
-    # Two days to object would keep the coordinator's closing out of all histories.
+    # With the two-day objection period, the coordinator could never close a ballot in these histories.
     monkeypatch.setattr("applications.models.ballot.TIME_TO_OBJECT_TO_RECORDED", timedelta(0))
     voters = [(founder, founder.voter) for founder in founders]
-    for founder in founders[:2]:  # two organisations that send two people each
+    for founder in founders[:2]:  # Two founders have two voters each.
         second = factories.person()
         create_voter(founder, second)
         voters.append((founder, second))
@@ -414,7 +414,7 @@ def test_every_history_ends_as_its_votes_say(monkeypatch, caplog, applicant, coo
     for given in numbers.values():
         assert sorted(given) == list(range(1, len(given) + 1))
 
-    # The histories were no quiet ones: every action succeeded somewhere, every refusal and every end came.
+    # Check the coverage: every action succeeded somewhere, and every kind of refusal and ending occurred.
     done = sum((history.done for history in histories), Counter())
     refused = sum((history.refused for history in histories), Counter())
     ends = Counter(Application.objects.values_list("status", flat=True))
@@ -430,7 +430,7 @@ def test_every_history_ends_as_its_votes_say(monkeypatch, caplog, applicant, coo
         "withdraw_for_applicant",
     ]
     assert [verb for verb in verbs if not done[verb]] == []
-    assert done["close"] == 0  # closing never replaces a vote
+    assert done["close"] == 0  # An application that went to a vote cannot simply be closed.
     assert refused.keys() >= {Refused, VotingClosed, WrongStatus, NotEntitled, LinkSpent}
     assert ends.keys() == {Status.APPROVED, Status.REJECTED, Status.LAPSED, Status.WITHDRAWN}
 
@@ -446,7 +446,7 @@ def test_before_the_vote_questions_answers_and_closings_follow_one_another(appli
     for history in histories:
         assert history.faults == [], history.seed
         moved = Counter(follow_the_table(history.application))
-        # Asking twice in the same words, for the same day, leaves no second row.
+        # `request_information` is not compared, because repeating a question with the same deadline adds no row.
         assert {verb: moved[verb] for verb in ("resubmit", "close", "reopen", "open_voting", "withdraw")} == {
             verb: history.done[verb] for verb in ("resubmit", "close", "reopen", "open_voting", "withdraw")
         }

@@ -1,4 +1,4 @@
-"""The votes of a meeting: one table, one document, one press."""
+"""Tests of recording all votes of a meeting in one form, with one document."""
 
 from datetime import timedelta
 from typing import Any
@@ -26,7 +26,7 @@ def address(application) -> str:
 
 
 def typed(votes: dict, **more: Any) -> dict[str, Any]:
-    """The form with how founders voted."""
+    """Return the form's POST data for the given votes by founder."""
     return {
         "decided_on": timezone.localdate(),
         "reference": "Protokolas Nr. 7",
@@ -101,7 +101,7 @@ def test_two_coordinators_at_one_meeting_email_the_founders_once(desk, applicati
     sent = typed({founder: "for" for founder in founders}, seen=seen)
     assert desk.post(address(application), sent).status_code == 302
     mails = OutgoingMail.objects.count()
-    page = desk.post(address(application), sent)  # the other one, on a page from before
+    page = desk.post(address(application), sent)  # The second coordinator submits a page that was opened earlier.
     assert "Proftools: balsas „už“" in page.content.decode()
     page = desk.post(address(application), {**sent, "seen": page.context["step"].initial["seen"]})
     assert "Šie balsai jau įrašyti" in page.content.decode()
@@ -125,7 +125,7 @@ def test_all_votes_are_recorded_or_none(application, coordinator, founders):
 def test_a_scan_that_cannot_be_kept_is_refused_in_words(desk, application, founders, name, content, words):
     page = desk.post(address(application), typed({founders[0]: "for"}, scan=SimpleUploadedFile(name, content())))
     assert words in " ".join(page.context["step"].errors["scan"])
-    assert ".asice,.sce,.adoc" in str(page.context["step"]["scan"])  # nor does the file dialog hide what is taken
+    assert ".asice,.sce,.adoc" in str(page.context["step"]["scan"])  # The file dialog offers the accepted types too.
     assert 'value="Protokolas Nr. 7"' in page.content.decode()
     assert not Vote.objects.exists()
 
@@ -154,7 +154,7 @@ def test_what_was_typed_stays_when_the_deadline_passes(desk, application, coordi
     assert "Pratęsti balsavimą" in markup(page)
     balloting.extend_voting(application, coordinator, 7, "Įrašysime posėdžio balsus.")
     page = desk.post(address(application), {**sent, "seen": page.context["step"].initial["seen"]})
-    assert page.status_code == 200  # asks once
+    assert page.status_code == 200  # The page asks for confirmation once.
     assert desk.post(address(application), {**sent, "seen": page.context["step"].initial["seen"]}).status_code == 302
 
 

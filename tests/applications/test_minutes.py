@@ -1,4 +1,4 @@
-"""The minutes: what they say, how they are numbered, that they never change, who may read them."""
+"""Tests of the minutes: their content, numbering, immutability and access."""
 
 import copy
 import hashlib
@@ -52,7 +52,7 @@ NASTY = [
 
 @pytest.fixture
 def clock(monkeypatch):
-    """Moves the portal's clock: `clock(moment)`."""
+    """Return a function that sets `timezone.now` to a given moment."""
 
     def move(moment: datetime) -> None:
         monkeypatch.setattr(timezone, "now", lambda: moment)
@@ -62,7 +62,7 @@ def clock(monkeypatch):
 
 @pytest.fixture(scope="module")
 def decision(cast, module_rows):
-    """An approved application with votes of every manner, a recusal and a founder that stayed silent."""
+    """Create an approved application with votes cast in every way, a recusal and a founder that did not vote."""
     with module_rows():
         DecisionRule.objects.create(threshold="two_thirds", comments_shown=False, objection_hours=0)
         application = factories.voting(
@@ -84,7 +84,7 @@ def decision(cast, module_rows):
         link = VoteLink.make(application.ballot, prezicika, prezicika.voter)
         voting.cast_vote(application, prezicika.voter, "for", link=link)
         voting.cast_vote(application, _proftools.voter, "for")
-        DecisionRule.objects.create(objection_hours=0)  # for the ballots of the other tests
+        DecisionRule.objects.create(objection_hours=0)  # The other tests' ballots use this rule.
         return Application.objects.get(pk=application.pk)
 
 
@@ -94,7 +94,7 @@ def decided(db, decision):
 
 
 def everything(words) -> str:
-    """All the words of the minutes on one line each."""
+    """Flatten the nested texts of the minutes into one string, with one text per line."""
     if isinstance(words, dict):
         return "\n".join(map(everything, words.values()))
     if isinstance(words, list):
@@ -103,12 +103,12 @@ def everything(words) -> str:
 
 
 def close_at_deadline(application, clock):
-    """Let the deadline pass and the scheduled task close the ballot."""
+    """Move the clock past the deadline and close the ballot as the scheduled task does."""
     clock(application.ballot.closes_at + timedelta(minutes=1))
     return balloting.close_voting(application, None)
 
 
-# What they say
+# Content
 
 
 def test_the_content_holds_the_whole_decision_in_no_language(decided, founders):
@@ -140,7 +140,7 @@ def test_the_content_holds_the_whole_decision_in_no_language(decided, founders):
     standings = {entry["name"]: entry for entry in content["founders"]}
     assert list(standings) == [founder.name for founder in decided.ballot.entitled.all()]
     assert standings["BaltLed"]["recusal"]["interest"] == "competitor"
-    assert standings["BaltLed"]["vote"]["choice"] == "against"  # kept, though it does not count
+    assert standings["BaltLed"]["vote"]["choice"] == "against"  # The vote is stored, although it does not count.
     assert standings["Pažangios inovacijos"]["vote"]["decided_on"] == "2026-11-04"
     assert standings["Pažangios inovacijos"]["vote"]["by"] == "coordinator@example.org"
     assert standings["Prezicika Metrology"]["vote"]["manner"] == "mail_link"
@@ -159,7 +159,8 @@ def test_the_words_are_lithuanian_in_one_and_english_in_the_other(decided):
     assert "Resolved: to approve the application to join the cluster." in english
     assert "There is a quorum: 4 of 4 entitled founders voted; at least 2 had to." in english
     assert "The vote that it had cast before is not counted." in english
-    assert "At least 3 of 5 founders must vote." in english  # as the rule was at the opening; one recused itself since
+    # The quorum is stated as it was at the opening, before one founder recused itself.
+    assert "At least 3 of 5 founders must vote." in english
     assert "Gaminame tokius pat įrankius." in english
 
 
@@ -223,7 +224,7 @@ def test_a_reminder_is_no_extension(application, coordinator, founders, clock):
 
 
 def test_a_new_verb_that_sets_a_new_deadline_is_told_as_it_declares(application, coordinator, founders):
-    """Nothing else has to list it."""
+    """Declaring the verb is enough. It does not have to be listed anywhere else."""
 
     @verb(
         Actor.COORDINATOR,
@@ -250,7 +251,7 @@ def test_a_new_verb_that_sets_a_new_deadline_is_told_as_it_declares(application,
 
 
 def test_a_decision_reopened_until_the_same_deadline_is_told(applicant, coordinator, founders, clock):
-    """Decided and reopened on the day of the opening, it ends when the first round would have ended."""
+    """A ballot that is decided and reopened on its first day gets the same deadline as before."""
     application = factories.rejected(applicant, coordinator, founders)
     before = application.ballot.closes_at
     assert balloting.reopen_voting(application, coordinator, 14, "Naujos žinios.").ballot.closes_at == before
@@ -346,7 +347,8 @@ def test_a_long_name_of_the_cluster_stays_within_the_margins(decided):
     )
     for sheet in sheets if isinstance(sheets, list) else [sheets]:
         with Image.open(io.BytesIO(sheet)) as picture:
-            margin = picture.convert("L").crop((picture.width - 56, 0, picture.width, picture.height))  # 20 mm
+            # The margin is 20 mm wide.
+            margin = picture.convert("L").crop((picture.width - 56, 0, picture.width, picture.height))
         assert margin.getextrema() == (255, 255)
 
 
@@ -410,7 +412,7 @@ def test_a_run_without_blanks_may_be_broken_and_ordinary_words_are_left_alone():
     assert glyphs.settable("vardenis.pavardenis@example.org"[:30]) == "vardenis.pavardenis@example.org"[:30]
 
 
-# Numbers
+# Numbering
 
 
 def test_the_year_is_that_of_vilnius(applicant, coordinator, founders, clock):
@@ -427,7 +429,7 @@ def test_the_year_is_that_of_vilnius(applicant, coordinator, founders, clock):
     assert required(admission.admit(application, coordinator).minutes.last()).number == "2036-01"
 
 
-# Never changed
+# Immutability
 
 
 @pytest.mark.parametrize(
@@ -464,7 +466,7 @@ def test_each_language_is_downloaded_as_a_file_with_a_good_name(decided, coordin
         assert response["Content-Disposition"] == f'inline; filename="{name}-{record.number}.{language}.pdf"'
         assert response["Cache-Control"] == "private, no-store"
         assert response["X-Content-Type-Options"] == "nosniff"
-        assert "Content-Security-Policy" not in response  # a browser's own reader of PDFs needs none
+        assert "Content-Security-Policy" not in response  # The browser's built-in PDF viewer needs no policy.
 
 
 def test_the_second_edition_has_an_address_of_its_own(decided, coordinator, client):
@@ -492,7 +494,7 @@ def test_only_voters_of_founders_entitled_then_and_the_coordinator_read_them(dec
     later = factories.founder("Vėlesnis steigėjas")
     expected = {
         founders[0].voter: 200,
-        founders[1].voter: 200,  # recused, but entitled
+        founders[1].voter: 200,  # This founder recused itself but was entitled to vote.
         coordinator: 200,
         later.voter: 404,
         decided.applicant: 404,

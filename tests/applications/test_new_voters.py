@@ -1,4 +1,7 @@
-"""Nobody gets a founder's vote unnoticed: a new voter waits, the founders are told, and the minutes name it."""
+"""Tests that nobody becomes a founder's voter unnoticed.
+
+A new voter has a waiting period, the founders are notified, and the minutes mention the change.
+"""
 
 from datetime import timedelta
 from typing import Any
@@ -104,7 +107,7 @@ def test_a_waiting_voter_with_another_address_waits_again(founders):
     person = factories.person()
     role = appoint(founders[0], person)
     soon = timezone.now() + timedelta(minutes=1)
-    sql("SET LOCAL session_replication_role = replica")  # without triggers: as if the wait were nearly over
+    sql("SET LOCAL session_replication_role = replica")  # Bypass the triggers to pretend that the wait is nearly over.
     Representative.objects.filter(pk=role.pk).update(votes_from=soon)
     sql("SET LOCAL session_replication_role = origin")
     User.objects.filter(pk=person.pk).update(first_name="Ona")
@@ -125,7 +128,7 @@ def test_after_a_day_the_voter_votes(founders, applicant, coordinator, clock):
 
 
 def mails() -> dict[str, str]:
-    """Who was told, and what."""
+    """Return the text of the latest email to each recipient."""
     with translation.override(None):
         return {
             mail.to: required(mail.content).text for mail in OutgoingMail.objects.exclude(content=None).order_by("pk")
@@ -133,14 +136,14 @@ def mails() -> dict[str, str]:
 
 
 def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client, coordinator):
-    """Once, whoever did it: here the coordinator's staff at the desk makes itself a voter in the other's place."""
+    """They are notified once, whoever made the change. Here a staff user takes over a voter's role at the desk."""
     first, second, *_others = founders
     owner = factories.person("savininkas@example.org", language="en", first_name="Ona")
     Representative.objects.create(member=first, user=owner, role=Role.OWNER)
     Representative.objects.create(
         member=factories.member(), user=factories.person("kitas@example.org"), role=Role.OWNER
     )
-    assert tell_of_changes() == 0  # with these voters the portal began
+    assert tell_of_changes() == 0  # The initial voters are not announced.
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     address = reverse("admin:members_member_change", args=[first.pk])
     data = sent_back(client.get(address))
@@ -160,7 +163,7 @@ def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client
 
 
 def close_account(founder: Any, desk: Client) -> None:
-    """That of its only voter, on which the page has been answered."""
+    """Close the account of the founder's only voter at the desk, confirming when the page asks."""
     person = founder.voter
     address = reverse("admin:members_user_change", args=[person.pk])
     rows = {"representations-TOTAL_FORMS": 0, "representations-INITIAL_FORMS": 0}
@@ -212,7 +215,7 @@ def test_the_ballot_says_from_when_one_may_vote(client, founders, applicant, coo
         assert 'name="choice"' not in page
         answer = client.post(address, {"choice": "for", "comment": "Pritariu.", "person": person.pk})
         assert answer.status_code == 422
-        assert "Pritariu." in answer.content.decode()  # given back
+        assert "Pritariu." in answer.content.decode()  # The comment is shown again, so it is not lost.
     assert not Vote.objects.exists()
 
 

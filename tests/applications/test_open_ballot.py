@@ -1,4 +1,4 @@
-"""What is done on an open ballot: votes, those from paper, objections, recusals, reminders, more time, the end."""
+"""Tests of an open ballot: votes, recorded votes, objections, recusals, reminders, extensions and closing."""
 
 from datetime import timedelta
 
@@ -27,7 +27,7 @@ MEETING = "Visuotinio susirinkimo protokolas Nr. 4"
 
 @pytest.mark.parametrize("verb", [name for name, verb in VERBS.items() if verb.actor == Actor.VOTER])
 def test_only_a_founders_voter_votes(application, verb, applicant, coordinator, founders):
-    late = factories.founder()  # a founder since after the opening
+    late = factories.founder()  # This founder joined after the ballot opened.
     owner = factories.person()
     Representative.objects.create(member=founders[0], user=owner, role=Representative.Role.OWNER)
     for person in (applicant, coordinator, late.voter, owner):
@@ -131,7 +131,7 @@ def test_the_coordinator_records_nothing_over_a_founders_own_word(application, c
 
 @pytest.mark.parametrize("step", ["end-founding", "suspend", "end"])
 def test_no_vote_is_recorded_for_a_founder_that_can_no_longer_vote(step, application, coordinator, founders):
-    """Nobody would be told who could object."""
+    """There would be nobody to notify who could object to the vote."""
     take_step(founders[0], step)
     with pytest.raises(Refused):
         record(application, coordinator, founders[0])
@@ -168,7 +168,8 @@ def test_an_objection_takes_the_vote_out_of_the_count_until_closing(application,
     with pytest.raises(Refused):
         voting.object_to_vote(application, founders[0].voter, "  ")
     with pytest.raises(Refused):
-        voting.object_to_vote(application, founders[1].voter, "Nieko nesiuntėme.")  # nothing was recorded for it
+        # No vote was recorded for this founder.
+        voting.object_to_vote(application, founders[1].voter, "Nieko nesiuntėme.")
     voting.object_to_vote(application, founders[0].voter, " Posėdyje nebuvome. ")
     vote = application.ballot.votes.get()
     assert (vote.choice, vote.objection, application.ballot.tally().voted) == ("for", "Posėdyje nebuvome.", 0)
@@ -200,7 +201,7 @@ def test_a_founders_own_vote_ends_no_ballot_that_votes_from_paper_would_decide(a
     voting.recuse(application, founders[3].voter, "competitor")
     assert application.ballot.tally(settled=True).outcome == "approved"
     application.refresh_from_db()
-    assert application.status == Status.VOTING  # two founders may still object
+    assert application.status == Status.VOTING  # Two founders may still object.
 
 
 def test_the_coordinator_closes_on_votes_from_paper_after_two_days_to_object(clock, application, coordinator, founders):
@@ -216,7 +217,7 @@ def test_the_coordinator_closes_on_votes_from_paper_after_two_days_to_object(clo
         with pytest.raises(Refused):
             balloting.close_voting(application, coordinator)
         with pytest.raises(Refused):
-            balloting.close_voting(application, None)  # nor does the scheduled task
+            balloting.close_voting(application, None)  # The scheduled task cannot close it either.
     clock.move(hours=0.2)
     assert "close_voting" in steps(application)
     assert balloting.close_voting(application, coordinator).status == Status.APPROVED
@@ -254,7 +255,7 @@ def test_an_interest_is_named(application, founders, interest, word):
 
 
 def test_a_recusal_may_decide(application, founders):
-    """Two for, one against, two missing: open. Both recuse themselves, and two of three are for."""
+    """Two for and one against leaves the ballot open. When the other two recuse themselves, it is decided."""
     for founder, choice in zip(founders[:3], ("for", "for", "against"), strict=True):
         voting.cast_vote(application, founder.voter, choice)
     for founder in founders[3:]:
@@ -304,7 +305,7 @@ def test_what_was_decided_outside_the_portal_leads_to_admission(application, coo
 
 
 def test_a_rejection_after_which_all_recused_could_not_be_reopened(application, coordinator, founders):
-    """Reached only by hand: the last recusal closes a ballot. The obstacle holds all the same."""
+    """The workflow cannot reach this state, because the last recusal closes a ballot. The check applies anyway."""
     for founder in founders:
         voting.recuse(application, founder.voter, "competitor")
     Application.objects.filter(pk=application.pk).update(status=Status.REJECTED)
@@ -342,7 +343,7 @@ def test_an_extension_keeps_the_votes_and_may_come_again(application, coordinato
 def test_a_reopened_decision_is_voted_on_again(application, coordinator, founders):
     link = VoteLink.make(application.ballot, founders[0], founders[0].voter)
     voting.recuse(application, founders[4].voter, "competitor")
-    for founder in founders[:2]:  # of four: at best a tie is left
+    for founder in founders[:2]:  # With two of four against, the best possible result is a tie.
         voting.cast_vote(application, founder.voter, "against")
     application.refresh_from_db()
     assert application.status == Status.REJECTED

@@ -1,4 +1,4 @@
-"""Looking at pages: it writes and locks nothing, and asks the database the same however much there is."""
+"""Tests that GET requests write and lock nothing, and that their query counts do not grow with the data."""
 
 import pytest
 from django.db import connection
@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
 
 def statements(client, address: str) -> list[str]:
-    """What a GET asks of the database."""
+    """Return the SQL statements that a GET of `address` runs."""
     with CaptureQueriesContext(connection) as captured:
         response = client.get(address)
         if response.streaming:
@@ -25,7 +25,7 @@ def statements(client, address: str) -> list[str]:
 
 
 def writes(client, addresses: list[str]) -> dict[str, list[str]]:
-    """The statements of each GET that write or lock; addresses without any are left out."""
+    """Return the writing or locking statements by URL, leaving out URLs that have none."""
     found = {address: writing(statements(client, address)) for address in addresses}
     return {address: sql for address, sql in found.items() if sql}
 
@@ -40,7 +40,7 @@ def test_the_page_that_opens_the_first_vote_makes_no_rule(client, applicant, coo
 
 
 def create_records(coordinator, voters, ballots: range) -> list:
-    """Ballots on which everybody has voted in another way, and as many applications that wait."""
+    """Create ballots with votes cast in different ways, and the same number of pending applications."""
     applications = []
     for number in ballots:
         opened = factories.voting(factories.person(), coordinator)
@@ -63,7 +63,7 @@ def test_the_desk_and_the_ballots_ask_the_same_with_2_ballots_and_with_6(client,
         client.force_login(founders[0].voter)
         return [*found, len(statements(client, reverse("ballots:list")))]
 
-    counts()  # what is read once a process is read
+    counts()  # This first call fills the per-process caches.
     few = counts()
     create_records(coordinator, founders, range(2, 6))
     assert counts() == few

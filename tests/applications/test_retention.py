@@ -1,6 +1,4 @@
-"""How long data are kept: erased when their time is over, once a night, within the coordinator's bounds, after a
-warning.
-"""
+"""Tests of data retention: nightly erasure, the periods that the coordinator sets, and advance warnings."""
 
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -31,7 +29,7 @@ def age(application: Application, days: int) -> None:
 
 @pytest.fixture
 def night(clock):
-    """Lets a night come, so many days from now."""
+    """Return a function that moves the clock to 03:00, `days` days ahead, and runs the nightly erasure."""
 
     def come(days: int = 0) -> None:
         moment = timezone.localtime() + timedelta(days=days)
@@ -104,7 +102,8 @@ def test_a_rule_that_fails_holds_up_no_other_and_is_reported(night, clock, appli
 
     whole = retention.RULES["email-texts"]
     monkeypatch.setitem(retention.RULES, "email-texts", replace(whole, erase=fail))
-    seals.make_seal()  # by which the portal's age is known: that of yesterday has erased nothing yet
+    # The first seal shows the portal's age. A new portal is not expected to have erased anything yet.
+    seals.make_seal()
     assert erasing().state == State.OK
     night(3)
     assert set(retention.last_runs()) == {"drafts", "contacts", *retention.RULES} - {"email-texts"}

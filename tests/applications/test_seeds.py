@@ -1,4 +1,4 @@
-"""The seeds set up what the facts know, and may be run again."""
+"""Tests that the seed commands create the expected data and can be run repeatedly."""
 
 import re
 import shutil

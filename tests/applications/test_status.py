@@ -1,4 +1,4 @@
-"""The status page: the number, copies of what was submitted, and what a clarification changed."""
+"""Tests of the status page: the reference number, copies of submissions, and changes after a question."""
 
 from io import BytesIO
 from typing import Any
@@ -28,7 +28,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
 @pytest.fixture
 def clarified(applicant, coordinator):
-    """An application whose summary, areas and files were changed with the answer to a question about its activity."""
+    """Create an application whose summary, areas and files changed in answer to the coordinator's question."""
     application = factories.submitted(applicant, summary_lt="Gaminame tikslias detales.", name="Alfa")
     joining.request_information(application, coordinator, "Kam skirtos detalės?", section="activity")
     application.refresh_from_db()
@@ -110,7 +110,7 @@ def test_the_browser_asks_before_a_text_to_somebody_is_left_unsent(client, appli
     ):
         for page, asks in (
             (client.get(path, follow=True), "data-asks>"),
-            (client.post(path, typed), 'data-asks="changed">'),  # what is refused is not sent yet
+            (client.post(path, typed), 'data-asks="changed">'),  # Rejected input still counts as unsaved.
         ):
             form = markup(page).split("<textarea")[0].rsplit("<form", 1)[1]
             assert asks in form, path

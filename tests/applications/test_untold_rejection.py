@@ -1,4 +1,4 @@
-"""An applicant that has not been told of a decision against it sees nothing but founders who are still deciding."""
+"""Tests that a rejection looks like an open ballot to the applicant until it is announced."""
 
 import re
 from datetime import timedelta
@@ -17,8 +17,9 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
 @pytest.fixture
 def pair(clock, coordinator, founders):
-    """Two applications alike, of two people, submitted at the same moment: founders decide on one, the other they
-    rejected two days later.
+    """Create two identical applications of two users. One is on an open ballot, and the other is rejected.
+
+    Both are submitted at the same moment, and the rejection comes two days later.
     """
     people = [factories.person(f"applicant-{letter}@example.org") for letter in "ab"]
     same = {"name": "Vieni ir tie patys", "legal_name": "UAB „Vieni ir tie patys“"}
@@ -31,13 +32,13 @@ def pair(clock, coordinator, founders):
 
 
 def page(client, application, name: str, **posted: str) -> tuple[int, str, list[str]]:
-    """The status, the address led to and the body, without what differs between any two applications."""
+    """Return a page's status code, body and redirects, masking values that differ between any two applications."""
     client.force_login(application.applicant)
     key = [] if name == "list" else [application.pk]
     address = reverse(f"applications:{name}", args=[*key, "organisation"] if name == "section" else key)
     answer = client.post(address, posted) if posted else client.get(address)
     text = answer.content.decode().replace(application.applicant.email, "EMAIL")
-    text = text.replace("/kopija/1/", "/COPY/")  # before keys that are 1 as well
+    text = text.replace("/kopija/1/", "/COPY/")  # Replace this first, because a primary key may be 1 too.
     text = (
         text.replace(application.reference, "NUMBER")
         .replace(application.company_code, "CODE")
@@ -45,8 +46,8 @@ def page(client, application, name: str, **posted: str) -> tuple[int, str, list[
     )
     text = text.replace(f"?from={application.pk}", "?from=KEY").replace(f'value="{application.applicant_id}"', "PERSON")
     text = re.sub(r'(csrfmiddlewaretoken" value|nonce)="[^"]*"', "TOKEN", text)
-    # The beginning is by the database's own clock; in the one transaction of a test it can bear the time of the step
-    # before.
+    # The start time comes from the database's clock. Within a test's single transaction it can be the time of the
+    # previous step.
     begun = application.history.earliest("pgh_id").pgh_created_at
     for moment in (begun, application.submitted_at, *application.revisions.values_list("submitted_at", flat=True)):
         for shown in ("c", "Y-m-d H:i"):
@@ -81,7 +82,7 @@ def test_withdrawing_is_the_same_and_the_decision_is_never_told(client, pair, co
     for application in pair:
         application.refresh_from_db()
     assert [application.status for application in pair] == [Status.WITHDRAWN, Status.WITHDRAWN]
-    page(client, pair[0], "detail")  # the messages that it is withdrawn are shown once
+    page(client, pair[0], "detail")  # This consumes the flash messages about the withdrawals.
     assert page(client, pair[0], "detail") == page(client, pair[1], "detail")
     assert balloting.reopen_voting.is_legal(pair[1]) is False
     rejections = OutgoingMail.objects.filter(to=pair[1].applicant.email, key__contains="application_rejected")

@@ -1,4 +1,4 @@
-"""The mailed link: one person, one founder, one vote, one round; whatever is done with it."""
+"""Tests that an emailed vote link is valid for only one person, one founder, one vote and one round."""
 
 from datetime import timedelta
 
@@ -22,7 +22,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
 
 @pytest.fixture
 def link(application, founders):
-    """The link of the first founder's voter."""
+    """Return the vote link of the first founder's voter."""
     return VoteLink.make(application.ballot, founders[0], founders[0].voter)
 
 
@@ -73,7 +73,8 @@ def test_a_link_changed_in_one_letter_is_no_link(link):
     for place, letter in enumerate(token):
         for other in ("A", "B"):
             changed = token[:place] + other + token[place + 1 :]
-            # The last letter of base64 holds bits that say nothing; the signature is compared as text.
+            # The last base64 character has unused bits. Changing them is detected too, as signatures are compared as
+            # text.
             assert letter == other or VoteLink.read(changed) is None, place
 
 
@@ -94,7 +95,7 @@ def test_a_used_link_votes_no_second_time(application, link, founders):
             step()
     vote = application.ballot.votes.get()
     assert (vote.choice, vote.manner) == ("for", "mail_link")
-    voting.cast_vote(application, founders[0].voter, "against")  # logged in, the vote can be changed
+    voting.cast_vote(application, founders[0].voter, "against")  # A logged-in voter can still change the vote.
     assert [(vote.choice, vote.manner) for vote in application.ballot.votes.all()] == [("against", "page")]
 
 
@@ -118,9 +119,7 @@ def test_a_forwarded_link_votes_for_nobody_elses_founder(application, link, foun
 
 
 def test_a_link_does_nothing_for_somebody_else_who_is_logged_in(client, application, applicant, link, founders):
-    """Whoever that is; once logged out, the page opens the ballot and votes as the person to whom the link
-    was emailed.
-    """
+    """This applies to any other user. After a log-out, the link votes as the person it was emailed to."""
     colleague = second_voter(founders[0])
     for person in (founders[1].voter, colleague, applicant):
         client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
@@ -165,7 +164,7 @@ def test_a_receipt_says_who_did_what_for_which_founder(application, founders):
 
 
 def test_a_link_stays_spent_when_the_vote_is_taken_back(client, application, link, founders):
-    """Whoever had it once votes no second time; the founder's own voters are emailed a new one."""
+    """The old link cannot vote a second time. The founder's voters are emailed a new one."""
     voting.cast_vote(application, founders[0].voter, "for", link=link)
     receipt = OutgoingMail.objects.get(key__contains=":vote_receipt:")
     [newer] = filter(None, map(read_from, receipt.text.split()))
@@ -204,7 +203,7 @@ def test_a_link_expires_with_the_ballot(application, link, founders):
 
 
 def test_who_votes_by_a_link_after_the_deadline_learns_that_it_does_not_count(client, application, link):
-    """Also before the scheduled task has counted: nothing promises that the vote can still be changed."""
+    """Even before the scheduled task closes the ballot, the page must not say that the vote can be changed."""
     factories.past_deadline(application)
     answer = client.post(link.path, {"choice": "for", "comment": "Rašiau ilgai."})
     page = answer.content.decode()
@@ -255,7 +254,7 @@ def test_after_a_recusal_the_link_does_nothing(application, link, founders):
     assert application.ballot.votes.count() == 0
 
 
-@pytest.mark.parametrize("choice", ["against", "for"])  # confirmed, or changed
+@pytest.mark.parametrize("choice", ["against", "for"])  # The link confirms or changes the recorded vote.
 @pytest.mark.parametrize("link_is_older", [True, False])
 def test_after_a_vote_on_paper_the_link_still_votes(application, coordinator, link, founders, choice, link_is_older):
     record(application, coordinator, founders[0])
@@ -277,7 +276,7 @@ def test_by_the_link_one_objects_to_a_vote_on_paper_and_then_votes(application, 
     assert application.ballot.tally().for_ == 1
 
 
-# Who the person is now
+# The person's role changes after the link was sent.
 
 
 def no_longer_active(founder):
@@ -322,7 +321,7 @@ def test_a_link_ends_with_the_right_to_vote(client, application, link, founders,
 
 @pytest.mark.parametrize("change", [no_longer_active, no_longer_voter, editor_instead, founder_left, voter_of_another])
 def test_the_workflow_itself_refuses_a_person_without_the_right(application, link, founders, change):
-    """Between the page's check and the vote the right may have ended."""
+    """The right to vote may end between the view's check and the vote."""
     change(founders[0])
     with pytest.raises((NotEntitled, LinkSpent)):
         voting.cast_vote(application, founders[0].voter, "for", link=link)
@@ -333,7 +332,7 @@ def test_the_workflow_itself_refuses_a_person_without_the_right(application, lin
 
 
 def read_from(address):
-    """The link that a word of an email is, or None."""
+    """Return the vote link that a word from an email encodes, or None."""
     return VoteLink.read(address.rstrip("/").rpartition("/")[2])
 
 

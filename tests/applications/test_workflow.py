@@ -1,4 +1,4 @@
-"""Transitions: every verb from every status, and what each does."""
+"""Tests of the workflow's transitions: every verb from every status, and its effects."""
 
 import sys
 from collections.abc import Callable
@@ -28,7 +28,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("standings")]
 
 
 def actor(verb, applicant, coordinator, founders):
-    """Who takes the step."""
+    """Return the user who takes this verb's step."""
     actors = {
         Actor.APPLICANT: applicant,
         Actor.VOTER: founders[0].voter,
@@ -39,12 +39,12 @@ def actor(verb, applicant, coordinator, founders):
 
 
 def steps(application):
-    """The names of the coordinator's next steps."""
+    """Return the names of the coordinator's next steps."""
     return [step.verb.name for step in next_steps(application)]
 
 
 def arguments(verb, by, founders):
-    """What each verb wants beyond the application."""
+    """Return the arguments that the verb needs after the application."""
     return {
         "request_information": (by, "Kiek turite darbuotojų?"),
         "resubmit": (by, "Dvidešimt."),
@@ -67,7 +67,7 @@ def record(application, coordinator, founder, choice="for", **changed):
     return vote
 
 
-# Where each verb leads from each status from which it is legal; the design's diagram, written out.
+# This is the design's state diagram: the resulting status for each allowed pair of verb and status.
 LEADS_TO = {
     ("submit", "draft"): "submitted",
     ("request_information", "submitted"): "information_requested",
@@ -85,7 +85,7 @@ LEADS_TO = {
     ("remind_voters", "voting"): "voting",
     ("extend_voting", "voting"): "voting",
     ("extend_voting", "lapsed"): "voting",
-    ("close_voting", "voting"): "lapsed",  # nobody has voted
+    ("close_voting", "voting"): "lapsed",  # Nobody has voted.
     ("reopen_voting", "rejected"): "voting",
     ("reopen_voting", "approved"): "voting",
     ("admit", "approved"): "admitted",
@@ -103,7 +103,7 @@ LEADS_TO = {
 
 
 def prepare(verb, application, by, coordinator, founders):
-    """Bring about what the verb wants beside the status and the right moment."""
+    """Set up the verb's preconditions other than the status and the time."""
     status = application.status
     if verb == "object_to_vote" and status == "voting":
         record(application, coordinator, founders[0])
@@ -112,7 +112,8 @@ def prepare(verb, application, by, coordinator, founders):
     if verb == "call_new_voters" and status == "voting":
         role = Representative(member=founders[1], user=factories.person(), role="voter", votes_from=timezone.now())
         role.save()
-    if verb == "close" and status in ("approved", "lapsed"):  # founders decide, unless it is a member already
+    # These can only be closed if the company is already a member.
+    if verb == "close" and status in ("approved", "lapsed"):
         factories.member(company_code=application.company_code)
     if verb == "remind_applicant" and status == "information_requested":
         Application.objects.filter(pk=application.pk).update(
@@ -144,7 +145,7 @@ def test_every_verb_from_every_status(status, subtests, standing, applicant, coo
 @pytest.mark.parametrize(
     ("status", "last_day", "voted"),
     [
-        ("voting", "ballot.last_day", 2),  # of three, which decides
+        ("voting", "ballot.last_day", 2),  # Two votes of three founders decide the ballot.
         ("information_requested", "answer_by", 0),
         ("closed", "reopens_until", 0),
     ],
@@ -152,7 +153,7 @@ def test_every_verb_from_every_status(status, subtests, standing, applicant, coo
 def test_a_deadline_that_passes_while_a_verb_is_at_work_breaks_nothing(
     status, last_day, voted, clock, monkeypatch, subtests, applicant, coordinator
 ):
-    """Between any two looks at the clock: the verb leads where it says, or is refused in words."""
+    """The deadline may pass between any two clock reads. The verb must still succeed or raise a refusal."""
     DecisionRule.objects.create()
     founders = [factories.founder() for _ in range(max(voted + 1, 2))]
     application = factories.in_status(status, applicant, coordinator, founders)
@@ -166,7 +167,7 @@ def test_a_deadline_that_passes_while_a_verb_is_at_work_breaks_nothing(
             VERBS[verb](application, *given)
 
     def looks(verb, given) -> list[tuple[int, ...]]:
-        """The lines that lead to each look at the clock."""
+        """Return the line numbers of the call stack for each time that the verb reads the clock."""
         found = []
 
         def watched() -> datetime:
@@ -183,7 +184,7 @@ def test_a_deadline_that_passes_while_a_verb_is_at_work_breaks_nothing(
             given = arguments(verb, by, founders)
             before = None
             for number, look in enumerate(looks(verb, given)):
-                if look != before:  # else it is the same for the next recipient
+                if look != before:  # Skip a read that only repeats the previous one for the next recipient.
                     moments = chain(repeat(in_time, number), repeat(in_time + timedelta(seconds=2)))
                     take(verb, given, partial(next, moments))
                 before = look
@@ -196,7 +197,7 @@ def test_only_the_coordinator_decides(verb, standing, applicant, founders):
     for person in (applicant, founders[0].voter, former):
         with pytest.raises(NotEntitled):
             VERBS[verb](application, *arguments(verb, person, founders))
-    if verb not in ("close_voting", "remind_voters"):  # these two are taken by the scheduled task too
+    if verb not in ("close_voting", "remind_voters"):  # The scheduled task may take these two steps as well.
         with pytest.raises(NotEntitled):
             VERBS[verb](application, *arguments(verb, None, founders))
 
@@ -281,9 +282,7 @@ def test_the_ballot_closes_early_when_nothing_can_change_it(standing, founders):
 def test_an_organisation_does_not_apply_again_while_the_decision_against_it_may_be_reopened(
     standing, applicant, coordinator, founders
 ):
-    """Its second application would stand in the way of the first one's reopening, and tell the applicant
-    the decision.
-    """
+    """A second application would block reopening the first, and would reveal the decision to the applicant."""
     decided = standing["rejected"]
     second = factories.application(applicant, company_code=decided.company_code)
     with pytest.raises(AlreadyKnown):
@@ -314,7 +313,7 @@ def test_a_failure_in_the_middle_of_an_admission_leaves_nothing(standing, coordi
     application = standing["approved"]
     members, mails = Member.objects.count(), OutgoingMail.objects.count()
 
-    def fail(*arguments):  # an email template that breaks cannot be had otherwise
+    def fail(*arguments):  # This simulates a broken email template.
         raise RuntimeError
 
     monkeypatch.setattr("applications.emails.member_admitted", fail)
@@ -369,7 +368,7 @@ def test_more_time_is_one_to_ninety_days_and_has_a_reason(status, verb, days, st
             VERBS[verb](application, coordinator, *arguments)
     application = Application.objects.get(pk=application.pk)
     assert (application.status, application.ballot.closes_at) == (status, closes)
-    assert application.ballot.votes.count() == (3 if status == "rejected" else 0)  # no vote was set aside
+    assert application.ballot.votes.count() == (3 if status == "rejected" else 0)  # No vote was set aside.
 
 
 def test_what_was_queued_about_the_reversed_decision_is_discarded(standing, coordinator, founders):
@@ -379,8 +378,9 @@ def test_what_was_queued_about_the_reversed_decision_is_discarded(standing, coor
     OutgoingMail.objects.filter(pk=sent.pk).update(status="sent", sent_at=timezone.now())
     balloting.reopen_voting(application, coordinator, 7, "Paaiškėjo naujų aplinkybių.")
     assert results.filter(status="queued").count() == 0
-    assert results.filter(status="discarded").count() == len(founders)  # the other four voters and the coordinator
+    # These were for the other four voters and the coordinator.
+    assert results.filter(status="discarded").count() == len(founders)
     assert [mail.to for mail in results.filter(status="sent")] == [founders[0].voter.email]
     for founder in founders[:3]:
         voting.cast_vote(application, founder.voter, "for")
-    assert results.filter(status="queued").count() == len(founders) + 1  # the new decision is results to all
+    assert results.filter(status="queued").count() == len(founders) + 1  # The new result is sent to everybody.

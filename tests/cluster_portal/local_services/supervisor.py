@@ -1,4 +1,4 @@
-"""The supervisor in processes of its own, and what is left of them."""
+"""Helpers that run the supervisor as a subprocess and find the processes that it leaves behind."""
 
 import os
 import subprocess
@@ -18,17 +18,17 @@ CONFIGURATION = (
     "SITE_URL",
     "PORT",
 )
-TIMEOUT = 120  # seconds for what has no limit of its own, on a machine that does other things as well
+TIMEOUT = 120  # This is the time-out in seconds for anything without a limit of its own. It allows for a busy machine.
 
 
 def environment(data_dir: Path, **more: str) -> dict[str, str]:
-    """An environment as on a fresh machine: nothing configured but the data folder."""
+    """Return an environment as on a fresh machine, with only the data folder and `more` configured."""
     kept = {name: value for name, value in os.environ.items() if name not in CONFIGURATION}
     return {**kept, "DATA_DIR": str(data_dir), **more}
 
 
 def processes(data_dir: Path) -> list[str]:
-    """The processes that work for this data: by their folder (PostgreSQL, Valkey) or by their DATA_DIR."""
+    """Return the commands of processes that use `data_dir`, as their working folder or as DATA_DIR."""
     found = []
     for process in Path("/proc").glob("[0-9]*"):
         try:
@@ -36,13 +36,14 @@ def processes(data_dir: Path) -> list[str]:
             if folder.startswith(str(data_dir)) or os.fsencode(f"DATA_DIR={data_dir}") in variables:
                 found.append((process / "cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace"))
         except OSError:
-            continue  # it has ended, or is another user's
+            continue  # The process has ended or belongs to another user.
     return [command for command in found if command]
 
 
 def left_after(data_dir: Path, seconds: float = 2) -> list[str]:
-    """What still works for this data after waiting so long; after an orderly stop only for killed processes
-    to vanish.
+    """Wait up to `seconds` for the processes of `data_dir` to end, and return those that remain.
+
+    After an orderly stop, the default is enough for killed processes to disappear.
     """
     deadline = time.monotonic() + seconds
     while (left := processes(data_dir)) and time.monotonic() < deadline:
@@ -51,12 +52,12 @@ def left_after(data_dir: Path, seconds: float = 2) -> list[str]:
 
 
 def limit() -> float:
-    """The ten seconds of a stop, here: everything takes longer where much else goes on."""
+    """Return the ten seconds that a stop may take, scaled by the machine's load."""
     return 10 * max(1.0, os.getloadavg()[0] / (os.cpu_count() or 1))
 
 
 def supervisor(*arguments: str, **env: str) -> subprocess.Popen[str]:
-    """The supervisor in a process of its own."""
+    """Start Python with `arguments` to run the supervisor as a subprocess."""
     return subprocess.Popen(
         [sys.executable, *arguments],
         cwd=ROOT,
@@ -69,7 +70,7 @@ def supervisor(*arguments: str, **env: str) -> subprocess.Popen[str]:
 
 
 def read_until_ready(process: subprocess.Popen[str]) -> list[str]:
-    """What the supervisor prints until everything runs."""
+    """Return the lines that the supervisor prints until everything is running."""
     said: list[str] = []
     assert process.stdout is not None
     for line in process.stdout:
@@ -80,7 +81,7 @@ def read_until_ready(process: subprocess.Popen[str]) -> list[str]:
 
 
 def refusal(*arguments: str, **env: str) -> str:
-    """What the supervisor says when it ends at once with status 1."""
+    """Run the supervisor, assert that it exits with status 1, and return its output."""
     process = supervisor("-m", "cluster_portal.local_services", *arguments, **env)
     said = process.communicate(timeout=TIMEOUT)[0]
     assert process.returncode == 1
