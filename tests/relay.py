@@ -15,7 +15,8 @@ class Relay:
     """A context manager that runs the proxy on a Unix socket in `folder`. Connect to it through `self.url`."""
 
     def __init__(self, folder: Path, url: str) -> None:
-        self.folder, self.target = folder, url
+        self.folder = folder
+        self.target = url
         self.url = urlsplit(url)._replace(netloc=f"{urlsplit(url).username}@", query=f"host={folder}").geturl()
 
     def __enter__(self) -> "Relay":

@@ -43,7 +43,9 @@ def install(folder: Path) -> Path:
 
 def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_data(tmp_path):
     """One test covers another cluster's file, kill -9, a restart and Ctrl-C, because a first start is slow."""
-    command, home, port = install(tmp_path / "environment"), tmp_path / "home", free_port()
+    command = install(tmp_path / "environment")
+    home = tmp_path / "home"
+    port = free_port()
     home.mkdir()
     data = home / ".local" / "share" / "cluster-portal"
     variables = environment(data, HOME=str(home), PORT=str(port))

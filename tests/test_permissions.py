@@ -367,7 +367,8 @@ def create_records() -> World:
         person[name].refresh_from_db()
     User.objects.filter(pk=person["news coordinator"].pk).update(is_staff=True, desk_areas=["news"])
     person["news coordinator"].refresh_from_db()
-    member, other = factories.member("Narys", company_code="121215434"), factories.member("Kitas")
+    member = factories.member("Narys", company_code="121215434")
+    other = factories.member("Kitas")
     Role = Representative.Role
     for name, organisation, role in (
         ("owner", member, Role.OWNER),
@@ -419,13 +420,16 @@ def create_records() -> World:
     person["former coordinator"].refresh_from_db()
 
     Post.objects.create(slug="naujiena", title_lt="Naujiena", body_lt="Tekstas", status="published")
-    hidden, event = factories.event("juodrastis", status="draft"), factories.event()
+    hidden = factories.event("juodrastis", status="draft")
+    event = factories.event()
     register(event, Respondent(person["owner"].email), ["Ona"], "lt")
-    call, inner_call = factories.call(), factories.call("nariams", members_only=True, body_lt=f"![a](/media/{PICTURE})")
+    call = factories.call()
+    inner_call = factories.call("nariams", members_only=True, body_lt=f"![a](/media/{PICTURE})")
     inner_event = factories.event("susirinkimas", members_only=True, admits_guests=False)
     default_storage.save(PICTURE, ContentFile(b"RIFF"))
     default_storage.save("logos/narys.png", ContentFile(b"\x89PNG\r\n\x1a\n"))
-    owner, certificate = person["owner"], issue(member, person["coordinator"])
+    owner = person["owner"]
+    certificate = issue(member, person["coordinator"])
     Authenticator.objects.create(user=owner, type="totp", data={})
     change = AccountChange.objects.create(user=owner, what="email_changed", old_address=owner.email)
     arguments: dict[str, list[Any]] = {

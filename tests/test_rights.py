@@ -66,9 +66,11 @@ class Editing(Story):
         super().__init__()
         owner = factories.person()
         role = Representative.objects.create(member=self.member, user=owner, role=Representative.Role.OWNER)
-        self.client, self.address = browser(owner), reverse("edit-organisation", args=[self.member.slug])
+        self.client = browser(owner)
+        self.address = reverse("edit-organisation", args=[self.member.slug])
         self.data = {**form_of(self.client, self.address), "summary_lt": "Nauja santrauka."}
-        self.lock, self.revoke = lambda: lock_table(Member), role.delete
+        self.lock = lambda: lock_table(Member)
+        self.revoke = role.delete
 
 
 class EditingByAClosedAccount(Editing):
@@ -84,9 +86,11 @@ class Inviting(Story):
         super().__init__()
         owner = factories.person()
         role = Representative.objects.create(member=self.member, user=owner, role=Representative.Role.OWNER)
-        self.client, self.address = browser(owner), reverse("organisation-people", args=[self.member.slug])
+        self.client = browser(owner)
+        self.address = reverse("organisation-people", args=[self.member.slug])
         self.data = {"email": "nauja@example.org", "role": "editor"}
-        self.lock, self.revoke = lambda: lock_table(Representative), role.delete
+        self.lock = lambda: lock_table(Representative)
+        self.revoke = role.delete
 
 
 class Accepting(Inviting):
@@ -96,7 +100,8 @@ class Accepting(Inviting):
         super().__init__()
         self.client.post(self.address, self.data)
         self.client = browser(factories.person("nauja@example.org", first_name="Nauja", last_name="Atstovė"))
-        self.address, self.data = reverse("invitation", args=[token_of(MemberInvitation.objects.get())]), {}
+        self.address = reverse("invitation", args=[token_of(MemberInvitation.objects.get())])
+        self.data = {}
 
 
 class Removing(Inviting):
@@ -114,9 +119,11 @@ class Voting(Story):
         super().__init__()
         self.application = factories.voting(factories.person(), self.coordinator)
         self.voter = self.founders[0].voter
-        self.client, self.address = browser(self.voter), reverse("ballots:detail", args=[self.application.pk])
+        self.client = browser(self.voter)
+        self.address = reverse("ballots:detail", args=[self.application.pk])
         self.data = {"choice": "for", "person": self.voter.pk}
-        self.lock, self.revoke = locked(self.application), close(self.voter)
+        self.lock = locked(self.application)
+        self.revoke = close(self.voter)
 
 
 class VotingAfterRemoval(Voting):
@@ -143,16 +150,19 @@ class FillingIn(Story):
         super().__init__()
         applicant = factories.person()
         draft = factories.application(applicant)
-        self.client, self.address = browser(applicant), reverse("applications:section", args=[draft.pk, "organisation"])
+        self.client = browser(applicant)
+        self.address = reverse("applications:section", args=[draft.pk, "organisation"])
         self.data = {**form_of(self.client, self.address), "name": "Kitas vardas"}
-        self.lock, self.revoke = locked(draft), close(applicant)
+        self.lock = locked(draft)
+        self.revoke = close(applicant)
 
 
 class HandingIn(FillingIn):
     def __init__(self) -> None:
         super().__init__()
         draft = Application.objects.get()
-        self.address, self.data = reverse("applications:review", args=[draft.pk]), {"consent": "on"}
+        self.address = reverse("applications:review", args=[draft.pk])
+        self.data = {"consent": "on"}
 
 
 class FillingInTogether(FillingIn):
@@ -160,7 +170,8 @@ class FillingInTogether(FillingIn):
 
     def __init__(self) -> None:
         super().__init__()
-        draft, colleague = Application.objects.get(), factories.person()
+        draft = Application.objects.get()
+        colleague = factories.person()
         ApplicationAccessRequest(
             organisation=draft, person=colleague, answered_by=draft.applicant, role=ColleagueRole.EDITOR
         ).take_in(colleague)
@@ -175,8 +186,10 @@ class AtTheDesk(Story):
         super().__init__()
         application = factories.submitted(factories.person())
         self.client = browser(self.coordinator)
-        self.address, self.data = f"/admin/applications/application/{application.pk}/open_voting/", {}
-        self.lock, self.revoke = locked(application), let_go(self.coordinator)
+        self.address = f"/admin/applications/application/{application.pk}/open_voting/"
+        self.data = {}
+        self.lock = locked(application)
+        self.revoke = let_go(self.coordinator)
 
 
 class AfterLosingTheArea(AtTheDesk):
@@ -192,7 +205,8 @@ class LettingAColleagueIn(AtTheDesk):
 
     def __init__(self) -> None:
         super().__init__()
-        self.address, self.lock = "/admin/colleagues/", lambda: lock_table(Representative)
+        self.address = "/admin/colleagues/"
+        self.lock = lambda: lock_table(Representative)
         self.data = {"email": "asmuo@example.org", "areas": ["news"]}
         self.revoke = lambda: User.objects.filter(pk=self.coordinator.pk).update(desk_until=timezone.localdate())
 
@@ -209,7 +223,8 @@ class Correcting(AtTheDesk):
 class Suspending(AtTheDesk):
     def __init__(self) -> None:
         super().__init__()
-        self.address, self.data = f"/admin/members/member/{self.member.pk}/step/suspend/", {"reason": "Paprašė."}
+        self.address = f"/admin/members/member/{self.member.pk}/step/suspend/"
+        self.data = {"reason": "Paprašė."}
         self.lock = lambda: lock_table(Member)
 
 
@@ -223,7 +238,8 @@ class MakingAVoter(AtTheDesk):
     def __init__(self) -> None:
         super().__init__()
         person = factories.person()
-        self.address, self.lock = f"/admin/members/user/{person.pk}/change/", lambda: lock_table(Representative)
+        self.address = f"/admin/members/user/{person.pk}/change/"
+        self.lock = lambda: lock_table(Representative)
         role = {"representations-0-member": self.founders[0].pk, "representations-0-role": "voter"}
         rows = {"representations-TOTAL_FORMS": 1, "representations-INITIAL_FORMS": 0}
         self.data = {"language": "lt", "is_active": "on", **rows, **role}
@@ -233,14 +249,16 @@ class Erasing(AtTheDesk):
     def __init__(self) -> None:
         super().__init__()
         person = factories.person("asmuo@example.org")
-        self.address, self.lock = f"/admin/members/user/{person.pk}/anonymise/", locked(person)
+        self.address = f"/admin/members/user/{person.pk}/anonymise/"
+        self.lock = locked(person)
 
 
 class Merging(AtTheDesk):
     def __init__(self) -> None:
         super().__init__()
         tags = [Tag.objects.create(name_lt=name).pk for name in ("lazeriai", "lazerinis pjovimas")]
-        self.address, self.lock = "/admin/members/tag/", lambda: lock_table(Member)
+        self.address = "/admin/members/tag/"
+        self.lock = lambda: lock_table(Member)
         self.data = {"action": "merge", "_selected_action": tags, "kept": tags[0], "asked": "1"}
 
 
@@ -286,7 +304,8 @@ STORIES = [
 
 @pytest.mark.parametrize("story", STORIES)
 def test_what_waited_while_the_right_was_taken_away_changes_nothing(story):
-    one, before = story(), state()
+    one = story()
+    before = state()
     answer = after(one.lock, lambda: one.client.post(one.address, one.data), one.revoke)
     assert answer.status_code in (403, 404, 410, 422)
     assert state() == before
@@ -295,7 +314,8 @@ def test_what_waited_while_the_right_was_taken_away_changes_nothing(story):
 @pytest.mark.parametrize("story", STORIES)
 def test_the_same_request_is_done_where_the_right_stays(story):
     """This is the control: the test above would prove nothing if the requests failed anyway."""
-    one, before = story(), state()
+    one = story()
+    before = state()
     assert one.client.post(one.address, one.data).status_code == 302
     assert state() != before
 
@@ -304,7 +324,8 @@ def test_the_same_request_is_done_where_the_right_stays(story):
 def test_a_right_is_taken_away_only_after_what_was_done_by_it(how):
     """A permission cannot be revoked between its last check and the commit of the action."""
     one = Voting()
-    founder, done = one.founders[0], []
+    founder = one.founders[0]
+    done = []
     desk = browser(factories.person(is_staff=True, is_superuser=True))
     roles = dict.fromkeys(("representations-TOTAL_FORMS", "representations-INITIAL_FORMS"), "0")
     row = {"id": founder.representatives.get().pk, "member": founder.pk, "role": "voter", "DELETE": "on"}

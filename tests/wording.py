@@ -229,7 +229,8 @@ def python_faults(text: str) -> Iterator[str]:
     before = ""
     begins = True  # A string at the start of a statement is a docstring.
     for token in tokenize.generate_tokens(io.StringIO(text).readline):
-        line, prose = token.start[0], ""
+        line = token.start[0]
+        prose = ""
         if token.type == tokenize.COMMENT or (token.type == tokenize.STRING and begins):
             prose = token.string
         elif token.type == tokenize.NAME:

@@ -24,7 +24,8 @@ def verdict(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
     """
     positions = Counter(positions)
     for_, against, abstain = (positions[choice] + positions[f"recorded {choice}"] for choice in CAST)
-    voted, entitled = for_ + against + abstain, positions.total() - positions["recused"] - positions["recorded recused"]
+    voted = for_ + against + abstain
+    entitled = positions.total() - positions["recused"] - positions["recorded recused"]
     if voted == 0 or Fraction(voted, entitled) < quorum:
         return "inquorate"
     if isinstance(threshold, Fraction):

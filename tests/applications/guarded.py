@@ -92,7 +92,8 @@ class Guarded:
 
 def create_records() -> Guarded:
     """Create an open ballot that has a vote and a recusal and has been closed once."""
-    founders, coordinator = factories.founders(), factories.person(is_staff=True)
+    founders = factories.founders()
+    coordinator = factories.person(is_staff=True)
     application = factories.voting(factories.person(), coordinator)
     voting.recuse(application, founders[0].voter, "competitor")
     for founder in founders[1:3]:

@@ -94,7 +94,8 @@ def test_two_posts_of_one_link_at_once_give_one_vote(applicant, coordinator, fou
     DecisionRule.objects.create()  # With the default rule, voting stays open after the outcome is decided.
     application = factories.voting(applicant, coordinator)
     for founder in founders:
-        link, answers = VoteLink.make(application.ballot, founder, founder.voter), []
+        link = VoteLink.make(application.ballot, founder, founder.voter)
+        answers = []
         assert in_threads(*(posting(link, choice, answers) for choice in ("for", "against"))) == []
         statuses = sorted(status for status, _choice in answers)
         assert statuses[0] == 302
@@ -106,7 +107,8 @@ def test_two_posts_of_one_link_at_once_give_one_vote(applicant, coordinator, fou
 
 def in_threads(*works) -> list[Exception]:
     """Run the functions at the same time on separate connections, and return the exceptions they raised."""
-    start, raised = threading.Barrier(len(works)), []
+    start = threading.Barrier(len(works))
+    raised = []
 
     def run(work) -> None:
         try:

@@ -12,7 +12,8 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 def test_a_connection_that_knows_no_django_is_refused_too():
     guarded = create_records()
-    before, found = everything(), {}
+    before = everything()
+    found = {}
     outside = psycopg2.connect(database_url())
     try:
         for sql, _words in STATEMENTS:

@@ -199,7 +199,8 @@ def test_the_link_opens_the_attachments_of_its_application_only(client, applicat
         attachment.file.save("planas.pdf", ContentFile(b"%PDF"))
         return attachment
 
-    mine, others = attached(application), attached(factories.application(factories.person()))
+    mine = attached(application)
+    others = attached(factories.application(factories.person()))
     token = link.rstrip("/").rpartition("/")[2]
     shown = client.get(reverse("ballots:link-attachment", args=[token, mine.pk]))
     assert b"".join(shown.streaming_content) == b"%PDF"

@@ -119,7 +119,8 @@ def test_only_the_applicant_answers_the_coordinator(draft, applicant, coordinato
 
 
 def test_whoever_is_sent_away_or_leaves_sees_nothing_more(draft, applicant):
-    one, other = invited(draft, "editor"), invited(draft, "viewer")
+    one = invited(draft, "editor")
+    other = invited(draft, "viewer")
     for person, by in ((one, applicant), (other, other)):
         right = Colleague.objects.of(person).get()
         stranger = browser(factories.person())
@@ -132,7 +133,8 @@ def test_whoever_is_sent_away_or_leaves_sees_nothing_more(draft, applicant):
 
 
 def test_a_colleague_cannot_send_another_away(draft):
-    one, other = invited(draft, "editor"), invited(draft, "viewer")
+    one = invited(draft, "editor")
+    other = invited(draft, "viewer")
     right = Colleague.objects.of(other).get()
     assert browser(one).post(reverse("applications:colleague-revoke", args=[draft.pk, right.pk])).status_code == 403
     assert Colleague.objects.of(other).exists()
@@ -150,10 +152,12 @@ def test_another_invitation_changes_the_role(draft):
 def test_the_history_says_who_changed_which_fields(draft, applicant):
     editor = invited(draft, "editor", "petras@example.org")
     for person, changed in ((applicant, {"address": "Kita g. 2"}), (editor, {"address": "Nauja g. 1"})):
-        client, page = browser(person), reverse("applications:section", args=[draft.pk, "organisation"])
+        client = browser(person)
+        page = reverse("applications:section", args=[draft.pk, "organisation"])
         client.post(page, {**form_of(client, page), **changed})
         client.post(page, {**form_of(client, page), **changed})  # The repeated request changes nothing.
-    client, page = browser(editor), reverse("applications:section", args=[draft.pk, "activity"])
+    client = browser(editor)
+    page = reverse("applications:section", args=[draft.pk, "activity"])
     client.post(page, {**form_of(client, page), "summary_lt": "Kita santrauka.", "areas": [draft.areas.all()[0].pk]})
     assert [(edit.person, str(edit)) for edit in draft.edits.all()] == [
         (editor, "adresas, veiklos sritys, santrauka (lietuviškai)"),
@@ -163,7 +167,8 @@ def test_the_history_says_who_changed_which_fields(draft, applicant):
 
 
 def test_who_filled_it_in_edits_the_members_page(draft, applicant, coordinator, founders):
-    editor, viewer = invited(draft, "editor"), invited(draft, "viewer")
+    editor = invited(draft, "editor")
+    viewer = invited(draft, "viewer")
     approved = factories.approved(applicant, coordinator, founders)
     Colleague.objects.update(organisation=approved)
     member = required(admission.admit(approved, coordinator).member)

@@ -33,9 +33,12 @@ def follow() -> Callable[[], None]:
 
     def open_links() -> None:
         nonlocal last
-        closed, followed = [], set()
+        closed = []
+        followed = set()
         for mail in OutgoingMail.objects.filter(pk__gt=last).order_by("pk"):
-            last, client, person = mail.pk, Client(), owner_of(mail.to)
+            last = mail.pk
+            client = Client()
+            person = owner_of(mail.to)
             if person:
                 client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
             for link in re.findall(rf"{re.escape(settings.SITE_URL)}(/\S*)", mail.text):
@@ -54,7 +57,8 @@ def follow() -> Callable[[], None]:
 def test_the_emails_of_an_admission_lead_where_each_recipient_may_go(applicant, coordinator, founders, follow):
     """The recipients include a contact without an account, a colleague, and an unrelated reader of the news."""
     application = factories.application(applicant, contact_email="kontaktas@example.org", name="Alfa")
-    colleague, partner = factories.person("kolege@example.org"), factories.person("partneris@example.org")
+    colleague = factories.person("kolege@example.org")
+    partner = factories.person("partneris@example.org")
     Colleague.objects.create(
         organisation=application,
         role="editor",
@@ -108,7 +112,9 @@ def test_the_emails_of_an_application_that_is_not_admitted_do_too(applicant, coo
 
 def test_the_emails_about_a_founders_people_and_membership_do_too(coordinator, founders, follow):
     """A voter may not open the member's data page, and a removed person may not open its people page."""
-    founder, owner, editor = founders[0], factories.person(), factories.person()
+    founder = founders[0]
+    owner = factories.person()
+    editor = factories.person()
     for person, role in ((owner, "owner"), (editor, "editor")):
         Representative.objects.create(member=founder, user=person, role=role)
     leaving = Departure.objects.create(member=founder, asked_by=owner, day=timezone.localdate(), reason="Jungiamės.")

@@ -325,7 +325,8 @@ def test_an_admission_reaches_active_representatives_once_and_the_applicant_firs
     partner = factories.person("Partner@Example.org")
     former = factories.person("former@example.org")
     inactive = factories.person("inactive@example.org", is_active=False)
-    first, second = factories.member(), factories.member()
+    first = factories.member()
+    second = factories.member()
     gone = factories.member(status=Member.Status.FORMER)
     for member, user, role in [
         (first, partner, "owner"),

@@ -402,7 +402,8 @@ def test_who_tries_all_codes_learns_of_few_applications(signed_in, draft):
 
 
 def test_who_belongs_to_a_known_organisation_asks_its_people_for_access(signed_in, applicant):
-    member, owner = factories.member("Žinomieji", company_code="121215434"), factories.person()
+    member = factories.member("Žinomieji", company_code="121215434")
+    owner = factories.person()
     Representative.objects.create(member=member, user=owner, role="owner")
     other = factories.submitted(factories.person())
     for number, whose in (("121215434", owner), (other.company_code, other.applicant)):
@@ -418,7 +419,8 @@ def test_who_belongs_to_a_known_organisation_asks_its_people_for_access(signed_i
 
 
 def test_who_asks_for_access_gives_a_name_where_the_portal_has_none(client):
-    owner, nameless = factories.person(), factories.person("nauja@example.org", first_name="", last_name="")
+    owner = factories.person()
+    nameless = factories.person("nauja@example.org", first_name="", last_name="")
     Representative.objects.create(member=factories.member(company_code="121215434"), user=owner, role="owner")
     client.force_login(nameless)
     refused = client.post(NEW["lt"], code(company_code="121215434", first_name="Rasa", last_name="Vadovė"))
@@ -519,7 +521,8 @@ def as_shown(draft, **changes) -> dict[str, str]:
 
 
 def test_a_field_changed_in_another_window_is_not_overwritten(signed_in, draft):
-    first, second = as_shown(draft, name="Pirmas langas"), as_shown(draft, name="Antras langas")
+    first = as_shown(draft, name="Pirmas langas")
+    second = as_shown(draft, name="Antras langas")
     assert signed_in.post(address(draft, "organisation"), first).status_code == 302
     response = signed_in.post(address(draft, "organisation"), second)
     assert response.status_code == 409
@@ -529,7 +532,8 @@ def test_a_field_changed_in_another_window_is_not_overwritten(signed_in, draft):
 
 
 def test_two_windows_that_change_different_fields_both_get_what_they_want(signed_in, draft):
-    first, second = as_shown(draft, name="Pirmas langas"), as_shown(draft, address="Antra g. 2", municipality="LT-20")
+    first = as_shown(draft, name="Pirmas langas")
+    second = as_shown(draft, address="Antra g. 2", municipality="LT-20")
     for data in (first, second):
         assert signed_in.post(address(draft, "organisation"), data).status_code == 302
     draft.refresh_from_db()
@@ -537,7 +541,8 @@ def test_two_windows_that_change_different_fields_both_get_what_they_want(signed
 
 
 def test_what_is_typed_is_kept_while_it_is_typed(signed_in, draft):
-    url, data = address(draft, "organisation"), as_shown(draft, address="Nauja g.", website="https://a b")
+    url = address(draft, "organisation")
+    data = as_shown(draft, address="Nauja g.", website="https://a b")
     answer = signed_in.post(url, {**data, "keep": "1"}).json()
     draft.refresh_from_db()
     assert (draft.address, draft.website) == ("Nauja g.", "")
@@ -550,7 +555,8 @@ def test_what_is_typed_is_kept_while_it_is_typed(signed_in, draft):
 
 
 def test_keeping_overwrites_nothing_of_another_window(signed_in, draft):
-    url, first = address(draft, "organisation"), as_shown(draft, name="Pirmas langas")
+    url = address(draft, "organisation")
+    first = as_shown(draft, name="Pirmas langas")
     second = as_shown(draft, address="Antra g. 2")
     signed_in.post(url, first)
     answer = signed_in.post(url, {**second, "keep": "1"}).json()
@@ -784,7 +790,8 @@ def test_an_id_that_cannot_be_is_not_found(signed_in, path):
 
 def at_once(applicant, *requests) -> list[int]:
     """Send the (path, data) POSTs at the same time on separate connections, and return their status codes."""
-    gate, statuses = threading.Barrier(len(requests)), []
+    gate = threading.Barrier(len(requests))
+    statuses = []
 
     def send(path, data):
         client = Client(raise_request_exception=False)

@@ -57,7 +57,8 @@ def bomb() -> bytes:
 
 def locked(password: str) -> bytes:
     """Return an encrypted PDF that opens with `password`."""
-    writer, output = PdfWriter(), io.BytesIO()
+    writer = PdfWriter()
+    output = io.BytesIO()
     writer.add_blank_page(200, 200)
     writer.encrypt(password, "author", algorithm="AES-256")
     writer.write(output)

@@ -92,7 +92,8 @@ def test_what_one_person_typed_is_not_shown_to_another_who_logs_in_at_the_same_c
 
 def test_a_vote_typed_by_one_founder_is_not_shown_to_another(client, applicant, coordinator, founders):
     path = f"/balsavimai/{factories.voting(applicant, coordinator).pk}/"
-    mine, others = founders[0].voter, founders[1].voter
+    mine = founders[0].voter
+    others = founders[1].voter
     client.force_login(mine, backend="django.contrib.auth.backends.ModelBackend")
     assert f'name="person" value="{mine.pk}"' in markup(client.get(path))
     sent = {"choice": "against", "comment": "Slapta.", "person": mine.pk}
@@ -238,7 +239,8 @@ def test_without_cookies_the_page_says_so(applicant, draft):
 
 @pytest.mark.django_db(transaction=True)
 def test_a_database_that_is_away_is_told_in_plain_words_and_all_goes_on_when_it_is_back(applicant):
-    draft, typed = factories.application(applicant), activity()
+    draft = factories.application(applicant)
+    typed = activity()
     browser = Client(raise_request_exception=False)
     browser.force_login(applicant)
     address = {name: connection.settings_dict[name] for name in ("HOST", "PORT")}

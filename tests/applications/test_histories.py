@@ -49,8 +49,11 @@ class History:
     """One ballot with its actors' planned actions and their results."""
 
     def __init__(self, seed: int, applicant, coordinator, voters) -> None:
-        self.seed, self.random = seed, Random(seed)
-        self.applicant, self.coordinator, self.voters = applicant, coordinator, voters
+        self.seed = seed
+        self.random = Random(seed)
+        self.applicant = applicant
+        self.coordinator = coordinator
+        self.voters = voters
         numerator, denominator, threshold = self.random.choice(RULES)
         DecisionRule.objects.create(
             quorum_numerator=numerator,
@@ -191,9 +194,12 @@ class BeforeTheVote(History):
     """A history before the ballot, in which two coordinators and the applicant ask, answer, close and reopen."""
 
     def __init__(self, seed: int, applicant, coordinators) -> None:
-        self.seed, self.random = seed, Random(seed)
+        self.seed = seed
+        self.random = Random(seed)
         self.application = factories.submitted(applicant)
-        self.done, self.refused, self.faults = Counter(), Counter(), []
+        self.done = Counter()
+        self.refused = Counter()
+        self.faults = []
         answers: list[Any] = [("resubmit", (applicant, f"Atsakymas {number}."), {}) for number in range(4)]
         self.scripts = [
             *([self.step_of(coordinator) for _ in range(5)] for coordinator in coordinators),
@@ -224,7 +230,8 @@ def play_at_once(histories: Sequence[History]) -> None:
 
     threads = []
     for number in range(LANES):
-        lane, together = histories[number::LANES], threading.Barrier(ACTORS)
+        lane = histories[number::LANES]
+        together = threading.Barrier(ACTORS)
         threads += [threading.Thread(target=act, args=(lane, actor, together)) for actor in range(ACTORS)]
     for thread in threads:
         thread.start()
@@ -272,7 +279,8 @@ class Replay:
     """A ballot rebuilt from its history rows alone, with a brute-force count after each step."""
 
     def __init__(self, ballot: Ballot) -> None:
-        self.ballot, self.founders = ballot, list(ballot.entitled.values_list("pk", flat=True))
+        self.ballot = ballot
+        self.founders = list(ballot.entitled.values_list("pk", flat=True))
         self.steps: Counter[str] = Counter()
         self.votes: dict[int, Any] = {}
         self.recused: set[int] = set()
@@ -282,7 +290,8 @@ class Replay:
             self.follow(step)
 
     def follow(self, step: list) -> None:
-        was_open, verb = self.is_open, verb_of(step)
+        was_open = self.is_open
+        verb = verb_of(step)
         self.steps[verb] += 1
         for row in step:
             if isinstance(row, RecusalHistory):

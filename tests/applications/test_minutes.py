@@ -234,7 +234,8 @@ def test_a_new_verb_that_sets_a_new_deadline_is_told_as_it_declares(application,
     )
     def pause_voting(application: Application, by: User) -> None:
         ballot = application.ballot
-        ballot.closes_at, ballot.reason = ballot.closes_at + timedelta(days=9), "Šventės."
+        ballot.closes_at = ballot.closes_at + timedelta(days=9)
+        ballot.reason = "Šventės."
         ballot.save()
 
     try:

@@ -152,7 +152,8 @@ def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client
     assert tell_of_changes() == 1
     letters = mails()
     assert set(letters) == {owner.email, coordinator.email, *(founder.voter.email for founder in founders)}
-    english, lithuanian = letters[owner.email], letters[second.voter.email]
+    english = letters[owner.email]
+    lithuanian = letters[second.voter.email]
     assert f"No longer a voter: {first.voter.email}." in english
     assert coordinator.email in english
     assert "Changed by: " in english

@@ -83,7 +83,8 @@ def test_the_coordinator_sets_the_times_within_bounds_and_may_try_them_first(cli
     draft = factories.application(applicant)
     age(draft, 100)
     Application.objects.filter(pk=draft.pk).update(expiry_told_at=timezone.now() - timedelta(days=8))
-    page, typed = reverse("admin:retention"), {name: days for name, days in retention.periods().items()}
+    page = reverse("admin:retention")
+    typed = {name: days for name, days in retention.periods().items()}
     assert "ištrintas 1 įrašas" not in client.get(page).content.decode()
     assert "ištrintas 1 įrašas" in client.post(page, {**typed, "drafts": 90, "_try": ""}).content.decode()
     assert not RetentionPeriod.objects.exists()

@@ -52,7 +52,8 @@ def test_a_run_adds_nothing_to_another_cluster(settings, capsys):
 
 
 def test_a_run_begins_with_the_cluster_of_a_file_and_later_ones_go_on_with_it(settings, tmp_path, capsys):
-    settings.DEMO, settings.DATA_DIR = True, tmp_path / "data"
+    settings.DEMO = True
+    settings.DATA_DIR = tmp_path / "data"
     settings.DATA_DIR.mkdir()
     factories.bare_portal()
     file = tmp_path / "klasteris.toml"

@@ -347,7 +347,8 @@ def test_emails_with_a_link_are_for_their_recipient_alone(client, application, a
         voting.cast_vote(application, founder.voter, "against", link=link)
     balloting.reopen_voting(application, coordinator, 7, "Paaiškėjo naujų aplinkybių.")
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    kinds, names = set(), {founder.voter.email: founder.name for founder in founders}
+    kinds = set()
+    names = {founder.voter.email: founder.name for founder in founders}
     for mail in OutgoingMail.objects.all():
         kind = mail.key.split(":")[2]
         links = [word for word in mail.text.split() if read_from(word)]

@@ -126,11 +126,13 @@ def test_every_verb_from_every_status(status, subtests, standing, applicant, coo
     key = standing[status].pk
     for verb in sorted(VERBS):
         with subtests.test(verb), taken_back():
-            application, by = Application.objects.get(pk=key), actor(verb, applicant, coordinator, founders)
+            application = Application.objects.get(pk=key)
+            by = actor(verb, applicant, coordinator, founders)
             prepare(verb, application, by, coordinator, founders)
             if verb == "close_voting" and status == "voting":
                 factories.past_deadline(application)
-            mails, leads_to = OutgoingMail.objects.count(), LEADS_TO.get((verb, status))
+            mails = OutgoingMail.objects.count()
+            leads_to = LEADS_TO.get((verb, status))
             assert VERBS[verb].is_legal(application) == (leads_to is not None)
             if leads_to is None:
                 with pytest.raises((WrongStatus, VotingClosed)):
@@ -311,7 +313,8 @@ def test_admission_makes_the_member_its_owner_and_the_post_at_once(applicant, co
 
 def test_a_failure_in_the_middle_of_an_admission_leaves_nothing(standing, coordinator, monkeypatch):
     application = standing["approved"]
-    members, mails = Member.objects.count(), OutgoingMail.objects.count()
+    members = Member.objects.count()
+    mails = OutgoingMail.objects.count()
 
     def fail(*arguments):  # This simulates a broken email template.
         raise RuntimeError
