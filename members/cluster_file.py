@@ -23,6 +23,7 @@ class AreasTable(Table):
     fields = ("name_lt", "name_en", "description_lt", "description_en")
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Area:
+        """Build the unsaved area for one entry of the file."""
         area = super().record(key, entry, file)
         area.slug = key
         area.position = list(self.entries(file)).index(key) + 1
@@ -40,6 +41,7 @@ class MembersTable(Table):
     filled_in = ("slug", "number")
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Member:
+        """Build the unsaved member for one entry of the file, looking up its municipality by name."""
         member = super().record(key, entry, file)
         try:
             member.municipality = municipality_named(entry.get("municipality", ""), Places(Municipality.objects.all()))
@@ -48,6 +50,7 @@ class MembersTable(Table):
         return member
 
     def save(self, record: Member, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
+        """Give the member a number and a slug, save it, and link it to its areas."""
         record.number = next_number(Member)
         record.slug = Member.free_slug(record.name)
         super().save(record, key, entry, loaded)
@@ -67,16 +70,19 @@ class FoundersTable(MembersTable):
     comes_whole = True
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Member:
+        """Build the unsaved founder for one entry of the file."""
         founder = super().record(key, entry, file)
         founder.is_founder = True
         founder.is_coordinator = key == file.get("coordinator")
         return founder
 
     def save(self, record: Member, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
+        """Save the founder. Its joining date defaults to the date on which the cluster was formed."""
         record.joined_on = record.joined_on or Identity.objects.values_list("formed_on", flat=True).first()
         super().save(record, key, entry, loaded)
 
     def faults(self, file: File) -> Iterator[Fault]:
+        """Yield the errors in this table, including a `coordinator` key that names no founder."""
         yield from super().faults(file)
         if not isinstance(self.entries(file), dict) or file.get("coordinator") not in list(self.entries(file)):
             yield Fault("coordinator", _("Must be the key of one of the founders."))

@@ -29,11 +29,13 @@ class ErasePerson(Step[User]):
         super().__init__(*args, record=record)
 
     def state(self) -> str:
+        """Return the time of the erasure request, so that a new or withdrawn request is detected."""
         if self.erasure_request is None:
             return ""
         return self.erasure_request.asked_at.isoformat()
 
     def why_stale(self) -> str:
+        """Return the error message that says how the request changed since the page was opened."""
         if self.erasure_request is None:
             return gettext("While this page was open, the person withdrew the request. Nothing has been erased.")
         return gettext("The person has asked for it since you opened this page. Look at it again.")
@@ -48,6 +50,7 @@ class ErasePerson(Step[User]):
         return Preview(erasure.effects(self.record))
 
     def take(self, by: User) -> str:
+        """Erase the person's data, or return an error message if the data are still needed."""
         try:
             erasure.anonymise(self.record, by)
         except erasure.StillNeeded as refusal:
@@ -77,6 +80,7 @@ class ResetSecondFactor(SuperuserStep):
     log_message = gettext_noop("Asked to reset two-factor authentication.")
 
     def obstacles(self) -> list[str]:
+        """Return the reasons why this superuser cannot reset the person's second factor."""
         return lost_factor.obstacles(self.record, self.asked_by)
 
     def preview(self) -> Preview:
@@ -93,6 +97,7 @@ class ResetSecondFactor(SuperuserStep):
         return Preview([make_sure, emailed % {"address": self.record.email}, removed])
 
     def take(self, by: User) -> str:
+        """Email the reset link to the person, and return the success message."""
         person = self.record
         token = lost_factor.token_for(person, by)
         emails.reset_second_factor(person, by, reverse("reset-second-factor", args=[token]))
@@ -105,6 +110,7 @@ class ChangeSuperuserStatus(SuperuserStep):
     new_status: ClassVar[bool]
 
     def obstacles(self) -> list[str]:
+        """Return the reasons why the person's superuser status cannot be changed."""
         person = self.record
         if person.is_superuser == self.new_status:
             return [gettext("Nothing was changed: this is already set.")]
@@ -115,6 +121,7 @@ class ChangeSuperuserStatus(SuperuserStep):
         return []
 
     def take(self, by: User) -> str:
+        """Set the person's superuser status, and return the success message."""
         person = self.record
         person.is_superuser = self.new_status
         if person.is_superuser:

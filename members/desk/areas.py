@@ -69,6 +69,7 @@ class RemoveArea(Step[Area]):
         )
 
     def take(self, by: User) -> str:
+        """Log the deletion, delete the area, and return the success message."""
         area = self.record
         LogEntry.objects.log_actions(user_id=by.pk, queryset=Area.objects.filter(pk=area.pk), action_flag=DELETION)
         area.delete()

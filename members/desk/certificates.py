@@ -24,6 +24,7 @@ class IssueCertificate(Step[Member]):
 
     @classmethod
     def obstacle(cls, record: Member) -> str:
+        """Return why the member cannot get a certificate, or an empty string if it can."""
         if record.status != Member.Status.ACTIVE:
             return gettext("Only an active member gets a certificate.")
         return ""
@@ -41,6 +42,7 @@ class IssueCertificate(Step[Member]):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
+        """Issue the certificate, and return a success message with a download link."""
         certificate = issue(self.record, by)
         message = gettext("Certificate no. %(number)s is issued.") % {"number": certificate}
         download_url = reverse("certificate-pdf", args=[certificate.token])
@@ -72,6 +74,7 @@ class RevokeCertificate(Step[Member]):
         )
 
     def take(self, by: User) -> str:
+        """Revoke the certificate, and return the message for the user."""
         if not revoke(self.certificate, by):
             self.message_level = messages.WARNING
             return gettext("The certificate was revoked already.")

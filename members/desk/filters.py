@@ -64,6 +64,7 @@ class TagFilter(TextFilter):
         super().__init__(*args)
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
+        """Return the members that offer, or look for, the tag with this name."""
         names = [tag.name_lt for tag in Tag.meant_by([text]).values()]
         if not names:
             return records.none()
@@ -86,6 +87,7 @@ class MemberOnFilter(TextFilter):
     input_type = "date"
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
+        """Return the organisations that were members on the ISO date in `text`."""
         try:
             members = Member.objects.on(date.fromisoformat(text))
         except ValueError:
@@ -99,6 +101,7 @@ class YearFilter(TextFilter):
     members_between: Callable[[date, date], QuerySet]
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
+        """Return the members that `members_between` selects for the year in `text`."""
         try:
             first = date.fromisoformat(f"{text}-01-01")
         except ValueError:
@@ -126,6 +129,7 @@ class MemberFilter(TextFilter):
     parameter_name = "member"
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
+        """Return the people who represent a member whose name or company code matches the text."""
         members = Member.objects.named(text)
         return records.filter(Exists(Representative.objects.filter(user=OuterRef("pk"), member__in=members)))
 

@@ -201,6 +201,7 @@ class Merge(Step):
         return bool(kept[name])
 
     def state(self) -> str:
+        """Return a fingerprint of both records, so that a concurrent change to either is detected."""
         return json.dumps(digests(self.stored))
 
     def clean_joined_on(self) -> str:
@@ -245,6 +246,7 @@ class Merge(Step):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
+        """Merge the records, and return a message that also says what became of a replaced contact person."""
         self._refuse_if_blocked()
         consequences = merge(self.record, self.other, self.chosen_values(), by)
         return " ".join([str(self.done), *consequences])

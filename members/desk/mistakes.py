@@ -44,6 +44,7 @@ class EnteredByMistake(Step):
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
+        """Return why the member cannot be removed as a mistake, or an empty string if it can."""
         if member.is_founder:
             return _("A founder cannot be removed as a mistake. If it has left, end its membership instead.")
         for obstacle in OBSTACLES:
@@ -76,6 +77,7 @@ class EnteredByMistake(Step):
 
     @transaction.atomic
     def take(self, by: User) -> str:
+        """Mark the member as a mistake, and end its requests, certificates and roles. Return the success message."""
         member = self.record
         reason = self.cleaned_data["reason"]
         MembershipStep.objects.create(

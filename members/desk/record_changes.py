@@ -36,6 +36,7 @@ class ChangeAnswer(Step):
 
     @classmethod
     def obstacle(cls, record: Member) -> str:
+        """Return an error message if the member has no pending request, and otherwise an empty string."""
         if RecordChange.waiting_of(record):
             return ""
         return gettext("No answer is needed: the request has been answered or withdrawn.")

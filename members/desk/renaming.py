@@ -62,6 +62,7 @@ class Rename(Step):
         )
 
     def take(self, by: User) -> str:
+        """Save the new names, and return the success message."""
         member = self.record
         old_name = self.current_names["name"]
         member.name = self.cleaned_data["name"]

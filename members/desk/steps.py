@@ -143,6 +143,7 @@ class MemberStep(Step):
         return preview.letters
 
     def take(self, by: User) -> "StrOrPromise":
+        """Take the step with the form's values, and return the success message."""
         day = self.cleaned_data["day"]
         take_step(
             self.record,
@@ -166,6 +167,7 @@ class Founding(MemberStep):
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
+        """Return why the member cannot become a founder, or an empty string if it can."""
         if member.is_founder:
             return _("Nothing was changed: the member is a founder already.")
         if member.status != Status.ACTIVE:
@@ -174,6 +176,7 @@ class Founding(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
+        """Return the preview's sentences about becoming a founder."""
         return [
             _(
                 "The member has one vote on every application that is put to the vote from now on, and counts for the"
@@ -190,6 +193,7 @@ class Founding(MemberStep):
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
+        """Make the member a founder."""
         member.is_founder = True
         member.save()
 
@@ -203,6 +207,7 @@ class EndOfFounding(MemberStep):
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
+        """Return why the member cannot stop being a founder, or an empty string if it can."""
         if not member.is_founder:
             return _("Nothing was changed: the member is not a founder.")
         if member.is_coordinator:
@@ -211,6 +216,7 @@ class EndOfFounding(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
+        """Return the preview's sentences about losing the vote, and about the people who lose access."""
         sentences = [
             _("It stays a member, but has no vote on the applications that are put to the vote from now on."),
             _(
@@ -240,6 +246,7 @@ class EndOfFounding(MemberStep):
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
+        """End the member's founder status and delete its voter roles."""
         member.is_founder = False
         member.save()
         with shutting_out.removing(member.representatives.all()):
@@ -255,6 +262,7 @@ class Appointment(MemberStep):
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
+        """Return why the member cannot become the coordinator, or an empty string if it can."""
         if member.is_coordinator:
             return _("Nothing was changed: the member coordinates the cluster already.")
         if not member.is_active_founder:
@@ -263,6 +271,7 @@ class Appointment(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
+        """Return the preview's sentences about the change of coordinator."""
         sentences = [_("The pages and the open data name it as the coordinator, who answers for personal data.")]
         for current in Member.objects.filter(is_coordinator=True):
             sentences.append(_("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": current})
@@ -278,6 +287,7 @@ class Appointment(MemberStep):
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
+        """Make the member the coordinator in place of the current one."""
         for current in Member.objects.filter(is_coordinator=True):
             current.is_coordinator = False
             current.save()
@@ -300,6 +310,7 @@ class StatusStep(MemberStep):
 
     @classmethod
     def obstacle(cls, member: Member) -> str:
+        """Return why the member cannot get the new status, or an empty string if it can."""
         if member.is_coordinator:
             return _("The member coordinates the cluster: appoint another coordinator first.")
         if member.status in cls.sources:
@@ -308,6 +319,7 @@ class StatusStep(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
+        """Return the preview's sentences about the change of status."""
         if cls.status == Status.ACTIVE:
             sentences = cls._effects_of_activation(member)
         else:

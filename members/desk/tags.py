@@ -97,6 +97,7 @@ class TagAdmin(DeskAdmin):
         return tag.number or 0
 
     def save_model(self, request: HttpRequest, obj: Tag, form: forms.ModelForm, change: bool) -> None:
+        """Save the tag through `rename`, which also updates the members that use it."""
         obj.rename(obj.name_lt, obj.name_en)
 
     def get_changelist_formset(self, request: HttpRequest, **kwargs: Any) -> type[forms.BaseModelFormSet]:

@@ -305,6 +305,7 @@ def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
     candidates += [(index, list(pair)) for index, pair in enumerate(pairwise(top_rows))]
 
     def known_title_count(candidate: tuple[int, list[list[str]]]) -> int:
+        """Return how many known column titles a candidate header has."""
         _index, header = candidate
         return count_known_titles(join_header_rows(*header))
 
