@@ -116,6 +116,9 @@ def _fill_merged_cells(sheet: "CalamineSheet", rows: dict[int, list[str]], first
     # The ranges count rows from 0, while `rows` counts them from 1.
     for (top, left), (bottom, _right) in sheet.merged_cell_ranges or []:
         column = left - first_column
+        if column < 0:
+            # The merged cell starts left of all data, so it is empty.
+            continue
         text = "".join(rows.get(top + 1, [])[column : column + 1])
         if not text:
             continue

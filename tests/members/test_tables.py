@@ -101,6 +101,12 @@ def test_a_merged_cell_counts_for_all_its_rows_wherever_the_table_begins():
     assert [cells[2] for _line, cells in table.rows] == ["Kaunas", "Kaunas", "Kaunas", ""]
 
 
+def test_an_empty_merged_cell_left_of_the_table_changes_no_row():
+    rows = [[None, None, *row] for row in (TITLES, ALFA, BETA)]
+    table = read_table(workbook({"Nariai": rows}, "A2:A3"))
+    assert table.rows == [(2, ALFA), (3, BETA)]
+
+
 @pytest.mark.parametrize("nothing", ["-", "–", "nėra", "Nėra", "#N/A", "#REF!", "#DIV/0!", "n/a", "####"])
 def test_what_people_and_spreadsheets_write_for_nothing_is_an_empty_cell(nothing):
     assert read_table(f"name;address\nAlfa;{nothing}\nBeta;-5 aukštas".encode()).rows == [
