@@ -30,8 +30,10 @@ LEGAL_FORM = re.compile(r"\b(?i:UAB|AB|MB|VšĮ|VĮ|IĮ|Ltd|GmbH|SIA|OÜ)\b")
 # A name that starts or ends with a legal form, is in quotation marks, or contains a word such as "university".
 ORGANISATION = re.compile(
     rf"^[\W\d]*{LEGAL_FORM.pattern}\W+\w|\w\W+{LEGAL_FORM.pattern}\W*$|^[„“\"«][^„“”\"»]+[“”\"»]$"
-    r"|(?i:\b(bendrov|bendrij|įstaig|įmon|kolegij|universitet|akademij|institut|asociacij|draugij|mokykl|gimnazij|savivaldyb|kooperatyv)"
-    r"(ė|a|as)\b|\b(centras|parkas|klasteris|rūmai|fondas|college|university|association|institute|school|foundation|chamber)\b)"
+    r"|(?i:\b(bendrov|bendrij|įstaig|įmon|kolegij|universitet|akademij|institut|asociacij"
+    r"|draugij|mokykl|gimnazij|savivaldyb|kooperatyv)"
+    r"(ė|a|as)\b|\b(centras|parkas|klasteris|rūmai|fondas|college|university|association"
+    r"|institute|school|foundation|chamber)\b)"
 )
 COMPANY_CODE = re.compile("[0-9]{7}|[0-9]{9}")
 # "Iš viso" (in total), which always marks a total.
@@ -60,7 +62,8 @@ SIGNATURE = re.compile(
 )
 # A heading that starts a section of the list, such as "Founders".
 HEADING = re.compile(
-    r".*(\b(nariai|steigėjai|partneriai|įmonės|įstaigos|institucijos|members|founders|partners|apskritis)|:)$|.*\bpriimti\b",
+    r".*(\b(nariai|steigėjai|partneriai|įmonės|įstaigos|institucijos"
+    r"|members|founders|partners|apskritis)|:)$|.*\bpriimti\b",
     re.IGNORECASE,
 )
 # Lithuanian words for a member that has left or was expelled.
