@@ -1,28 +1,31 @@
-"""The command lines: `cluster-portal` of the package, and manage.py."""
+"""Entry points of the `cluster-portal` command and of manage.py."""
 
 import os
 import sys
 
-from cluster_portal.local_services.__main__ import main as on_this_machine
+from cluster_portal.local_services.__main__ import main as local_services_main
 from cluster_portal.local_services.environment import use_local_environment
 from cluster_portal.local_services.folder import LocalServiceError
 
 
 def main() -> None:
-    """``run`` and ``reset`` the portal on this machine, or run a management command."""
+    """Handle the `run` and `reset` commands of the local portal, or run a Django management command."""
     if sys.argv[1:2] in (["run"], ["reset"]):
-        on_this_machine(sys.argv[1:])
+        local_services_main(sys.argv[1:])
         return
     try:
         manage()
     except LocalServiceError:
         if sys.argv[1:] in ([], ["help"], ["-h"], ["--help"]):
-            on_this_machine(["--help"])
+            local_services_main(["--help"])
         raise
 
 
 def manage() -> None:
-    """Runs one management command; without any configuration, on the data of the portal that runs on this machine."""
+    """Run a Django management command.
+
+    If the environment configures no portal, the command uses the data of the local one that `make run` starts.
+    """
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "cluster_portal.settings")
     use_local_environment()
     from django.core.management import execute_from_command_line

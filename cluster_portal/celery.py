@@ -1,4 +1,7 @@
-"""Celery: the wake-up of the outbox and the scheduled tasks. What must not be lost is in PostgreSQL, not here."""
+"""The Celery app, which sends queued emails and runs the scheduled tasks.
+
+Anything that must not be lost is stored in PostgreSQL, never only in the broker.
+"""
 
 import os
 from logging.config import dictConfig
@@ -18,8 +21,9 @@ os.environ.setdefault("DJANGO_SETTINGS_MODULE", "cluster_portal.settings")
 
 
 class PortalTask(Task):
-    """A task of the portal. None acts while the portal is a restored copy that nobody has resumed
-    (`base/restored.py`).
+    """Base class of all tasks, which skips them while the database is a restored copy.
+
+    Tasks run again after `manage.py resume` (see base/restored.py).
     """
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
@@ -28,11 +32,13 @@ class PortalTask(Task):
 
 
 def stop_in_a_copy(**signal: Any) -> None:
-    """End the task at hand where the database is such a copy.
+    """Abort the current task if the database is a restored copy that has not been resumed.
 
-    A restore cuts all connections, so a task that is at work then finds the copy when it connects again.
+    This also runs on every new database connection. A restore closes all connections, so a task that was already
+    running stops when it reconnects.
     """
-    from cluster_portal.base.restored import restored_copy  # the models are not there before
+    # Models cannot be imported yet when this module is loaded.
+    from cluster_portal.base.restored import restored_copy
 
     if app.current_task and restored_copy():
         connection.close()
@@ -44,46 +50,53 @@ app = Celery("cluster_portal", task_cls=PortalTask)
 app.config_from_object("django.conf:settings", namespace="CELERY")
 app.autodiscover_tasks()
 
-# Over a connection that was lost kombu 5.7 tries to give back what a worker had not begun, over that same connection:
-# an AttributeError that ends the worker. Nothing is lost by not trying: the sweep finds in PostgreSQL what waits.
+# When the broker connection is lost, kombu 5.7 tries to requeue unstarted tasks over that same connection. The
+# resulting AttributeError kills the worker. Skipping the attempt loses nothing, because scheduled tasks find their work
+# in PostgreSQL.
 Channel.do_restore = False
 
 
 @signals.setup_logging.connect
-def log_as_the_portal_does(**_signal: Any) -> None:
-    """Celery's own handlers know neither the form of our lines nor what must not be in them."""
+def configure_logging(**_signal: Any) -> None:
+    """Use the portal's logging settings, because Celery's handlers lack our format and do not mask tokens."""
     dictConfig(settings.LOGGING)
 
 
 @signals.before_task_publish.connect
 def send_request_id(headers: dict[str, Any], **_signal: Any) -> None:
-    """What a task logs is found by the id of the request that has caused it."""
+    """Attach the current request ID to a task, so that its log lines can be traced to the request."""
     headers["request_id"] = request_id.get()
 
 
 @signals.task_prerun.connect
-def take_request_id(task_id: str, task: Task, **_signal: Any) -> None:
-    """A task of the clock's has an id of its own."""
+def adopt_request_id(task_id: str, task: Task, **_signal: Any) -> None:
+    """Log under the ID of the request that queued the task, or under the task's ID if there was none."""
     begin_request(getattr(task.request, "request_id", None) or task_id)
 
 
 @signals.heartbeat_sent.connect
-def worker_is_seen(**_signal: Any) -> None:
-    from cluster_portal.operations import heartbeats  # the models are there by now
+def record_worker_heartbeat(**_signal: Any) -> None:
+    # Models cannot be imported yet when this module is loaded.
+    from cluster_portal.operations import heartbeats
 
     heartbeats.beat("worker")
 
 
 class SteadyScheduler(PersistentScheduler):
-    """The beat that goes on when the clock is put back; Celery's own stands still until the old time has come again."""
+    """A beat scheduler that keeps running tasks after the system clock is set back.
+
+    Celery's default scheduler would wait until the clock reaches the old time again.
+    """
 
     def tick(self, *args: Any, **kwargs: Any) -> float:
-        from cluster_portal.operations import heartbeats  # the models are there by now
+        # Models cannot be imported yet when this module is loaded.
+        from cluster_portal.operations import heartbeats
 
         heartbeats.beat("beat")
         now = self.app.now()
         for entry in self.schedule.values():
             if entry.last_run_at > now:
                 entry.last_run_at = now
-                self._heap = None  # it is ordered by the old clock
+                # The heap is ordered by the old times, so Celery has to rebuild it.
+                self._heap = None
         return super().tick(*args, **kwargs)

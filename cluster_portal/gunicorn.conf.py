@@ -1,4 +1,4 @@
-"""gunicorn as the portal needs it; how many processes and threads serve, and where, its command line says."""
+"""gunicorn configuration. The bind address and the numbers of processes and threads are set on the command line."""
 
 import os
 import re
@@ -6,45 +6,50 @@ import shutil
 import socket
 import tempfile
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import Any
 
+from gunicorn.arbiter import Arbiter
 from gunicorn.workers.gthread import _DEFER, TConn, ThreadWorker
 
-from cluster_portal import settings  # a wrong variable ends the start here, before any process is made to try again
+# Importing the settings here makes an invalid environment variable stop gunicorn at once. Otherwise it would start
+# workers that fail again and again.
+from cluster_portal import settings
 
 HEALTH_CHECK = re.compile(rb"(GET|HEAD) /healthz[ ?]")
 
 
 class PortalWorker(ThreadWorker):
-    """Threads that answer requests, and some that answer only load balancers: those need not queue behind
-    slow pages.
-    """
+    """A threaded worker with separate threads for health checks, so that they never queue behind slow pages."""
 
     def init_process(self) -> None:
-        self.for_health_checks = ThreadPoolExecutor(2)
+        self.health_check_pool = ThreadPoolExecutor(max_workers=2)
         super().init_process()
 
     def enqueue_req(self, conn: TConn) -> None:
-        """What a request is for, its first bytes tell; until they come, a connection takes no thread."""
+        """Hand a connection to the health check threads or to the normal ones, depending on its first bytes."""
         if self.alive and not conn.data_ready and not conn.initialized:
-            wait: Future[Any] = Future()
-            wait.set_result(_DEFER)
-            self.finish_request(conn, wait)
+            # No data has arrived yet. Let gunicorn wait for it without occupying a thread.
+            deferred: Future[object] = Future()
+            deferred.set_result(_DEFER)
+            self.finish_request(conn, deferred)
             return
-        pool = self.for_health_checks if HEALTH_CHECK.match(first_bytes(conn.sock)) else self.tpool
-        answer = pool.submit(self.handle, conn)
-        answer.add_done_callback(lambda done: self.method_queue.defer(self.finish_request, conn, done))
+        if HEALTH_CHECK.match(first_bytes(conn.sock)):
+            pool = self.health_check_pool
+        else:
+            pool = self.tpool
+        future = pool.submit(self.handle, conn)
+        future.add_done_callback(lambda done: self.method_queue.defer(self.finish_request, conn, done))
 
 
 def first_bytes(connection: socket.socket) -> bytes:
-    """What has come and was not read yet; nothing where that is not known."""
+    """Return the first bytes waiting on the socket without consuming them, or b"" if none can be read."""
     try:
         return connection.recv(32, socket.MSG_PEEK | socket.MSG_DONTWAIT)
     except OSError:
         return b""
 
 
-def on_exit(_server: Any) -> None:
+def on_exit(_server: Arbiter) -> None:
+    """Delete the folder of metrics files when gunicorn shuts down."""
     shutil.rmtree(os.environ["PROMETHEUS_MULTIPROC_DIR"], ignore_errors=True)
 
 
@@ -53,6 +58,7 @@ control_socket_disable = True
 accesslog = "-"
 access_log_format = '%(h)s "%(r)s" %(s)s %(b)s B %(M)s ms "%(f)s" "%(a)s"'
 logconfig_dict = settings.LOGGING
-# Each process counts its requests in files of its own, which /metrics adds up. They begin with 0 at every start.
+# Each process writes its request metrics to separate files, which /metrics adds up. A new folder makes the counters
+# start from zero whenever gunicorn starts.
 if "PROMETHEUS_MULTIPROC_DIR" not in os.environ:
     os.environ["PROMETHEUS_MULTIPROC_DIR"] = tempfile.mkdtemp(prefix="portal-metrics-")

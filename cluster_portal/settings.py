@@ -1,4 +1,7 @@
-"""All settings, from the environment (12-factor); `.env.example` lists the variables."""
+"""Django settings for development, tests and production.
+
+Everything that differs between installations comes from environment variables, which `.env.example` describes.
+"""
 
 import os
 import ssl
@@ -16,34 +19,55 @@ from cluster_portal.base import environment, folders
 from cluster_portal.base.requests.masking import masked_event
 from cluster_portal.base.uploads.storages import file_storage
 
+# Environment
+# -----------
+
 BASE_DIR = folders.BASE_DIR
+
 env = environ.Env()
 env.read_env(folders.ENV_FILE)
+
+# A missing or invalid variable stops the portal with a message that names it. Only `manage.py doctor` still starts,
+# because it reports these faults together with all other problems.
 ENVIRONMENT_FAULTS = environment.refusal(os.environ)
-if ENVIRONMENT_FAULTS and sys.argv[1:2] != ["doctor"]:  # which tells of them, and of all else that is wrong
+if ENVIRONMENT_FAULTS and sys.argv[1:2] != ["doctor"]:
     sys.exit(f"The portal does not start: {ENVIRONMENT_FAULTS} (see .env.example).")
+
+# From here on, a variable that is empty or invalid counts as not set.
 env.ENVIRON = environment.usable(os.environ)
 
-DEBUG = env.bool("DEBUG", False)
-DEMO = env.bool("DEMO", False)
-# With it /healthz/full and /metrics answer other machines as well
-HEALTH_TOKEN = env.str("HEALTH_TOKEN", "")
-DATA_DIR = Path(env.str("DATA_DIR", str(folders.DATA_DIR))).absolute()
+# General
+# -------
 
-SECRET_KEY = env.str("SECRET_KEY", "only-for-debugging-on-one-machine-never-in-production-0123456789")
-# Earlier ones, with which nothing new is signed: sessions and links in emails outlive a new key (docs/operations.md).
-SECRET_KEY_FALLBACKS = env.list("SECRET_KEY_FALLBACKS", default=[])
-# The first encrypts, all decrypt.
-ENCRYPTION_KEYS = env.list("ENCRYPTION_KEYS", default=[]) or [SECRET_KEY, *SECRET_KEY_FALLBACKS]
-ALLOWED_HOSTS = env.list("ALLOWED_HOSTS", default=["localhost", "127.0.0.1", "[::1]"])
-CSRF_TRUSTED_ORIGINS = env.list("CSRF_TRUSTED_ORIGINS", default=[])
-SITE_URL = env.str("SITE_URL", "http://127.0.0.1:8000").rstrip("/")
-# The portal stands at the root of its site. Otherwise gunicorn would believe a visitor's header SCRIPT_NAME, where the
-# proxy is on the same host, and the pages kept for everybody would bear its addresses.
-FORCE_SCRIPT_NAME = ""
+DEBUG = env.bool("DEBUG", default=False)
+# Demo mode adds demo accounts, a banner and /demo/mail/. Never turn it on in production.
+DEMO = env.bool("DEMO", default=False)
+# Uploads, collected static files and backups go into this folder unless other variables say otherwise.
+DATA_DIR = Path(env.str("DATA_DIR", default=str(folders.DATA_DIR))).absolute()
+
+# The public URL of the portal. An https:// URL turns on the HTTPS settings in the section "Security".
+SITE_URL = env.str("SITE_URL", default="http://127.0.0.1:8000").rstrip("/")
 HTTPS = SITE_URL.startswith("https://")
+ALLOWED_HOSTS = env.list("ALLOWED_HOSTS", default=["localhost", "127.0.0.1", "[::1]"])
+# The portal is always served at the root of its host. gunicorn trusts a SCRIPT_NAME header that arrives through a
+# proxy on the same machine, so without this setting a visitor could put a false URL prefix into the cached pages.
+FORCE_SCRIPT_NAME = ""
+
+# Secret keys
+# -----------
+
+# The default applies only with DEBUG. Otherwise the check above requires the variable.
+SECRET_KEY = env.str("SECRET_KEY", default="only-for-debugging-on-one-machine-never-in-production-0123456789")
+# Previous keys sign nothing new, but keep sessions and emailed links valid after a key rotation (docs/operations.md).
+SECRET_KEY_FALLBACKS = env.list("SECRET_KEY_FALLBACKS", default=[])
+# These keys protect the secrets of authenticator apps and recovery codes. The first key encrypts, and all keys decrypt.
+ENCRYPTION_KEYS = env.list("ENCRYPTION_KEYS", default=[]) or [SECRET_KEY, *SECRET_KEY_FALLBACKS]
+
+# Apps, middleware and templates
+# ------------------------------
 
 INSTALLED_APPS = [
+    # The portal
     "applications",
     "news",
     "members",
@@ -56,6 +80,7 @@ INSTALLED_APPS = [
     "cluster_portal.desk.apps.DeskConfig",
     "cluster_portal.desk.apps.DeskSiteConfig",
     "cluster_portal.pages",
+    # Django and its static files
     "django.contrib.auth",
     "django.contrib.contenttypes",
     "django.contrib.sessions",
@@ -65,6 +90,7 @@ INSTALLED_APPS = [
     "whitenoise.runserver_nostatic",
     "cluster_portal.static_files.UsedFilesConfig",
     "django.forms",
+    # Third-party apps
     "allauth",
     "allauth.account",
     "allauth.mfa",
@@ -80,9 +106,9 @@ INSTALLED_APPS = [
 ]
 
 MIDDLEWARE = [
-    # First: it answers whoever watches the portal, whatever host they name, and measures all other answers.
+    # This comes first so that it answers health checks whatever their Host header, and times all other responses.
     "cluster_portal.operations.health.monitoring",
-    # Before all that add to a page: a public one is kept with that.
+    # This comes before all middleware that changes a response, so that cached pages include those changes.
     "cluster_portal.page_cache.pages.PageCacheMiddleware",
     "django.middleware.security.SecurityMiddleware",
     "cluster_portal.static_files.StaticFilesMiddleware",
@@ -112,7 +138,7 @@ MIDDLEWARE = [
 
 ROOT_URLCONF = "cluster_portal.urls"
 WSGI_APPLICATION = "cluster_portal.wsgi.application"
-FORM_RENDERER = "django.forms.renderers.TemplatesSetting"
+
 TEMPLATES = [
     {
         "BACKEND": "django.template.backends.django.DjangoTemplates",
@@ -128,14 +154,18 @@ TEMPLATES = [
         },
     },
 ]
-CRISPY_ALLOWED_TEMPLATE_PACKS = CRISPY_TEMPLATE_PACK = "bootstrap5"
+FORM_RENDERER = "django.forms.renderers.TemplatesSetting"
+CRISPY_TEMPLATE_PACK = "bootstrap5"
+CRISPY_ALLOWED_TEMPLATE_PACKS = "bootstrap5"
 
-# Database, broker, cache
+# Database
+# --------
 
 DATABASE_URL = env.str("DATABASE_URL")
 DATABASES = {"default": env.db_url_config(DATABASE_URL)}
 DATABASES["default"].update(CONN_MAX_AGE=60, CONN_HEALTH_CHECKS=True)
-# A server that is gone without a word is noticed by whoever waits for it
+# Timeouts and TCP keepalives detect a database server that has vanished without closing its connections.
+# Options in DATABASE_URL override these defaults.
 DATABASES["default"]["OPTIONS"] = {
     "connect_timeout": 5,
     "keepalives_idle": 30,
@@ -144,31 +174,45 @@ DATABASES["default"]["OPTIONS"] = {
     "tcp_user_timeout": 60_000,
     **DATABASES["default"].get("OPTIONS", {}),
 }
-# The same database as the owner of its tables, for `migrate`, `backup` and `restore` alone (base/database.py)
-DATABASE_OWNER_URL = env.str("DATABASE_OWNER_URL", "")
-# Seconds after which the web server cancels a statement (base/requests/timeouts.py); 0: never
-STATEMENT_TIMEOUT = env.int("STATEMENT_TIMEOUT", 10)
+# This URL connects to the same database as the role that owns the tables. Only `migrate`, `backup` and `restore` use
+# it (see base/database.py).
+DATABASE_OWNER_URL = env.str("DATABASE_OWNER_URL", default="")
+# The web server cancels an SQL statement after this many seconds, or never if it is 0 (see base/requests/timeouts.py).
+STATEMENT_TIMEOUT = env.int("STATEMENT_TIMEOUT", default=10)
 DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
 
-REDIS_URL = env.str("REDIS_URL")
+# django-pghistory stores a context only for requests that change data, so that reading a page opens neither a session
+# nor a history context.
+PGHISTORY_MIDDLEWARE_METHODS = ("POST", "PUT", "PATCH", "DELETE")
+PGHISTORY_APPEND_ONLY = True
+
+# Caches
+# ------
+
+# The cache is in the database because allauth's rate limits and its record of used codes must work without Redis.
 CACHES = {
-    # What allauth counts and remembers there, its limits and used codes, must hold without Redis as well.
     "default": {
         "BACKEND": "django.core.cache.backends.db.DatabaseCache",
         "LOCATION": "base_cacheentry",
         "OPTIONS": {"MAX_ENTRIES": 100_000},
     },
 }
-# Whether public pages are kept until what they show changes; a developer sees each edit of a template
-PAGE_CACHE = env.bool("PAGE_CACHE", not DEBUG)
+# Public pages are cached until their content changes (see page_cache/). With DEBUG this is off by default, so that a
+# developer sees every edit of a template.
+PAGE_CACHE = env.bool("PAGE_CACHE", default=not DEBUG)
 
+# Celery
+# ------
+
+REDIS_URL = env.str("REDIS_URL")
 CELERY_BROKER_URL = REDIS_URL
-# Otherwise Celery takes any certificate; `?ssl_ca_certs=` in the address names another authority
-CELERY_BROKER_USE_SSL = {"ssl_cert_reqs": ssl.CERT_REQUIRED} if REDIS_URL.startswith("rediss:") else False
-CELERY_TASK_DEFAULT_QUEUE = "portal"
-CELERY_TASK_IGNORE_RESULT = True
-CELERY_RESULT_EXPIRES = None  # with none kept, Celery needs no task of its own to delete them
-# A hung or dead broker must never hold up a request: the outbox's sweep delivers what a lost wake-up did not.
+CELERY_BROKER_USE_SSL: dict[str, ssl.VerifyMode] | bool = False
+if REDIS_URL.startswith("rediss:"):
+    # By default Celery accepts any certificate. To trust another authority, add `?ssl_ca_certs=` to REDIS_URL.
+    CELERY_BROKER_USE_SSL = {"ssl_cert_reqs": ssl.CERT_REQUIRED}
+
+# A hung or dead broker must never delay a request, so publishing a task fails fast and is not retried. No email is
+# lost: the scheduled `deliver` task finds it in the outbox.
 CELERY_BROKER_TRANSPORT_OPTIONS = {
     "socket_connect_timeout": 1,
     "socket_timeout": 1,
@@ -176,57 +220,66 @@ CELERY_BROKER_TRANSPORT_OPTIONS = {
     "max_retries": 0,
 }
 CELERY_TASK_PUBLISH_RETRY = False
+
+# Workers, in contrast, retry without limit. They also retry when the broker refuses writes because it is out of
+# memory, read-only or out of disk space.
 CELERY_BROKER_CONNECTION_RETRY_ON_STARTUP = True
 CELERY_BROKER_CONNECTION_MAX_RETRIES = None
-# A broker that is out of memory, read-only or without room on its disk refuses what a worker writes: the worker tries
-# on.
 CELERY_BROKER_CHANNEL_ERROR_RETRY = True
+
+CELERY_TASK_DEFAULT_QUEUE = "portal"
 CELERY_WORKER_PREFETCH_MULTIPLIER = 1
-CELERY_TIMEZONE = "Europe/Vilnius"
-CELERY_BEAT_SCHEDULER = "cluster_portal.celery:SteadyScheduler"
-CELERY_BEAT_SCHEDULE = {
-    task: {"task": task, "schedule": seconds}
-    for seconds, tasks in {
-        20: ["cluster_portal.mail.tasks.deliver"],
-        60: [
-            "applications.tasks.close_due_ballots",
-            "cluster_portal.operations.tasks.seal_record",
-            "members.tasks.end_memberships",
-            "members.tasks.tell_of_voters",
-            "news.tasks.mail_new_posts",
-        ],
-        600: [
-            "applications.tasks.call_new_voters",
-            "applications.tasks.remind_applicants",
-            "applications.tasks.remind_voters",
-            "cluster_portal.base.tasks.forget_expired",
-            "members.tasks.forget_told_of_erasure",
-            "members.tasks.forget_uploads",
-            "news.tasks.remind_of_events",
-            "news.tasks.free_places_left_over",
-        ],
-        3600: [
-            "applications.tasks.remind_of_drafts",
-            "cluster_portal.desk.tasks.forget_snoozed",
-            "cluster_portal.operations.tasks.erase_what_is_old",
-            "cluster_portal.operations.tasks.mail_month",
-            "members.tasks.ask_for_confirmation",
-            "members.tasks.end_colleagues",
-            "members.tasks.forget_account_changes",
-            "members.tasks.forget_log_ins",
-            "members.tasks.forget_sessions",
-            "news.tasks.forget_unconfirmed",
-            "news.tasks.remind_of_calls",
-        ],
-    }.items()
-    for task in tasks
-}
-CELERY_BEAT_SCHEDULE["cluster_portal.mail.tasks.deliver"]["kwargs"] = {"sweep": True}
-# What waited for an hour is dropped: while no worker runs, the queue holds some hundred tasks and no more. The worker
-# tells the time by its own clock, which may be minutes ahead of the beat's.
+# Results are not stored, so Celery does not need to schedule its task that deletes expired ones.
+CELERY_TASK_IGNORE_RESULT = True
+CELERY_RESULT_EXPIRES = None
+# A task that has waited for an hour is dropped, so that a worker has only some hundred tasks to catch up on after an
+# outage. The limit is generous because the worker's clock may be minutes ahead of the scheduler's.
 CELERY_TASK_ANNOTATIONS = {"*": {"expires": 3600}}
 
-# People
+CELERY_TIMEZONE = "Europe/Vilnius"
+CELERY_BEAT_SCHEDULER = "cluster_portal.celery:SteadyScheduler"
+
+# To schedule a task, add its name under its interval in seconds.
+_tasks_by_interval = {
+    20: ["cluster_portal.mail.tasks.deliver"],
+    60: [
+        "applications.tasks.close_due_ballots",
+        "cluster_portal.operations.tasks.seal_record",
+        "members.tasks.end_memberships",
+        "members.tasks.tell_of_voters",
+        "news.tasks.mail_new_posts",
+    ],
+    600: [
+        "applications.tasks.call_new_voters",
+        "applications.tasks.remind_applicants",
+        "applications.tasks.remind_voters",
+        "cluster_portal.base.tasks.forget_expired",
+        "members.tasks.forget_told_of_erasure",
+        "members.tasks.forget_uploads",
+        "news.tasks.remind_of_events",
+        "news.tasks.free_places_left_over",
+    ],
+    3600: [
+        "applications.tasks.remind_of_drafts",
+        "cluster_portal.desk.tasks.forget_snoozed",
+        "cluster_portal.operations.tasks.erase_what_is_old",
+        "cluster_portal.operations.tasks.mail_month",
+        "members.tasks.ask_for_confirmation",
+        "members.tasks.end_colleagues",
+        "members.tasks.forget_account_changes",
+        "members.tasks.forget_log_ins",
+        "members.tasks.forget_sessions",
+        "news.tasks.forget_unconfirmed",
+        "news.tasks.remind_of_calls",
+    ],
+}
+CELERY_BEAT_SCHEDULE = {
+    task: {"task": task, "schedule": seconds} for seconds, tasks in _tasks_by_interval.items() for task in tasks
+}
+CELERY_BEAT_SCHEDULE["cluster_portal.mail.tasks.deliver"]["kwargs"] = {"sweep": True}
+
+# Authentication
+# --------------
 
 AUTH_USER_MODEL = "members.User"
 AUTHENTICATION_BACKENDS = [
@@ -240,24 +293,46 @@ AUTH_PASSWORD_VALIDATORS = [
 ]
 LOGIN_URL = "account_login"
 LOGIN_REDIRECT_URL = "applications:list"
+
+# django-allauth: accounts
 ACCOUNT_ADAPTER = "members.accounts.adapter.AccountAdapter"
 ACCOUNT_USER_MODEL_USERNAME_FIELD = None
+ACCOUNT_USER_DISPLAY = str
 ACCOUNT_LOGIN_METHODS = {"email"}
-ACCOUNT_SIGNUP_FIELDS = ["email*", "password1*"]  # without a password in it allauth asks for none at the log-in either
+# allauth shows a password field on the log-in page only if the sign-up fields include one.
+ACCOUNT_SIGNUP_FIELDS = ["email*", "password1*"]
 ACCOUNT_FORMS = {
-    name: f"members.accounts.forms.{form}"
-    for name, form in {
-        "login": "LoginForm",
-        "add_email": "AddEmailForm",
-        "change_password": "ChangePasswordForm",
-        "set_password": "SetPasswordForm",
-        "reset_password": "ResetPasswordForm",
-        "reset_password_from_key": "ResetPasswordKeyForm",
-        "request_login_code": "RequestLoginCodeForm",
-        "confirm_login_code": "ConfirmLoginCodeForm",
-        "reauthenticate": "ReauthenticateForm",
-    }.items()
+    "login": "members.accounts.forms.LoginForm",
+    "add_email": "members.accounts.forms.AddEmailForm",
+    "change_password": "members.accounts.forms.ChangePasswordForm",
+    "set_password": "members.accounts.forms.SetPasswordForm",
+    "reset_password": "members.accounts.forms.ResetPasswordForm",
+    "reset_password_from_key": "members.accounts.forms.ResetPasswordKeyForm",
+    "request_login_code": "members.accounts.forms.RequestLoginCodeForm",
+    "confirm_login_code": "members.accounts.forms.ConfirmLoginCodeForm",
+    "reauthenticate": "members.accounts.forms.ReauthenticateForm",
 }
+ACCOUNT_EMAIL_VERIFICATION = "mandatory"
+ACCOUNT_EMAIL_SUBJECT_PREFIX = ""
+ACCOUNT_EMAIL_NOTIFICATIONS = True
+ACCOUNT_LOGIN_BY_CODE_ENABLED = True
+ACCOUNT_LOGIN_BY_CODE_SUPPORTS_RESEND = True
+ACCOUNT_LOGIN_BY_CODE_MAX_ATTEMPTS = 5
+# This is in seconds. The text of the email with the code states the same duration, so change both together.
+ACCOUNT_LOGIN_BY_CODE_TIMEOUT = 10 * 60
+ACCOUNT_LOGOUT_REDIRECT_URL = "home"
+ACCOUNT_REAUTHENTICATION_REQUIRED = True
+# These four rate limits of allauth are off, because an attacker could use them to lock a user out. Instead,
+# members/accounts/attempts.py limits log-in attempts and members/accounts/adapter.py limits emails to strangers.
+# allauth's other rate limits stay on.
+ACCOUNT_RATE_LIMITS = {"login": None, "request_login_code": None, "reset_password": None, "confirm_email": None}
+# allauth's rate limits count by the client's IP address. With HTTPS there is always a proxy in front of the portal, so
+# the IP address has to be read from X-Forwarded-For.
+ALLAUTH_TRUSTED_PROXY_COUNT = env.int("TRUSTED_PROXY_COUNT", default=1 if HTTPS else 0)
+
+# django-allauth: two-factor authentication
+MFA_ADAPTER = "members.accounts.second_factor.SecondFactorAdapter"
+MFA_SUPPORTED_TYPES = ["webauthn", "totp", "recovery_codes"]
 MFA_FORMS = {
     "authenticate": "members.accounts.forms.AuthenticateForm",
     "reauthenticate": "members.accounts.forms.ReauthenticateByCodeForm",
@@ -268,30 +343,15 @@ MFA_FORMS = {
     "authenticate_webauthn": "members.accounts.forms.AuthenticateByPasskeyForm",
     "reauthenticate_webauthn": "members.accounts.forms.ReauthenticateByPasskeyForm",
 }
-ACCOUNT_EMAIL_VERIFICATION = "mandatory"
-ACCOUNT_EMAIL_SUBJECT_PREFIX = ""
-ACCOUNT_LOGIN_BY_CODE_ENABLED = True
-ACCOUNT_LOGIN_BY_CODE_SUPPORTS_RESEND = True
-ACCOUNT_LOGIN_BY_CODE_MAX_ATTEMPTS = 5
-ACCOUNT_LOGIN_BY_CODE_TIMEOUT = 10 * 60  # seconds; the mail with the code says it in words
-ACCOUNT_LOGOUT_REDIRECT_URL = "home"
-ACCOUNT_USER_DISPLAY = str
-ACCOUNT_EMAIL_NOTIFICATIONS = True
-# Tries to get into an account are counted by `members/accounts/attempts.py`, and emails to strangers by `adapter.py`,
-# so that nobody shuts an address's owner out; the rest by allauth.
-ACCOUNT_RATE_LIMITS = {"login": None, "request_login_code": None, "reset_password": None, "confirm_email": None}
-ACCOUNT_REAUTHENTICATION_REQUIRED = True
-MFA_ADAPTER = "members.accounts.second_factor.SecondFactorAdapter"
-MFA_SUPPORTED_TYPES = ["webauthn", "totp", "recovery_codes"]
-# Every key is a passkey: the device asks its owner for a fingerprint or a PIN, so that it is two factors in one.
+# Every security key is a passkey. The device asks for a fingerprint or a PIN, so a passkey counts as two factors.
 MFA_PASSKEY_LOGIN_ENABLED = True
 MFA_WEBAUTHN_USER_VERIFICATION = "required"
-# Who has a second factor may change the address too. Nobody is shut out so: without a confirmed address nobody gets in.
+# This lets a user with a second factor change their email address. allauth forbids that by default, because somebody
+# could lock out the real owner of an unverified email address. Here nobody can log in without a verified one.
 MFA_ALLOW_UNVERIFIED_EMAIL = True
-# allauth's rate limits count by the client's address. Behind HTTPS there is always a proxy, which alone knows it.
-ALLAUTH_TRUSTED_PROXY_COUNT = env.int("TRUSTED_PROXY_COUNT", 1 if HTTPS else 0)
 
-# Languages and time
+# Languages, time and formats
+# ---------------------------
 
 LANGUAGE_CODE = "lt"
 LANGUAGES = [("lt", _("Lithuanian")), ("en", _("English"))]
@@ -299,56 +359,73 @@ LOCALE_PATHS = [folders.ROOT / "cluster_portal" / "locale"]
 FORMAT_MODULE_PATH = "cluster_portal.formats"
 TIME_ZONE = "Europe/Vilnius"
 PHONENUMBER_DEFAULT_REGION = "LT"
-# The form that keeps an extension
-PHONENUMBER_DB_FORMAT = PHONENUMBER_DEFAULT_FORMAT = "INTERNATIONAL"
+# Unlike the default E.164, the international format keeps a phone number's extension.
+PHONENUMBER_DB_FORMAT = "INTERNATIONAL"
+PHONENUMBER_DEFAULT_FORMAT = "INTERNATIONAL"
 
-# Files: public ones (logos) and private ones (attachments) are kept apart
+# Static files, uploads and backups
+# ---------------------------------
 
 STATIC_URL = "/static/"
-STATIC_ROOT = Path(env.str("STATIC_ROOT", str(DATA_DIR / "static"))).absolute()
+STATIC_ROOT = Path(env.str("STATIC_ROOT", default=str(DATA_DIR / "static"))).absolute()
 STATICFILES_DIRS = [BASE_DIR / "static", ("bootstrap", Path(bootstrap.__path__[0]))]
-# Pages name a file by its hash; a source map is for a developer's tools only.
+# Pages refer to static files only by their hashed names.
 WHITENOISE_KEEP_ONLY_HASHED_FILES = True
+# Only developer tools load source maps, so they are not worth compressing.
 WHITENOISE_SKIP_COMPRESS_EXTENSIONS = [*Compressor.SKIP_COMPRESS_EXTENSIONS, "map"]
+
 MEDIA_URL = "/media/"
-STORAGE_URL = env.str("STORAGE_URL", "")
+# Uploads go to this S3-compatible bucket, or into DATA_DIR if it is not set.
+STORAGE_URL = env.str("STORAGE_URL", default="")
+# Public uploads such as logos are stored apart from private ones such as attachments.
 STORAGES = {
     "default": file_storage(STORAGE_URL, DATA_DIR / "media"),
     "private": file_storage(STORAGE_URL, DATA_DIR / "private"),
-    "staticfiles": {
-        "BACKEND": "django.contrib.staticfiles.storage.StaticFilesStorage"
-        if DEBUG
-        else "cluster_portal.static_files.ReleaseFilesStorage"
-    },
+    "staticfiles": {"BACKEND": "cluster_portal.static_files.ReleaseFilesStorage"},
 }
-# Where `manage.py backup` puts its archives, and the public key of `age` for which it encrypts them
-BACKUP_DIR = Path(env.str("BACKUP_DIR", "") or DATA_DIR / "backups").absolute()
-BACKUP_AGE_RECIPIENT = env.str("BACKUP_AGE_RECIPIENT", "")
-ATTACHMENT_MAX_BYTES = 10 * 1024 * 1024
+if DEBUG:
+    STORAGES["staticfiles"] = {"BACKEND": "django.contrib.staticfiles.storage.StaticFilesStorage"}
+
+_megabyte = 1024 * 1024
+ATTACHMENT_MAX_BYTES = 10 * _megabyte
 ATTACHMENTS_MAX = 10
-LOGO_MAX_BYTES = 5 * 1024 * 1024
-PICTURE_MAX_BYTES = 25 * 1024 * 1024  # as phones and cameras make them
-DATA_UPLOAD_MAX_MEMORY_SIZE = 2 * 1024 * 1024
-# Each tick is a field, and Django's default of 1,000 is too few for the attendance of a full event.
+LOGO_MAX_BYTES = 5 * _megabyte
+# This is large enough for an unedited photo from a phone or a camera.
+PICTURE_MAX_BYTES = 25 * _megabyte
+# Uploads stay in memory until they are refused or stored, so they need no temporary disk space.
+FILE_UPLOAD_MAX_MEMORY_SIZE = PICTURE_MAX_BYTES + _megabyte
+DATA_UPLOAD_MAX_MEMORY_SIZE = 2 * _megabyte
+# Every ticked checkbox is a field, and Django's default of 1,000 is too low for the attendance list of a full event.
 DATA_UPLOAD_MAX_NUMBER_FIELDS = 5000
-FILE_UPLOAD_MAX_MEMORY_SIZE = (
-    PICTURE_MAX_BYTES + 1024 * 1024
-)  # none needs room on the disk before it is refused or kept
 
-# Mail: queued in the database, delivered only where EMAIL_URL says; without it a demo only shows it
+# `manage.py backup` writes its archives to this folder.
+BACKUP_DIR = Path(env.str("BACKUP_DIR", default="") or DATA_DIR / "backups").absolute()
+# If this public key is set, the archives are encrypted for it with the `age` tool.
+BACKUP_AGE_RECIPIENT = env.str("BACKUP_AGE_RECIPIENT", default="")
 
-EMAIL_URL = env.str("EMAIL_URL", "")
+# Email
+# -----
+
+# Emails are queued in the database and sent through this SMTP server. Without it nothing is sent, and a demo only
+# shows its emails at /demo/mail/.
+EMAIL_URL = env.str("EMAIL_URL", default="")
 if EMAIL_URL:
-    vars().update(env.email_url("EMAIL_URL"))
-    # Which django-environ takes for STARTTLS, as servers at other ports do
-    if EMAIL_URL.startswith("smtps:") and vars()["EMAIL_PORT"] in (None, 465, 2465):
-        EMAIL_USE_TLS, EMAIL_USE_SSL = False, True
-EMAIL_TIMEOUT = env.int("EMAIL_TIMEOUT", 30)
-DEFAULT_FROM_EMAIL = env.str("DEFAULT_FROM_EMAIL", "portal@example.org")
-MAIL_RATE = env.int("MAIL_RATE", 0)  # emails a minute by all workers together; 0: as fast as the server takes them
-MAIL_KEEP_DAYS = env.int("MAIL_KEEP_DAYS", 180)
+    # This defines EMAIL_BACKEND, EMAIL_HOST, EMAIL_PORT and Django's other SMTP settings.
+    _smtp_settings = env.email_url("EMAIL_URL")
+    globals().update(_smtp_settings)
+    # django-environ reads smtps:// as STARTTLS. That suits other ports, but these expect TLS from the first byte.
+    if EMAIL_URL.startswith("smtps:") and _smtp_settings["EMAIL_PORT"] in (None, 465, 2465):
+        EMAIL_USE_TLS = False
+        EMAIL_USE_SSL = True
+EMAIL_TIMEOUT = env.int("EMAIL_TIMEOUT", default=30)
+DEFAULT_FROM_EMAIL = env.str("DEFAULT_FROM_EMAIL", default="portal@example.org")
+# All workers together send at most this many emails a minute. 0 means no limit.
+MAIL_RATE = env.int("MAIL_RATE", default=0)
+# The text of a sent email is deleted after this many days.
+MAIL_KEEP_DAYS = env.int("MAIL_KEEP_DAYS", default=180)
 
-# Safety
+# Security
+# --------
 
 CONTENT_SECURITY_POLICY = {
     "DIRECTIVES": {
@@ -360,33 +437,55 @@ CONTENT_SECURITY_POLICY = {
         "frame-ancestors": [NONE],
     }
 }
+# An empty list denies the browser feature to every origin.
 PERMISSIONS_POLICY: dict[str, list[str]] = {
-    name: [] for name in ("camera", "geolocation", "microphone", "payment", "usb")
+    "camera": [],
+    "geolocation": [],
+    "microphone": [],
+    "payment": [],
+    "usb": [],
 }
+CSRF_TRUSTED_ORIGINS = env.list("CSRF_TRUSTED_ORIGINS", default=[])
 CSRF_FAILURE_VIEW = "cluster_portal.pages.errors.csrf_failure"
-# A browser takes a cookie of such a name from this host alone, over https, and for all its pages.
-COOKIE_PREFIX = "__Host-" if HTTPS else ""
+
+SECURE_SSL_REDIRECT = HTTPS
+SECURE_SSL_HOST: str | None = None
+SECURE_PROXY_SSL_HEADER: tuple[str, str] | None = None
+SECURE_HSTS_SECONDS = 0
+COOKIE_PREFIX = ""
+if HTTPS:
+    SECURE_SSL_HOST = urlsplit(SITE_URL).netloc
+    SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
+    # The default is short because browsers insist on HTTPS for this long, even if the certificate stops working.
+    SECURE_HSTS_SECONDS = env.int("HSTS_SECONDS", default=3600)
+    # Browsers accept a cookie with this prefix only over HTTPS, for exactly this host and for the path "/".
+    COOKIE_PREFIX = "__Host-"
+# These checks ask for HSTS on subdomains and for HSTS preloading. Other sites under the domain are not ours, so HSTS
+# covers this host only.
+SILENCED_SYSTEM_CHECKS = ["security.W005", "security.W021"]
+
 SESSION_COOKIE_NAME = f"{COOKIE_PREFIX}sessionid"
+SESSION_COOKIE_SECURE = HTTPS
+# A session ends 14 days after the log-in (see base/requests/sessions.py).
+SESSION_COOKIE_AGE = 14 * 24 * 60 * 60
 CSRF_COOKIE_NAME = f"{COOKIE_PREFIX}csrftoken"
+CSRF_COOKIE_SECURE = HTTPS
+# This cookie marks a device that has logged in before, which gives it a separate rate limit for log-in attempts.
 DEVICE_COOKIE_NAME = f"{COOKIE_PREFIX}device"
 MESSAGE_STORAGE = "cluster_portal.base.requests.messages.Messages"
-SESSION_COOKIE_SECURE = CSRF_COOKIE_SECURE = HTTPS
-SESSION_COOKIE_AGE = 14 * 86400  # seconds from the log-in (base/requests/sessions.py)
-SECURE_SSL_REDIRECT = HTTPS
-SECURE_SSL_HOST = urlsplit(SITE_URL).netloc if HTTPS else None
-SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https") if HTTPS else None
-# Of this host alone: what else there is under the domain is not ours to shut out. Browsers hold to it for so long,
-# whatever becomes of the certificate.
-SECURE_HSTS_SECONDS = env.int("HSTS_SECONDS", 3600) if HTTPS else 0
-SILENCED_SYSTEM_CHECKS = ["security.W005", "security.W021"]  # subdomains and preload
-# Reading a page must not open a session or a history context.
-PGHISTORY_MIDDLEWARE_METHODS = ("POST", "PUT", "PATCH", "DELETE")
-PGHISTORY_APPEND_ONLY = True
 
-if SENTRY_DSN := env.str("SENTRY_DSN", ""):
-    import sentry_sdk  # only here: without a DSN every process starts sooner
+# Monitoring and logging
+# ----------------------
 
-    # What people type stays here: neither the bodies of requests nor the variables of the code are sent along.
+# Other machines may read /healthz/full and /metrics if they send this bearer token.
+HEALTH_TOKEN = env.str("HEALTH_TOKEN", default="")
+
+SENTRY_DSN = env.str("SENTRY_DSN", default="")
+if SENTRY_DSN:
+    # The import is slow, so only installations that use Sentry pay for it.
+    import sentry_sdk
+
+    # What users type must not leave the server, so reports include neither request bodies nor local variables.
     sentry_sdk.init(
         dsn=SENTRY_DSN,
         send_default_pii=False,
@@ -417,7 +516,10 @@ LOGGING = {
             "filters": ["refusals", "tokens"],
         }
     },
-    # gunicorn's own handlers would write addresses with their tokens.
-    "loggers": {name: {"handlers": [], "propagate": True} for name in ("gunicorn.access", "gunicorn.error")},
+    # gunicorn's default handlers would log URLs with their secret tokens. The root handler masks the tokens.
+    "loggers": {
+        "gunicorn.access": {"handlers": [], "propagate": True},
+        "gunicorn.error": {"handlers": [], "propagate": True},
+    },
     "root": {"handlers": ["console"], "level": "INFO"},
 }

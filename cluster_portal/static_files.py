@@ -1,4 +1,4 @@
-"""Static files: which are collected, and how two releases share one folder of them while one replaces the other."""
+"""Collecting and serving static files, from a folder that two releases share during an upgrade."""
 
 import os
 from collections.abc import Callable
@@ -17,8 +17,9 @@ from whitenoise.storage import CompressedManifestStaticFilesStorage
 
 
 class UsedFilesConfig(StaticFilesConfig):
-    """Leaves out of a collection Bootstrap's some forty builds that no page names: compressing them takes longer than
-    all the rest.
+    """The staticfiles app, configured to skip the Bootstrap builds that no page uses.
+
+    There are about forty of them, and compressing them takes longer than all other files together.
     """
 
     ignore_patterns = [
@@ -33,26 +34,28 @@ class UsedFilesConfig(StaticFilesConfig):
 
 
 class NewFilesCompressor(Compressor):
-    """Leaves what is compressed already, by this release or another."""
+    """A compressor that skips files which this or another release has already compressed."""
 
     def compress(self, path: str) -> list[str]:
-        last = Path(f"{path}.gz")  # it is as old as what it was made of
-        if last.exists() and int(last.stat().st_mtime) == int(os.stat(path).st_mtime):
+        # WhiteNoise writes the .gz file last and gives it the modification time of its source.
+        gzipped = Path(f"{path}.gz")
+        if gzipped.exists() and int(gzipped.stat().st_mtime) == int(os.stat(path).st_mtime):
             return []
         return super().compress(path)
 
 
 class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
-    """Keeps for each release, by the name of its folder, which hashed files its pages name.
+    """Static file storage that several releases can share. Each has a manifest named after its folder.
 
-    Releases have most files in common, and one serves them while another collects its own. So none is deleted first and
-    then written, as Django does: it is written beside and takes its place in one step.
+    Releases have most files in common, and the old release serves them while the new one runs `collectstatic`. Django
+    deletes a file and then writes it again, which would leave it missing for a moment. This storage writes a temporary
+    file and renames it atomically instead.
     """
 
     manifest_name = f"{settings.BASE_DIR.name}.json"
 
     def delete(self, name: str) -> None:
-        """Nothing."""
+        """Do nothing, because another release may still be serving the file."""
 
     def get_available_name(self, name: str, max_length: int | None = None) -> str:
         return name
@@ -63,18 +66,19 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
             with self.open(name) as present:
                 if present.read() == content.read():
                     return name
-        aside = super()._save(f"{name}.{uuid4().hex}", content)
-        os.replace(self.path(aside), self.path(name))
+        temporary_name = super()._save(f"{name}.{uuid4().hex}", content)
+        os.replace(self.path(temporary_name), self.path(name))
         return name
 
     def create_compressor(self, **options: Any) -> Compressor:
-        # Brotli would take the longest of a demo's first start
+        # A demo skips Brotli, which would be the slowest part of its first start.
         return NewFilesCompressor(use_brotli=not settings.DEMO, **options)
 
 
 class StaticFilesMiddleware(WhiteNoiseMiddleware):
-    """Gives the files too that a newer release has collected since this process started: a page of that one may ask for
-    them here.
+    """WhiteNoise middleware that also serves files collected after this process started.
+
+    During an upgrade, a page from the new release may request its static files from a process of the old one.
     """
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
@@ -83,6 +87,8 @@ class StaticFilesMiddleware(WhiteNoiseMiddleware):
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         url = request.path_info
-        if url.startswith(self.static_prefix) and url not in self.files and (newer := self.find_file(url)):
-            self.files[url] = newer
+        if url.startswith(self.static_prefix) and url not in self.files:
+            new_file = self.find_file(url)
+            if new_file:
+                self.files[url] = new_file
         return super().__call__(request)

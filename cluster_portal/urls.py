@@ -1,4 +1,8 @@
-"""Every address of the portal. Lithuanian has no prefix; English lives under /en/."""
+"""The root URLconf. Lithuanian pages have no language prefix, and English pages are under /en/.
+
+Paths in `pgettext_lazy("url", …)` are translated. Views in `needs_no_cluster` also work before the cluster's identity
+has been set up.
+"""
 
 from allauth.account.decorators import reauthentication_required
 from allauth.account.views import password_set
@@ -14,7 +18,7 @@ from applications.urls import ballot_urls
 from cluster_portal.identity.middleware import needs_no_cluster
 from cluster_portal.identity.views import icon, mark, style_sheet
 from cluster_portal.mail.views import announcements, demo_mail, leave
-from cluster_portal.operations.health import urlpatterns as for_watchers
+from cluster_portal.operations.health import urlpatterns as monitoring_urls
 from cluster_portal.pages import open_data, search, views
 from cluster_portal.pages.api import api
 from cluster_portal.pages.media import media
@@ -43,7 +47,7 @@ from members.people.access_pages import access_request, invitation
 from members.privacy.download import my_data
 from members.privacy.erasure import ask_erasure
 
-own_pages = [
+organisation_urls = [
     path(pgettext_lazy("url", "record/"), organisation_record, name="organisation-record"),
     path(pgettext_lazy("url", "record/take-back/"), withdraw_change, name="take-change-back"),
     path(pgettext_lazy("url", "history/"), organisation_history, name="organisation-history"),
@@ -64,7 +68,7 @@ urlpatterns = [
     ),
     path("mark/<slug:mode>.svg", needs_no_cluster(mark), name="mark"),
     re_path(r"^(?P<name>favicon\.ico|apple-touch-icon\.png)$", needs_no_cluster(icon), name="icon"),
-    *for_watchers,
+    *monitoring_urls,
     path("robots.txt", needs_no_cluster(views.robots), name="robots"),
     path(".well-known/security.txt", needs_no_cluster(views.security), name="security"),
     path("sitemap.xml", sitemap, name="sitemap"),
@@ -87,7 +91,7 @@ urlpatterns = [
         path(pgettext_lazy("url", "my-organisation/tags/suggest/"), suggest_tags, name="suggest-tags"),
         path(pgettext_lazy("url", "my-organisation/access/<int:pk>/"), access_request, name="access-request"),
         path(pgettext_lazy("url", "invitation/<str:token>/"), invitation, name="invitation"),
-        path(pgettext_lazy("url", "my-organisation/<slug:slug>/"), include(own_pages)),
+        path(pgettext_lazy("url", "my-organisation/<slug:slug>/"), include(organisation_urls)),
         path(pgettext_lazy("url", "confirm-data/<str:token>/"), confirm_organisation, name="confirm-organisation"),
         path(pgettext_lazy("url", "certificate/<slug:code>/"), certificate, name="certificate"),
         path(pgettext_lazy("url", "certificate/<slug:code>/pdf/"), certificate_pdf, name="certificate-pdf"),
@@ -99,9 +103,9 @@ urlpatterns = [
         path(pgettext_lazy("url", "account/my-details/"), needs_no_cluster(my_details), name="my-details"),
         path(pgettext_lazy("url", "account/my-details/erase/"), ask_erasure, name="ask-erasure"),
         path(pgettext_lazy("url", "account/my-details/download/"), my_data, name="my-data"),
-        # In the place of allauth's own page, which shows the link's token in the address
+        # This replaces allauth's page, which leaves the link's token in the address bar.
         path(pgettext_lazy("url", "account/confirm-email/<str:token>/"), confirm_address, name="account_confirm_email"),
-        # In the place of allauth's own page, which shows no log-ins
+        # This replaces allauth's sessions page, which does not list past log-ins.
         path(pgettext_lazy("url", "account/sessions/"), needs_no_cluster(log_ins), name="log-ins"),
         path(pgettext_lazy("url", "account/log-in-again/"), needs_no_cluster(log_in_again), name="log-in-again"),
         path(pgettext_lazy("url", "account/second-factor-later/"), put_off, name="second-factor-later"),
@@ -114,7 +118,7 @@ urlpatterns = [
             name="reset-second-factor",
         ),
         path(pgettext_lazy("url", "account/link/<str:token>/"), needs_no_cluster(one_time_link), name="one-time-link"),
-        # One page for who has an account and who has none, in the place of allauth's two
+        # One page serves people with and without an account. It replaces allauth's separate log-in and sign-up pages.
         path(pgettext_lazy("url", "account/login/code/"), AddressView.as_view(), name="account_request_login_code"),
         path(
             pgettext_lazy("url", "account/login/code/confirm/"), CodeView.as_view(), name="account_confirm_login_code"
@@ -124,7 +128,7 @@ urlpatterns = [
             login_not_required(RedirectView.as_view(pattern_name="account_request_login_code", query_string=True)),
             name="account_signup",
         ),
-        # allauth asks for the old password where one is changed, but for nothing where the first one is set.
+        # allauth asks for the old password to change a password, but for no proof of identity to set the first one.
         path(
             pgettext_lazy("url", "account/password/set/"),
             reauthentication_required(password_set, app="allauth.account"),

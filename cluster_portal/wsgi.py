@@ -1,3 +1,5 @@
+"""The WSGI entry point, which wraps Django's application."""
+
 import os
 import re
 from collections.abc import Callable, Iterable
@@ -15,28 +17,44 @@ os.environ.setdefault("DJANGO_SETTINGS_MODULE", "cluster_portal.settings")
 
 CHARSET = re.compile(r";\s*charset[^;]*", re.I)
 django_application = get_wsgi_application()
-import_module(settings.ROOT_URLCONF)  # now, once for all of gunicorn's processes, and not while the first visitors wait
+# Load the URLconf at start-up, once for all gunicorn processes, so that the first visitors do not wait for it.
+import_module(settings.ROOT_URLCONF)
 
 
 def application(environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
-    """The portal. All that comes in is read as UTF-8, whatever a request says of its letters.
-
-    Otherwise two requests for one address could mean two pages, of which one is kept for everybody.
-    """
-    if "charset" in (content_type := environ.get("CONTENT_TYPE", "")).lower():
-        environ["CONTENT_TYPE"] = CHARSET.sub("", content_type)
+    """Pass a request to Django, and add an X-Request-ID header to the response."""
+    remove_charset(environ)
     request_id = begin_request(environ.get("HTTP_X_REQUEST_ID"))
-    # gunicorn's log names the client by this; behind our proxies it would be the last of them.
-    forwarded, proxies = environ.get("HTTP_X_FORWARDED_FOR", "").split(","), settings.ALLAUTH_TRUSTED_PROXY_COUNT
-    if 0 < proxies <= len(forwarded):
-        environ["REMOTE_ADDR"] = forwarded[-proxies].strip() or environ["REMOTE_ADDR"]
+    use_client_ip(environ)
 
-    def start(status: str, headers: list[tuple[str, str]], *failure: Any) -> Any:
-        return start_response(status, [*headers, ("X-Request-ID", request_id)], *failure)
+    def start_response_with_id(status: str, headers: list[tuple[str, str]], *exc_info: Any) -> Any:
+        return start_response(status, [*headers, ("X-Request-ID", request_id)], *exc_info)
 
-    return django_application(environ, start)
+    return django_application(environ, start_response_with_id)
 
 
-# No visitor's question, however odd, keeps the database busy, and no silent database a visitor; migrations, commands
-# and workers take the time they need.
+def remove_charset(environ: dict[str, Any]) -> None:
+    """Remove the charset from the Content-Type header, so that Django decodes every request as UTF-8.
+
+    Otherwise two requests for the same URL could produce different pages, and one of them would be cached for
+    everybody.
+    """
+    content_type = environ.get("CONTENT_TYPE", "")
+    if "charset" in content_type.lower():
+        environ["CONTENT_TYPE"] = CHARSET.sub("", content_type)
+
+
+def use_client_ip(environ: dict[str, Any]) -> None:
+    """Set REMOTE_ADDR to the client's IP address as the outermost trusted proxy saw it.
+
+    gunicorn logs REMOTE_ADDR, which would otherwise be the IP address of the nearest proxy.
+    """
+    forwarded_for = environ.get("HTTP_X_FORWARDED_FOR", "").split(",")
+    proxy_count = settings.ALLAUTH_TRUSTED_PROXY_COUNT
+    if 0 < proxy_count <= len(forwarded_for):
+        environ["REMOTE_ADDR"] = forwarded_for[-proxy_count].strip() or environ["REMOTE_ADDR"]
+
+
+# The timeout stops a request from keeping the database busy, and a silent database from keeping a visitor waiting. It
+# is set here so that it does not apply to migrations, commands and workers.
 set_wait_callback(Timeouts(settings.STATEMENT_TIMEOUT))

@@ -1,4 +1,4 @@
-"""Dates and times as each language writes them; Django reads these before its own (FORMAT_MODULE_PATH)."""
+"""Date and time formats for each language. They override Django's through FORMAT_MODULE_PATH."""
 
-# A day as people here type it, in either language; Django's English would take 4.5.2020 for April.
+# Both languages accept dates the way Lithuanians type them. Django's English formats would read 4.5.2020 as April 5.
 DAYS_TYPED = ["%Y-%m-%d", "%Y.%m.%d", "%Y %m %d", "%Y/%m/%d", "%d.%m.%Y"]

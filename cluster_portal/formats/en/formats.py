@@ -1,4 +1,4 @@
-"""English has one style, in text and in tables: 5 March 2021, 14:05. Django's own formats are American."""
+"""English formats, the same in text and in tables: "5 March 2021, 14:05". Django's defaults are American."""
 
 from cluster_portal.formats import DAYS_TYPED
 

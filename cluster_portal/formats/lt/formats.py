@@ -1,6 +1,7 @@
-"""2021 m. kovo 5 d. in text (Django's own writes "05 d."), 2021-03-05 in tables.
+"""Lithuanian formats: "2021 m. kovo 5 d." in text and "2021-03-05" in tables.
 
-A moment with its hour stands only in tables. The blanks beside a figure do not break.
+Django's default would pad the day ("05 d."). A date with a time appears only in tables. The spaces next to a number are
+non-breaking.
 """
 
 from cluster_portal.formats import DAYS_TYPED
