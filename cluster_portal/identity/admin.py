@@ -1,6 +1,4 @@
-"""The identity at the desk: one row, edited on four short pages, with a preview; and the page that sets a new portal
-up.
-"""
+"""The desk's pages for editing and previewing the cluster's identity, and for setting up a new portal."""
 
 import copy
 from dataclasses import dataclass
@@ -19,154 +17,172 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.identity.cluster_file import FileRefused, load
-from cluster_portal.identity.current import showing
+from cluster_portal.identity.current import previewing
 from cluster_portal.identity.forms import IdentityForm, SetUpForm
 from cluster_portal.identity.models import Identity, LaidOut
 
+Fieldset = tuple[str | Promise, dict[str, Any]]
 
-def both(*names: str) -> list[str | list[str] | tuple[str, ...] | tuple[()]]:
-    """The fields of a text in both languages, side by side."""
+
+def language_pairs(*names: str) -> list[tuple[str, str]]:
+    """Return a fieldset row for each name, with its Lithuanian and English fields side by side."""
     return [(f"{name}_lt", f"{name}_en") for name in names]
 
 
 @dataclass(frozen=True)
 class DataPage:
-    """One of the pages on which the identity is edited, and the public pages that show what it says."""
+    """One of the desk's pages for editing the identity.
+
+    `shown_on` maps the URL names of the public pages that show these fields to their titles. Each gets preview buttons.
+    """
 
     title: str | Promise
-    fieldsets: Any
+    fieldsets: list[Fieldset]
     shown_on: dict[str, str | Promise]
 
 
-HOME, ABOUT, JOINING = _("Home"), _("About the cluster"), _("How to join")
+HOME = _("Home")
+ABOUT = _("About the cluster")
+JOINING = _("How to join")
+
+NAME_FIELDS = [*language_pairs("name"), "name_genitive_lt", *language_pairs("short_name", "official_name"), "formed_on"]
+CONTACT_FIELDS = ["contact_person", "contact_email", "contact_phone", "postal_address"]
+JOINING_FIELDS = [*language_pairs("fee", "duties", "benefits", "may_join", "welcome", "decision_time"), "statutes_url"]
+
+# The keys are the values of the `part` query parameter.
 PARTS = {
     "names": DataPage(
-        _("Names and contacts"),
-        [
-            (
-                _("Names"),
-                {
-                    "fields": [
-                        ("name_lt", "name_en"),
-                        "name_genitive_lt",
-                        *both("short_name", "official_name"),
-                        "formed_on",
-                    ]
-                },
-            ),
-            (
-                _("The cluster’s contact details"),
-                {"fields": ["contact_person", "contact_email", "contact_phone", "postal_address"]},
-            ),
+        title=_("Names and contacts"),
+        fieldsets=[
+            (_("Names"), {"fields": NAME_FIELDS}),
+            (_("The cluster’s contact details"), {"fields": CONTACT_FIELDS}),
         ],
-        {"about": ABOUT},
+        shown_on={"about": ABOUT},
     ),
     "texts": DataPage(
-        _("Texts of the public pages"),
-        [
-            (HOME, {"fields": both("headline", "introduction")}),
-            (ABOUT, {"fields": both("about", "purpose_lead", "purpose", "participation")}),
+        title=_("Texts of the public pages"),
+        fieldsets=[
+            (HOME, {"fields": language_pairs("headline", "introduction")}),
+            (ABOUT, {"fields": language_pairs("about", "purpose_lead", "purpose", "participation")}),
         ],
-        {"home": HOME, "about": ABOUT},
+        shown_on={"home": HOME, "about": ABOUT},
     ),
     "joining": DataPage(
-        _("Joining"),
-        [
-            (
-                JOINING,
-                {
-                    "fields": [
-                        *both("fee", "duties", "benefits", "may_join", "welcome", "decision_time"),
-                        "statutes_url",
-                    ]
-                },
-            ),
-        ],
-        {"how-to-join": JOINING},
+        title=_("Joining"),
+        fieldsets=[(JOINING, {"fields": JOINING_FIELDS})],
+        shown_on={"how-to-join": JOINING},
     ),
     "looks": DataPage(
-        _("Looks and emails"),
-        [
+        title=_("Looks and emails"),
+        fieldsets=[
             (_("Appearance"), {"fields": ["mark", "primary_colour"]}),
             (_("Emails"), {"fields": ["sender_name", "sender_address"]}),
         ],
-        {"home": HOME},
+        shown_on={"home": HOME},
     ),
 }
-OF_ADMINISTRATORS = [
+# Staff must not decide whether they need a second factor themselves. The other fields here rarely change.
+SUPERUSER_FIELDSETS: list[Fieldset] = [
     (_("Logging in"), {"fields": ["second_factor"]}),
-    (_("More"), {"fields": [*both("description"), "signal_colour", "licence"], "classes": ["collapse"]}),
+    (_("More"), {"fields": [*language_pairs("description"), "signal_colour", "licence"], "classes": ["collapse"]}),
 ]
 
 
 @admin.register(Identity)
 class IdentityAdmin(DeskAdmin):
+    """The admin of the single `Identity` row, whose fields are spread over the pages in `PARTS`."""
+
     section = "settings"
     purpose = _("Name, texts, fee, contacts and looks of the public pages")
     form = IdentityForm
     list_title = change_title = _("The cluster’s data")
     change_form_template = "admin/identity/change_form.html"
 
-    def part(self, request: HttpRequest) -> str:
-        """Which page of them it is; the address without one leads to the first."""
-        named = request.GET.get("part", "")
-        return named if named in PARTS else next(iter(PARTS))
+    def current_part(self, request: HttpRequest) -> str:
+        """Return the key in `PARTS` that the `part` query parameter selects, or the first key by default."""
+        requested = request.GET.get("part", "")
+        if requested in PARTS:
+            return requested
+        return next(iter(PARTS))
 
-    def get_fieldsets(self, request: HttpRequest, obj: Any = None) -> Any:
-        """Who comes to the desk without a second factor is not for its staff to decide; the rest is rarely changed."""
-        name = self.part(request)
-        return [*PARTS[name].fieldsets, *(OF_ADMINISTRATORS if name == "looks" and request.user.is_superuser else [])]
+    def get_fieldsets(self, request: HttpRequest, obj: Identity | None = None) -> list[Any]:
+        part = self.current_part(request)
+        fieldsets = list(PARTS[part].fieldsets)
+        if part == "looks" and request.user.is_superuser:
+            fieldsets += SUPERUSER_FIELDSETS
+        return fieldsets
 
-    def render_change_form(self, request: HttpRequest, context: Any, *args: Any, **kwargs: Any) -> Any:
-        name = self.part(request)
-        context |= {"parts": PARTS, "present": name, "pages": PARTS[name].shown_on, "show_save_and_continue": False}
+    def render_change_form(
+        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
+    ) -> HttpResponse:
+        part = self.current_part(request)
+        context |= {"parts": PARTS, "present": part, "pages": PARTS[part].shown_on, "show_save_and_continue": False}
         return super().render_change_form(request, context, *args, **kwargs)
 
-    def response_post_save_change(self, request: HttpRequest, obj: Any) -> HttpResponseRedirect:
+    def response_post_save_change(self, request: HttpRequest, obj: Identity) -> HttpResponseRedirect:
         return redirect(request.get_full_path())
 
-    def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+    def has_add_permission(self, request: HttpRequest, obj: Identity | None = None) -> bool:
         return False
 
     def changelist_view(self, request: HttpRequest, extra_context: dict | None = None) -> HttpResponse:
+        """Redirect to the change page of the only row, keeping the query string."""
+        url = reverse("admin:identity_identity_change", args=[1])
         query = request.GET.urlencode()
-        return redirect(reverse("admin:identity_identity_change", args=[1]) + (query and f"?{query}"))
+        if query:
+            url += f"?{query}"
+        return redirect(url)
 
     def preview(self, request: HttpRequest, record: Identity) -> HttpResponse:
-        """A page as it would be: the button says which, and in which language ("about en")."""
+        """Render a public page with the unsaved identity `record`.
+
+        The value of the preview button names the page and the language, for example "about en".
+        """
         page, _space, language = request.POST["_preview"].partition(" ")
-        visit = copy.copy(request)
-        with translation.override("en" if language == "en" else "lt"):
-            visit.path = visit.path_info = reverse(page if page in ("about", "how-to-join") else "home")
-            visit.method, visit.GET, visit.resolver_match = "GET", QueryDict(), resolve(visit.path)
+        if page not in ("about", "how-to-join"):
+            page = "home"
+        if language != "en":
+            language = "lt"
+        with translation.override(language):
+            page_request = copy.copy(request)
+            page_request.path = page_request.path_info = reverse(page)
+            page_request.method = "GET"
+            page_request.GET = QueryDict()
+            page_request.resolver_match = resolve(page_request.path)
             messages.info(request, gettext("This is a preview: close it to go back to the form."))
-            with showing(record):
-                return visit.resolver_match.func(visit)
+            with previewing(record):
+                return page_request.resolver_match.func(page_request)
 
     def get_urls(self) -> list[URLPattern]:
         set_up = self.admin_site.admin_view(self.set_up)
         return [path("set-up/", set_up, name="identity_set_up"), *super().get_urls()]
 
     def set_up(self, request: HttpRequest) -> HttpResponse:
-        """Where the first superuser says whose portal this is; the same as loading a file that says it."""
+        """Show and process the form with which a superuser sets up a new portal.
+
+        The form builds the data of a cluster file and loads it, just as `manage.py load_cluster` would.
+        """
         if not request.user.is_superuser:
             raise PermissionDenied
+        form = SetUpForm()
         if request.method == "POST":
-            lock_table(LaidOut)  # of two who set it up at once the second is told of the first
-        if present := Identity.objects.first():
+            # If two superusers submit at once, the second waits here and then finds the identity of the first.
+            lock_table(LaidOut)
+            form = SetUpForm(request.POST)
+        if existing := Identity.objects.first():
             if request.method == "POST":
-                words = gettext("Nothing was saved: the portal has been set up meanwhile, as “%(name)s”.")
-                messages.error(request, words % {"name": present})
-            return redirect("admin:identity_identity_change", 1)
-        form = SetUpForm(request.POST if request.method == "POST" else None)
+                message = gettext("Nothing was saved: the portal has been set up meanwhile, as “%(name)s”.")
+                messages.error(request, message % {"name": existing})
+            return redirect("admin:identity_identity_change", object_id=1)
         if form.is_valid():
             try:
-                load(form.file())
+                load(form.as_cluster_file())
             except FileRefused as refusal:
-                form.take(refusal.faults)
+                form.add_faults(refusal.faults)
             else:
-                words = gettext("The portal is open. Now enter the cluster’s other details: texts, contacts, logo.")
-                messages.success(request, words)
-                return redirect("admin:identity_identity_change", 1)
-        title, status = gettext("Set the portal up"), 422 if form.errors else 200
-        return self.admin_site.show(request, "admin/identity/set_up.html", title, status, form=form)
+                message = gettext("The portal is open. Now enter the cluster’s other details: texts, contacts, logo.")
+                messages.success(request, message)
+                return redirect("admin:identity_identity_change", object_id=1)
+        status = 422 if form.errors else 200
+        title = gettext("Set the portal up")
+        return self.admin_site.show(request, "admin/identity/set_up.html", title, status=status, form=form)

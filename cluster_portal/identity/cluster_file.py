@@ -1,7 +1,8 @@
-"""Loading a cluster from its file: checked as a whole first, then each entry becomes a record, once.
+"""Validating and loading a cluster file, the TOML file from which a new portal is set up.
 
-Each app says how the tables of the file that are its own are read (see `contents.py`). `LaidOut` remembers which
-entries have become records: run again, they are left as people made them.
+The whole file is validated first, and then each entry becomes a database record. Each app has `Table` classes for its
+parts of the file, which `contents.py` registers. The `LaidOut` model remembers the loaded entries, so loading a file
+again adds only new entries and never overwrites later edits.
 """
 
 import re
@@ -13,7 +14,7 @@ from pathlib import Path
 from typing import Any, ClassVar
 
 from django.contrib.postgres.fields import ArrayField
-from django.core.exceptions import ValidationError
+from django.core.exceptions import NON_FIELD_ERRORS, ValidationError
 from django.core.validators import ProhibitNullCharactersValidator
 from django.db import models, transaction
 from django.utils.translation import gettext as _
@@ -22,11 +23,13 @@ from django.utils.translation import gettext_lazy, ngettext
 from cluster_portal.base.database import lock_table
 from cluster_portal.identity.models import Identity, LaidOut
 
-File = dict[str, Any]  # as tomllib reads it
+# The content of a cluster file, as `tomllib` parses it.
+File = dict[str, Any]
 OWN_FILE = Path(__file__).parent / "data" / "gamybos-inovaciju-slenis.toml"
 KEY = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)*")
-KEY_LENGTH = 120  # characters that `LaidOut` has room for
-# What TOML has to say for a field of each class; the first that fits counts. All others are texts.
+# This is the `max_length` of `LaidOut.key`.
+KEY_LENGTH = 120
+# The TOML type that each class of model field requires. The first match applies, and all other fields take strings.
 FIELD_TYPES = {models.DateField: date, models.IntegerField: int, ArrayField: list}
 TYPE_FAULTS = {
     str: gettext_lazy("Must be a text in quotation marks."),
@@ -38,17 +41,17 @@ TYPE_FAULTS = {
 
 @dataclass(frozen=True)
 class Fault:
-    """What is wrong with the file, and where: `founders.alfa.email`."""
+    """An error in a cluster file. `place` is the dotted path to it, such as `founders.alfa.email`."""
 
     place: str
-    words: str
+    message: str
 
     def __str__(self) -> str:
-        return f"{self.place}: {self.words}"
+        return f"{self.place}: {self.message}"
 
 
 class FileRefused(Exception):
-    """The file has faults; nothing of it was saved."""
+    """Raised when a cluster file has errors. Nothing from the file has been saved."""
 
     def __init__(self, *faults: Fault) -> None:
         super().__init__("\n".join(map(str, faults)))
@@ -56,115 +59,159 @@ class FileRefused(Exception):
 
 
 class Table:
-    """One table of the file: what its entries may say, and how one becomes a record."""
+    """Base class that validates one TOML table of a cluster file and turns its entries into records."""
 
     name: ClassVar[str]
     model: ClassVar[type[models.Model]]
-    fields: ClassVar[tuple[str, ...]]  # of the model, by the same names
-    notes: ClassVar[dict[str, type]] = {}  # what an entry may say besides → as what
-    refers_to: ClassVar[dict[str, tuple[str, ...]]] = {}  # field or note → the tables whose keys it names
-    filled_in: ClassVar[tuple[str, ...]] = ()  # fields that get their value only when the record is made
-    of_file: ClassVar[tuple[str, ...]] = ()  # what the file says of it outside the table
-    comes_whole = False  # whether none of its entries may come later than the first ones
+    # The model fields that an entry may set, under the same names.
+    fields: ClassVar[tuple[str, ...]]
+    # Further keys that an entry may have, with their types. The subclass interprets them.
+    notes: ClassVar[dict[str, type]] = {}
+    # For each field or note that refers to other entries, the tables in which those entries are looked up.
+    refers_to: ClassVar[dict[str, tuple[str, ...]]] = {}
+    # Fields that get their values only in `save`, so the validation of the file skips them.
+    filled_in: ClassVar[tuple[str, ...]] = ()
+    # Top-level keys of the file that this class also reads.
+    of_file: ClassVar[tuple[str, ...]] = ()
+    # If true, a later load may not add entries to this table.
+    comes_whole = False
 
     def entries(self, file: File) -> dict[str, dict[str, Any]]:
+        """Return this table's entries in the file, by key."""
         return file.get(self.name, {})
 
     def place(self, key: str) -> str:
+        """Return the dotted path of an entry, for error messages."""
         return f"{self.name}.{key}"
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Any:
-        """The unsaved record of an entry; its texts end with their last word, as those of a form do."""
-        values = {name: value for name, value in entry.items() if name in self.fields}
-        return self.model(
-            **{name: value.strip() if isinstance(value, str) else value for name, value in values.items()}
-        )
+        """Build an unsaved model instance from an entry. Strings are stripped, as a form would strip them."""
+        values = {}
+        for name, value in entry.items():
+            if name not in self.fields:
+                continue
+            if isinstance(value, str):
+                value = value.strip()
+            values[name] = value
+        return self.model(**values)
 
     def save(self, record: Any, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
-        """Give the record what it is still lacking, and save it; `loaded` has the keys of the records referred to."""
+        """Validate and save the record of an entry. Subclasses also set generated fields and relations here.
+
+        `loaded` maps "table.key" to the primary key of every entry that has been loaded so far.
+        """
         record.full_clean()
         record.save()
 
     def faults(self, file: File) -> Iterator[Fault]:
-        """What is wrong with this table as far as the file alone tells."""
+        """Yield the errors in this table that can be found without saving anything."""
         entries = self.entries(file)
         if not isinstance(entries, dict):
             yield Fault(self.name, _("Must be a table of tables."))
             return
         for key, entry in entries.items():
-            found = [*self.faults_of_shape(key, entry, file)]
-            yield from found
-            if not found:
-                yield from self.faults_of_values(key, entry, file)
+            structure_faults = list(self.structure_faults(key, entry, file))
+            if structure_faults:
+                yield from structure_faults
+            else:
+                yield from self.value_faults(key, entry, file)
 
-    def faults_of_shape(self, key: str, entry: Any, file: File) -> Iterator[Fault]:
-        """Names that nobody knows, values of another sort, references that lead nowhere."""
-        if not is_key(key):
-            words = _("A key has small letters a–z, digits and hyphens only, and at most %(max)d characters.")
-            yield Fault(self.place(key), words % {"max": KEY_LENGTH})
+    def structure_faults(self, key: str, entry: object, file: File) -> Iterator[Fault]:
+        """Yield an entry's errors of structure: an invalid key, unknown fields, wrong types, broken references."""
+        if not is_valid_key(key):
+            message = _("A key has small letters a–z, digits and hyphens only, and at most %(max)d characters.")
+            yield Fault(self.place(key), message % {"max": KEY_LENGTH})
         if not isinstance(entry, dict):
             yield Fault(self.place(key), _("Must be a table."))
             return
         for name, value in entry.items():
             place = f"{self.place(key)}.{name}"
-            if name not in (*self.fields, *self.notes):
+            if name not in self.fields and name not in self.notes:
                 yield Fault(place, _("There is no such field."))
-            elif refusal := refused(value, self.sort(name)):
-                yield Fault(place, refusal)
+            elif message := type_error_message(value, self.expected_type(name)):
+                yield Fault(place, message)
             elif tables := self.refers_to.get(name):
-                known = [key for table in tables if isinstance(file.get(table), dict) for key in file[table]]
-                for wanted in as_list(value):
-                    if wanted not in known:
-                        words = ngettext(
-                            "There is no “%(key)s” in %(tables)s.",
-                            "There is no “%(key)s” in any of %(tables)s.",
-                            len(tables),
-                        )
-                        listed = ", ".join(f"[{table}]" for table in tables)
-                        yield Fault(place, words % {"key": wanted, "tables": listed})
+                yield from reference_faults(place, as_list(value), tables, file)
 
-    def sort(self, name: str) -> type:
-        """As what TOML has to say a field or note."""
+    def expected_type(self, name: str) -> type:
+        """Return the Python type that the TOML value of a field or note must have."""
         if name in self.notes:
             return self.notes[name]
         field = self.model._meta.get_field(name)
-        return next((sort for kind, sort in FIELD_TYPES.items() if isinstance(field, kind)), str)
+        for field_class, value_type in FIELD_TYPES.items():
+            if isinstance(field, field_class):
+                return value_type
+        return str
 
-    def faults_of_values(self, key: str, entry: dict[str, Any], file: File) -> Iterator[Fault]:
-        """What the model refuses, as far as it needs no other record."""
+    def value_faults(self, key: str, entry: dict[str, Any], file: File) -> Iterator[Fault]:
+        """Yield the model's validation errors for an entry, without checking uniqueness and constraints."""
         try:
             record = self.record(key, entry, file)
             record.full_clean(exclude=self.filled_in, validate_unique=False, validate_constraints=False)
         except ValidationError as error:
-            yield from faults_of(error, self.place(key))
+            yield from validation_faults(error, self.place(key))
 
     def referred(self, name: str, entry: dict[str, Any], loaded: dict[str, int]) -> list[int]:
-        """The primary keys of the records whose keys the entry names in a field or note."""
-        places = [[f"{table}.{key}" for table in self.refers_to[name]] for key in as_list(entry.get(name, []))]
-        return [next(loaded[place] for place in known if place in loaded) for known in places]
+        """Return the primary keys of the records that the entry refers to in its field or note `name`."""
+        primary_keys = []
+        for key in as_list(entry.get(name, [])):
+            places = [f"{table}.{key}" for table in self.refers_to[name]]
+            primary_keys.append(next(loaded[place] for place in places if place in loaded))
+        return primary_keys
 
 
-def is_key(text: str) -> bool:
+def is_valid_key(text: str) -> bool:
+    """Return whether the text is a slug that may be used as a key in a cluster file."""
     return len(text) <= KEY_LENGTH and KEY.fullmatch(text) is not None
 
 
-def refused(value: Any, sort: type) -> str:
-    """What is wrong with a value that has to be of this sort; empty where it is. True is no number, a moment no day."""
-    texts = value if isinstance(value, list) else [value] if isinstance(value, str) else []
-    if type(value) is not sort or not all(isinstance(text, str) for text in texts):
-        return str(TYPE_FAULTS[sort])
-    return str(ProhibitNullCharactersValidator.message) if any("\0" in text for text in texts) else ""
+def type_error_message(value: object, expected_type: type) -> str:
+    """Return an error message if a TOML value has the wrong type or contains a null character, or else "".
+
+    The type must match exactly, so a boolean is not an integer and a datetime is not a date. Lists may contain only
+    strings.
+    """
+    if type(value) is not expected_type:
+        return str(TYPE_FAULTS[expected_type])
+    if not isinstance(value, str | list):
+        return ""
+    texts = as_list(value)
+    if not all(isinstance(text, str) for text in texts):
+        return str(TYPE_FAULTS[expected_type])
+    if any("\0" in text for text in texts):
+        return str(ProhibitNullCharactersValidator.message)
+    return ""
+
+
+def reference_faults(place: str, keys: list[str], tables: tuple[str, ...], file: File) -> Iterator[Fault]:
+    """Yield an error for each of the `keys` that is not an entry in any of the file's `tables`."""
+    known_keys: list[str] = []
+    for table in tables:
+        if isinstance(file.get(table), dict):
+            known_keys.extend(file[table])
+    table_names = ", ".join(f"[{table}]" for table in tables)
+    for key in keys:
+        if key not in known_keys:
+            message = ngettext(
+                "There is no “%(key)s” in %(tables)s.",
+                "There is no “%(key)s” in any of %(tables)s.",
+                len(tables),
+            )
+            yield Fault(place, message % {"key": key, "tables": table_names})
 
 
 def as_list(value: Any) -> list[Any]:
-    """One reference, or several."""
-    return value if isinstance(value, list) else [value]
+    """Return a list unchanged, and wrap any other value in a list."""
+    if isinstance(value, list):
+        return value
+    return [value]
 
 
 class IdentityTable(Table):
-    """The identity itself: one entry, under the key of the whole file."""
+    """The `[identity]` table. It is a single entry, whose key is the top-level `key` of the file."""
 
-    name, model = "identity", Identity
+    name = "identity"
+    model = Identity
     fields = tuple(field.name for field in Identity._meta.concrete_fields if field.name not in ("id", "updated_at"))
 
     def entries(self, file: File) -> dict[str, dict[str, Any]]:
@@ -174,84 +221,97 @@ class IdentityTable(Table):
         return self.name
 
 
-# Each after those that it refers to
+# Tables are loaded in this order, so each must come after those that it refers to. `contents.py` adds the rest.
 TABLES: dict[str, Table] = {"identity": IdentityTable()}
 
 
 def read_file(path: Path) -> File:
-    """The file as it says. Raises FileRefused where it is no TOML that can be read."""
+    """Parse a cluster file. Raise FileRefused if it cannot be read or is not valid TOML."""
     try:
         return tomllib.loads(path.read_text(encoding="utf-8-sig"))
     except OSError as error:
         raise FileRefused(Fault(str(path), error.strerror or str(error))) from error
     except UnicodeDecodeError as error:
         line = error.object[: error.start].count(b"\n") + 1
-        words = _("Line %(line)d has letters in another encoding. Save the file as UTF-8.")
-        raise FileRefused(Fault(str(path), words % {"line": line})) from error
-    except ValueError as error:  # no TOML, or a number of thousands of digits
+        message = _("Line %(line)d has letters in another encoding. Save the file as UTF-8.")
+        raise FileRefused(Fault(str(path), message % {"line": line})) from error
+    except ValueError as error:
+        # The TOML is invalid, or it contains a number with thousands of digits.
         raise FileRefused(Fault(str(path), str(error))) from error
     except RecursionError as error:
         raise FileRefused(Fault(str(path), _("Its lists and tables are nested too deeply."))) from error
 
 
 def check(file: File) -> list[Fault]:
-    """All that is wrong with the file, in the order of its tables."""
+    """Validate a parsed cluster file and return its errors, table by table."""
     key = file.get("key")
-    if not isinstance(key, str) or not is_key(key):
-        words = _(
+    if not isinstance(key, str) or not is_valid_key(key):
+        message = _(
             "The file needs a key of its own: small letters a–z, digits and hyphens, and at most %(max)d characters."
         )
-        return [Fault("key", words % {"max": KEY_LENGTH})]
-    known = {"key", *TABLES, *(name for table in TABLES.values() for name in table.of_file)}
-    found = [Fault(name, _("There is no such table.")) for name in file if name not in known]
+        return [Fault("key", message % {"max": KEY_LENGTH})]
+    known_names = {"key", *TABLES}
     for table in TABLES.values():
-        found += table.faults(file)
-    return found
+        known_names.update(table.of_file)
+    faults = [Fault(name, _("There is no such table.")) for name in file if name not in known_names]
+    for table in TABLES.values():
+        faults += table.faults(file)
+    return faults
 
 
 @transaction.atomic
 def load(file: File) -> dict[str, int]:
-    """Make records of all entries that are none yet; returns how many for each table. Raises FileRefused: all or
-    nothing.
+    """Create records for all entries that have not been loaded before, and return their number per table.
+
+    Raise FileRefused, and save nothing, if the file has any error.
     """
-    if found := check(file):
-        raise FileRefused(*found)
+    if faults := check(file):
+        raise FileRefused(*faults)
     lock_table(LaidOut)
     loaded = {str(entry): entry.record for entry in LaidOut.objects.all()}
-    if f"identity.{file['key']}" not in loaded and (present := Identity.objects.first()):
-        words = _("This portal has already been set up as “%(name)s”, not from this file.")
-        raise FileRefused(Fault("key", words % {"name": present}))
+    if f"identity.{file['key']}" not in loaded:
+        existing = Identity.objects.first()
+        if existing:
+            message = _("This portal has already been set up as “%(name)s”, not from this file.")
+            raise FileRefused(Fault("key", message % {"name": existing}))
     return {table.name: load_table(table, file, loaded) for table in TABLES.values()}
 
 
 def load_table(table: Table, file: File, loaded: dict[str, int]) -> int:
-    """Make records of one table's entries that are none yet, and add them to `loaded`; returns how many."""
+    """Create records for the new entries of one table, and return how many were created.
+
+    `loaded` maps "table.key" to the primary key of each entry loaded so far. The new entries are added to it.
+    """
     new = {key: entry for key, entry in table.entries(file).items() if f"{table.name}.{key}" not in loaded}
-    if new and table.comes_whole and any(place.startswith(f"{table.name}.") for place in loaded):
-        words = _(
+    was_loaded_before = any(place.startswith(f"{table.name}.") for place in loaded)
+    if new and table.comes_whole and was_loaded_before:
+        message = _(
             "This was not in the file when the portal was set up. Add it at the desk, or remove it from the file."
         )
-        raise FileRefused(*(Fault(table.place(key), words) for key in new))
+        raise FileRefused(*(Fault(table.place(key), message) for key in new))
     for key, entry in new.items():
         record = table.record(key, entry, file)
         try:
             table.save(record, key, entry, loaded)
         except ValidationError as error:
-            raise FileRefused(*faults_of(error, table.place(key))) from error
+            raise FileRefused(*validation_faults(error, table.place(key))) from error
         LaidOut.objects.create(table=table.name, key=key, record=record.pk)
         loaded[f"{table.name}.{key}"] = record.pk
     return len(new)
 
 
 def record_of(table: str, key: str) -> int | None:
-    """The primary key of the record that an entry of the file has become."""
+    """Return the primary key of the record created from a cluster file entry, or None if it was never loaded."""
     return LaidOut.objects.filter(table=table, key=key).values_list("record", flat=True).first()
 
 
-def faults_of(error: ValidationError, place: str) -> Iterator[Fault]:
-    """A model's refusal, field by field, with the place in the file."""
+def validation_faults(error: ValidationError, place: str) -> Iterator[Fault]:
+    """Convert a model's ValidationError into one Fault per field, for the file entry at the dotted path `place`."""
     if not hasattr(error, "error_dict"):
         yield Fault(place, " ".join(error.messages))
         return
     for name, messages in error.message_dict.items():
-        yield Fault(place if name == "__all__" else f"{place}.{name}", " ".join(messages))
+        if name == NON_FIELD_ERRORS:
+            yield Fault(place, " ".join(messages))
+        else:
+            yield Fault(f"{place}.{name}", " ".join(messages))

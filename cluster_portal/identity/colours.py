@@ -1,7 +1,7 @@
-"""The portal's colours, all made from the two that a cluster chooses; and how well one can be read on another.
+"""The portal's colour palette, derived from the primary and signal colours that a cluster chooses.
 
-Contrast is that of WCAG 2.2 (relative luminance, sRGB). Tints keep the hue of the colour that they are made from; what
-must be readable is made lighter or darker until it is.
+Contrast is calculated as in WCAG 2.2 (relative luminance, sRGB). A derived colour keeps the hue of its source. Where it
+has to be readable, it is made lighter or darker until its contrast is high enough.
 """
 
 import colorsys
@@ -11,70 +11,102 @@ from hashlib import sha256
 from pathlib import Path
 
 HEX = re.compile(r"#[0-9a-f]{6}")
-AT_LEAST = 4.5  # WCAG 2.2, 1.4.3
-# The greys of `static/css/portal.css` on which colours are used: the lightest paper and the grey panel in light mode,
-# the lightest panel in dark mode, the ink of texts.
-WHITE, BLACK, SOFT, DARK_SOFT, INK = "#ffffff", "#000000", "#eff3f0", "#212925", "#1c211f"
+# The minimum contrast for text in WCAG 2.2, criterion 1.4.3.
+MIN_CONTRAST = 4.5
+
+# These repeat the neutral colours of `static/css/portal.css` with which the cluster's colours are combined.
+WHITE = "#ffffff"
+BLACK = "#000000"
+GREY_PANEL = "#eff3f0"
+LIGHTEST_DARK_PANEL = "#212925"
+TEXT_COLOUR = "#1c211f"
+
+# The steps by which `readable_shade` changes the lightness.
+LIGHTER = 0.01
+DARKER = -0.01
 
 
 def channels(colour: str) -> tuple[float, float, float]:
-    """Red, green and blue of "#rrggbb", each from 0 to 1."""
+    """Return the red, green and blue of a "#rrggbb" colour, each from 0 to 1."""
     red, green, blue = (int(colour[start : start + 2], 16) / 255 for start in (1, 3, 5))
     return red, green, blue
 
 
+def linearise(channel: float) -> float:
+    """Convert an sRGB channel value to linear light, by the formula of WCAG."""
+    if channel <= 0.04045:
+        return channel / 12.92
+    return ((channel + 0.055) / 1.055) ** 2.4
+
+
 def luminance(colour: str) -> float:
-    """The relative luminance, from 0 (black) to 1 (white)."""
-    linear = [value / 12.92 if value <= 0.04045 else ((value + 0.055) / 1.055) ** 2.4 for value in channels(colour)]
-    return sum(share * value for share, value in zip((0.2126, 0.7152, 0.0722), linear, strict=True))
+    """Return the relative luminance of a colour, from 0 (black) to 1 (white)."""
+    weights = (0.2126, 0.7152, 0.0722)
+    return sum(weight * linearise(channel) for weight, channel in zip(weights, channels(colour), strict=True))
 
 
 def contrast(one: str, other: str) -> float:
-    """The contrast of two colours, from 1 to 21."""
+    """Return the contrast ratio of two colours, from 1 to 21."""
     darker, lighter = sorted((luminance(one), luminance(other)))
     return (lighter + 0.05) / (darker + 0.05)
 
 
-def shade(colour: str, lightness: float, saturation: float = 1) -> str:
-    """The same hue at another lightness (0 to 1), its saturation multiplied."""
-    hue, _lightness, own_saturation = colorsys.rgb_to_hls(*channels(colour))
-    values = colorsys.hls_to_rgb(hue, lightness, min(own_saturation * saturation, 1))
+def lightness_of(colour: str) -> float:
+    """Return the HSL lightness of a colour, from 0 to 1."""
+    _hue, lightness, _saturation = colorsys.rgb_to_hls(*channels(colour))
+    return lightness
+
+
+def shade(colour: str, *, lightness: float, saturation: float = 1) -> str:
+    """Return the colour with the given lightness (0 to 1) and with its saturation multiplied by `saturation`."""
+    hue, _lightness, original_saturation = colorsys.rgb_to_hls(*channels(colour))
+    values = colorsys.hls_to_rgb(hue, lightness, min(original_saturation * saturation, 1))
     return "#" + "".join(f"{round(value * 255):02x}" for value in values)
 
 
-def readable(colour: str, on: str, at_least: float, start: float, step: float, saturation: float = 1) -> str:
-    """The shade of `colour` nearest to the lightness `start`, going by `step`, that reads `on` the other colour."""
+def readable_shade(colour: str, *, on: str, ratio: float, start: float, step: float, saturation: float = 1) -> str:
+    """Return a shade of `colour` whose contrast with the colour `on` is at least `ratio`.
+
+    The search begins at the lightness `start` and moves by `step`. If no shade is good enough, the result is white or
+    black.
+    """
     lightness = start
     while 0 < lightness < 1:
-        if contrast(found := shade(colour, lightness, saturation), on) >= at_least:
-            return found
+        candidate = shade(colour, lightness=lightness, saturation=saturation)
+        if contrast(candidate, on) >= ratio:
+            return candidate
         lightness += step
     return WHITE if step > 0 else BLACK
 
 
 def primary_soft(primary: str) -> str:
-    """The light tint of the primary colour: chosen rows, initials in place of a logo."""
-    return shade(primary, 0.91, 0.45)
+    """Return the light tint of the primary colour, used behind selected rows and initials that replace a logo."""
+    return shade(primary, lightness=0.91, saturation=0.45)
 
 
-def weakest(primary: str, signal: str) -> tuple[float, float]:
-    """The lowest contrast in which the primary colour, and the signal colour, are used as chosen; all else is made
-    readable.
+def lowest_contrasts(primary: str, signal: str) -> tuple[float, float]:
+    """Return the lowest contrast ratios at which pages use the primary colour and the signal colour.
+
+    Only these two need validation, because the derived colours are adjusted until they are readable.
     """
-    return min(contrast(primary, ground) for ground in (WHITE, SOFT, primary_soft(primary))), contrast(INK, signal)
+    backgrounds = (WHITE, GREY_PANEL, primary_soft(primary))
+    primary_contrast = min(contrast(primary, background) for background in backgrounds)
+    return primary_contrast, contrast(TEXT_COLOUR, signal)
 
 
 @lru_cache(maxsize=32)
 def variables(primary: str, signal: str) -> dict[str, dict[str, str]]:
-    """The style sheets' variables in light and in dark mode, and within the dark band that closes a page."""
-    lightness = colorsys.rgb_to_hls(*channels(primary))[1]
-    strong = shade(primary, lightness * 0.7)
-    band = readable(primary, WHITE, 10, min(lightness * 0.8, 0.3), -0.01)
-    dark = readable(primary, DARK_SOFT, 7, 0.6, 0.01, 0.7)
-    dark_lightness = colorsys.rgb_to_hls(*channels(dark))[1]
-    dark_strong = shade(dark, dark_lightness + (1 - dark_lightness) * 0.4)
-    on_band = readable(primary, band, 5.5, 0.65, 0.01, 0.7)
-    light = {
+    """Return the CSS variables of the palette by name, under the keys "light" and "dark"."""
+    return {"light": light_mode_variables(primary, signal), "dark": dark_mode_variables(primary, signal)}
+
+
+def light_mode_variables(primary: str, signal: str) -> dict[str, str]:
+    """Return the CSS variables for light mode. The "band" is the dark strip at the bottom of a page."""
+    lightness = lightness_of(primary)
+    strong = shade(primary, lightness=lightness * 0.7)
+    band = readable_shade(primary, on=WHITE, ratio=10, start=min(lightness * 0.8, 0.3), step=DARKER)
+    signal_soft = shade(signal, lightness=0.93)
+    return {
         "primary": primary,
         "primary-rgb": rgb(primary),
         "primary-strong": strong,
@@ -83,43 +115,51 @@ def variables(primary: str, signal: str) -> dict[str, dict[str, str]]:
         "on-primary": WHITE,
         "band": band,
         "band-ink": WHITE,
-        "band-muted": readable(primary, band, 7, 0.8, 0.01, 0.4),
-        "band-line": shade(primary, 0.34, 0.6),
-        "band-primary": on_band,
-        "band-strong": shade(band, 0.12),
-        "band-soft": shade(primary, 0.9, 0.5),
-        "band-raised": readable(primary, WHITE, 7, 0.3, -0.01),
+        "band-muted": readable_shade(primary, on=band, ratio=7, start=0.8, step=LIGHTER, saturation=0.4),
+        "band-line": shade(primary, lightness=0.34, saturation=0.6),
+        "band-primary": readable_shade(primary, on=band, ratio=5.5, start=0.65, step=LIGHTER, saturation=0.7),
+        "band-strong": shade(band, lightness=0.12),
+        "band-soft": shade(primary, lightness=0.9, saturation=0.5),
+        "band-raised": readable_shade(primary, on=WHITE, ratio=7, start=0.3, step=DARKER),
         "signal": signal,
-        "signal-soft": shade(signal, 0.93),
-        "signal-ink": readable(signal, shade(signal, 0.93), 7, 0.25, -0.01),
+        "signal-soft": signal_soft,
+        "signal-ink": readable_shade(signal, on=signal_soft, ratio=7, start=0.25, step=DARKER),
     }
-    in_dark = {
-        "primary": dark,
-        "primary-rgb": rgb(dark),
-        "primary-strong": dark_strong,
-        "primary-strong-rgb": rgb(dark_strong),
-        "primary-soft": shade(primary, 0.15, 0.5),
-        "on-primary": shade(primary, 0.07, 0.7),
-        "band": readable(primary, WHITE, 12, 0.16, -0.01, 0.8),
-        "band-line": shade(primary, 0.28, 0.5),
-        "signal-soft": shade(signal, 0.14, 0.65),
-        "signal-ink": readable(signal, shade(signal, 0.14, 0.65), 7, 0.76, 0.01),
+
+
+def dark_mode_variables(primary: str, signal: str) -> dict[str, str]:
+    """Return the CSS variables that dark mode overrides."""
+    dark_primary = readable_shade(primary, on=LIGHTEST_DARK_PANEL, ratio=7, start=0.6, step=LIGHTER, saturation=0.7)
+    lightness = lightness_of(dark_primary)
+    strong = shade(dark_primary, lightness=lightness + (1 - lightness) * 0.4)
+    signal_soft = shade(signal, lightness=0.14, saturation=0.65)
+    return {
+        "primary": dark_primary,
+        "primary-rgb": rgb(dark_primary),
+        "primary-strong": strong,
+        "primary-strong-rgb": rgb(strong),
+        "primary-soft": shade(primary, lightness=0.15, saturation=0.5),
+        "on-primary": shade(primary, lightness=0.07, saturation=0.7),
+        "band": readable_shade(primary, on=WHITE, ratio=12, start=0.16, step=DARKER, saturation=0.8),
+        "band-line": shade(primary, lightness=0.28, saturation=0.5),
+        "signal-soft": signal_soft,
+        "signal-ink": readable_shade(signal, on=signal_soft, ratio=7, start=0.76, step=LIGHTER),
     }
-    return {"light": light, "dark": in_dark}
 
 
 def rgb(colour: str) -> str:
-    """ "35, 75, 107", as Bootstrap's variables want it."""
+    """Format a "#rrggbb" colour as "35, 75, 107", the form that Bootstrap's `-rgb` variables need."""
     return ", ".join(str(round(value * 255)) for value in channels(colour))
 
 
 @lru_cache(maxsize=32)
 def style_sheet(primary: str, signal: str) -> str:
-    """The identity's style sheet: nothing but the variables."""
-    of = variables(primary, signal)
-    light, dark = ("".join(f"--{name}:{value};" for name, value in of[mode].items()) for mode in ("light", "dark"))
+    """Return the CSS that defines the palette's variables for light and dark mode."""
+    palette = variables(primary, signal)
+    light = "".join(f"--{name}:{value};" for name, value in palette["light"].items())
+    dark = "".join(f"--{name}:{value};" for name, value in palette["dark"].items())
     return f":root{{{light}}}@media (prefers-color-scheme:dark){{:root:not(.light){{{dark}}}}}\n"
 
 
-# Part of the style sheet's address: a browser may keep it for a year, and gets another when this file changes.
+# Browsers cache the style sheet for a year. This hash is part of its URL, so any change to this file gives a new URL.
 VERSION = sha256(Path(__file__).read_bytes()).hexdigest()[:8]

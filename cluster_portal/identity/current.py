@@ -1,6 +1,7 @@
-"""The identity in force, read at most once a request.
+"""Access to the cluster's identity, which is read from the database at most once per request.
 
-Everything that names the cluster asks here. A preview shows the portal as it would be under another identity.
+All code that needs the cluster's name, texts or colours calls `identity()`. A preview can temporarily substitute an
+unsaved identity.
 """
 
 from collections.abc import Callable, Iterator
@@ -15,77 +16,90 @@ from django.dispatch import receiver
 
 from cluster_portal.identity.models import Identity
 
-# Empty until it is asked for; no list outside of `read_once`.
-_shown: ContextVar[list[Identity] | None] = ContextVar("identity shown", default=None)
-_last: list[Identity] = []  # as this process saw it last
-# What else the frame of every page needs, by attribute name. It is read in the identity's query, which saves each page
-# a query of its own. `contents.py` fills it.
+# The cache of the current request or task. It is None outside `read_once`, and an empty list until the first read.
+_cached: ContextVar[list[Identity] | None] = ContextVar("identity shown", default=None)
+# The identity that this process read last, as a list of at most one item. Error pages use it.
+_last: list[Identity] = []
+# Subqueries for other values that the base template needs, by attribute name. They are annotated onto the identity's
+# query, which saves every page a separate query. `contents.py` registers them.
 READ_ALONG: dict[str, Callable[[], Subquery]] = {}
 
 
 def identity() -> Identity:
-    """The cluster's identity; before the cluster is set up, an unsaved one that says no more than that. Do not change
-    it.
+    """Return the cluster's identity, or an unsaved placeholder if the portal has not been set up yet.
+
+    The instance is shared, so callers must not modify it.
     """
-    shown = _shown.get()
-    if shown:
-        return shown[0]
-    found = _read()
-    if not connection.in_atomic_block:  # what a transaction sees may never be committed
-        _last[:] = [found]
-    if shown is not None:
-        shown.append(found)
-    return found
+    cached = _cached.get()
+    if cached:
+        return cached[0]
+    cluster = _read()
+    # Data read inside a transaction may never be committed, so it is not remembered for other requests.
+    if not connection.in_atomic_block:
+        _last[:] = [cluster]
+    if cached is not None:
+        cached.append(cluster)
+    return cluster
 
 
 def _read() -> Identity:
-    # PostgreSQL stores an updated row in another place (ctid) or under another transaction's number (xmin).
+    """Query the identity together with its row version and the `READ_ALONG` values."""
+    # Every update gives a PostgreSQL row a new location (ctid) or a new transaction ID (xmin).
     version = Func(template="concat(ctid, xmin)", output_field=TextField())
-    along = {name: subquery() for name, subquery in READ_ALONG.items()}
-    found = Identity.objects.annotate(version=version, **along).first()
-    if found is None:
+    annotations = {name: subquery() for name, subquery in READ_ALONG.items()}
+    cluster = Identity.objects.annotate(version=version, **annotations).first()
+    if cluster is None:
         return Identity.unnamed()
-    found.row_version = found.version
-    return found
+    cluster.row_version = cluster.version
+    return cluster
 
 
 def last_known() -> Identity:
-    """The identity as this process saw it last, without the database: for the pages that say that something failed."""
-    return _last[0] if _last else Identity.unnamed()
+    """Return the identity that this process read last, without a query, so that error pages can always use it."""
+    if _last:
+        return _last[0]
+    return Identity.unnamed()
 
 
-def at_hand() -> Identity:
-    """What pages show: the identity as this request has read it. A page of an error has not, and asks no database."""
-    shown = _shown.get()
-    return shown[0] if shown else _last[0] if _last else identity()
+def cached_identity() -> Identity:
+    """Return the identity that this request or else this process has read. Query it only if neither has.
+
+    Templates use this, so that an error page can be rendered without the database.
+    """
+    cached = _cached.get()
+    if cached:
+        return cached[0]
+    if _last:
+        return _last[0]
+    return identity()
 
 
 @contextmanager
 def read_once() -> Iterator[None]:
-    """Within it the identity is read at most once: for the time of a request, or of one run of a task."""
-    if _shown.get() is not None:
+    """Cache the result of `identity()` inside the `with` block, which spans a request or one run of a task."""
+    if _cached.get() is not None:
         yield
         return
-    token = _shown.set([])
+    token = _cached.set([])
     try:
         yield
     finally:
-        _shown.reset(token)
+        _cached.reset(token)
 
 
 @contextmanager
-def showing(other: Identity) -> Iterator[None]:
-    """Within it `other` is the identity: for a preview."""
-    other.is_preview = True
-    token = _shown.set([other])
+def previewing(unsaved: Identity) -> Iterator[None]:
+    """Make `identity()` return the given unsaved identity inside the `with` block."""
+    unsaved.is_preview = True
+    token = _cached.set([unsaved])
     try:
         yield
     finally:
-        _shown.reset(token)
+        _cached.reset(token)
 
 
 @receiver(post_save, sender=Identity)
 def forget(**_signal: Any) -> None:
-    """Whoever has saved the identity sees it, within the same request as well."""
-    if shown := _shown.get():
-        shown.clear()
+    """Clear the request's cached identity after a save, so that the rest of the request sees the change."""
+    if cached := _cached.get():
+        cached.clear()

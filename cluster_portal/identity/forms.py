@@ -1,4 +1,4 @@
-"""What is entered of the identity at the desk: its parts, and before that the little that opens the portal."""
+"""The desk's forms for editing the cluster's identity and for setting up a new portal."""
 
 from typing import Any
 
@@ -6,21 +6,24 @@ from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
+from django.core.files.uploadedfile import UploadedFile
 from django.utils.text import Truncator, slugify
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.required import required
 from cluster_portal.base.slugs import numbered
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from cluster_portal.identity.cluster_file import Fault, File
-from cluster_portal.identity.mark import mark_of
+from cluster_portal.identity.mark import mark_from_upload
 from cluster_portal.identity.models import PLAIN_PRIMARY, Identity
 
-COLOUR = forms.TextInput(attrs={"type": "color"})
-TEXTS = (
+COLOUR_INPUT = forms.TextInput(attrs={"type": "color"})
+# These bilingual fields are edited in text areas.
+TEXTAREA_FIELDS = (
     "headline",
     "introduction",
     "about",
@@ -37,24 +40,28 @@ TEXTS = (
 
 
 class MarkField(forms.FileField):
-    """A picture; cleans to the mark that is made of it. Without one the mark stays."""
+    """A logo upload whose cleaned value is the logo as SVG text. Without an upload, the current logo stays."""
 
-    widget: Any = KeepsPicture
+    widget: KeepsPicture
 
-    def to_python(self, data: Any) -> Any:
+    def __init__(self, **kwargs: Any) -> None:
+        kwargs.setdefault("widget", KeepsPicture)
+        super().__init__(**kwargs)
+
+    def to_python(self, data: UploadedFile | None) -> Any:
         upload = super().to_python(data)
         if upload is None:
             return None
         if upload.size > settings.LOGO_MAX_BYTES:
-            size = {"max": settings.LOGO_MAX_BYTES // 1024**2}
-            raise ValidationError(gettext("The file is larger than %(max)d MB."), "too_big", size)
-        mark = mark_of(upload.read())
-        self.widget.keep(upload.name, ContentFile(mark.encode()))
+            params = {"max": settings.LOGO_MAX_BYTES // 1024**2}
+            raise ValidationError(gettext("The file is larger than %(max)d MB."), code="too_big", params=params)
+        mark = mark_from_upload(upload.read())
+        self.widget.keep(required(upload.name), ContentFile(mark.encode()))
         return mark
 
 
 class IdentityForm(EditForm):
-    """A part of the identity. Where a text is seen says its field, or the heading above it."""
+    """The form for editing the identity. Each page of the admin shows some of its fields."""
 
     class Meta:
         model = Identity
@@ -63,8 +70,10 @@ class IdentityForm(EditForm):
         labels = {"mark": _("Logo")}
         widgets = {
             "mark": KeepsPicture(attrs={"accept": "image/svg+xml,image/png,image/jpeg,image/webp"}),
-            **dict.fromkeys(("primary_colour", "signal_colour"), COLOUR),
-            **{f"{name}_{language}": forms.Textarea(attrs={"rows": 3}) for name in TEXTS for language in ("lt", "en")},
+            "primary_colour": COLOUR_INPUT,
+            "signal_colour": COLOUR_INPUT,
+            **{f"{name}_lt": forms.Textarea(attrs={"rows": 3}) for name in TEXTAREA_FIELDS},
+            **{f"{name}_en": forms.Textarea(attrs={"rows": 3}) for name in TEXTAREA_FIELDS},
         }
         help_texts = {
             "name_lt": _("At the head of every page, in emails and documents."),
@@ -78,25 +87,28 @@ class IdentityForm(EditForm):
         }
 
 
-def entries(text: str) -> list[str]:
-    """The lines of a field of which each is one thing."""
-    return [entry for line in text.splitlines() if (entry := clean_line(line))]
+def non_empty_lines(text: str) -> list[str]:
+    """Split a text into cleaned lines, and drop the empty ones."""
+    lines = [clean_line(line) for line in text.splitlines()]
+    return [line for line in lines if line]
 
 
-LONGEST_KEY = 40  # an area's key is its address, which has 50 characters: room for "-2" and the like
+# An area's key becomes its slug, which may have 50 characters. This leaves space for a suffix such as "-2".
+LONGEST_KEY = 40
 
 
-def keyed(names: list[str], stand_in: str) -> dict[str, str]:
-    """Each name by a key of its own, in their order."""
-    found: dict[str, str] = {}
+def names_by_slug(names: list[str], fallback: str) -> dict[str, str]:
+    """Give each name a unique slug, and return the names by slug. `fallback` replaces a slug that would be empty."""
+    by_slug: dict[str, str] = {}
     for name in names:
-        base = slugify(name.replace("_", " "))[:LONGEST_KEY].strip("-") or stand_in
-        found[next(key for key in numbered(base) if key not in found)] = name
-    return found
+        base = slugify(name.replace("_", " "))[:LONGEST_KEY].strip("-") or fallback
+        free_slug = next(slug for slug in numbered(base) if slug not in by_slug)
+        by_slug[free_slug] = name
+    return by_slug
 
 
 class SetUpForm(Prompts, forms.Form):
-    """What a portal needs before it opens. `file` is what a cluster's file with the same in it would say."""
+    """The form with the minimum that a new portal needs before it opens."""
 
     name_lt = forms.CharField(label=_("Name (Lithuanian)"), max_length=120)
     name_genitive_lt = forms.CharField(
@@ -118,55 +130,65 @@ class SetUpForm(Prompts, forms.Form):
         widget=forms.Textarea(attrs={"rows": 6}),
         help_text=_("One per line: the Lithuanian name, a vertical bar, the English name."),
     )
-    primary_colour = forms.CharField(label=_("Primary colour"), widget=COLOUR, initial=PLAIN_PRIMARY)
+    primary_colour = forms.CharField(label=_("Primary colour"), widget=COLOUR_INPUT, initial=PLAIN_PRIMARY)
 
     def clean_founders(self) -> list[str]:
-        names = entries(self.cleaned_data["founders"])
+        names = non_empty_lines(self.cleaned_data["founders"])
         if len({name.casefold() for name in names}) < len(names):
             raise ValidationError(gettext("A founder is named twice."))
         return names
 
     def clean_areas(self) -> dict[str, str]:
-        """The English names by the Lithuanian ones."""
-        pairs = [[part.strip() for part in line.split("|")] for line in entries(self.cleaned_data["areas"])]
-        for pair in pairs:
+        """Parse lines of the form "Lithuanian name | English name" into a dict of English names by Lithuanian name."""
+        pairs = []
+        for line in non_empty_lines(self.cleaned_data["areas"]):
+            pair = [part.strip() for part in line.split("|")]
             if len(pair) != 2 or not all(pair):
                 raise ValidationError(
                     gettext("“%(line)s” does not have two names with one vertical bar between them.")
                     % {"line": " | ".join(pair)}
                 )
+            pairs.append(pair)
         if len({lt.casefold() for lt, _en in pairs}) < len(pairs):
             raise ValidationError(gettext("An area is named twice."))
         return dict(pairs)
 
     def clean(self) -> dict[str, Any]:
         cleaned = super().clean() or {}
-        founders, coordinator = cleaned.get("founders"), cleaned.get("coordinator")
+        founders = cleaned.get("founders")
+        coordinator = cleaned.get("coordinator")
         if founders and coordinator and coordinator not in founders:
             self.add_error("coordinator", gettext("This is not one of the founders listed above."))
         return cleaned
 
-    def file(self) -> File:
-        """What was entered, as a cluster's file says it."""
-        said = self.cleaned_data
-        founders = keyed(said["founders"], "founder")
-        areas = keyed(list(said["areas"]), "area")
+    def as_cluster_file(self) -> File:
+        """Return the cleaned data in the structure of a parsed cluster file, ready for `cluster_file.load`."""
+        data = self.cleaned_data
+        founders = names_by_slug(data["founders"], fallback="founder")
+        areas = names_by_slug(list(data["areas"]), fallback="area")
         identity_fields = ("name_lt", "name_genitive_lt", "name_en", "primary_colour")
         return {
             "key": "set-up-at-the-desk",
-            "identity": {name: said[name] for name in identity_fields},
-            "coordinator": next(key for key, name in founders.items() if name == said["coordinator"]),
+            "identity": {name: data[name] for name in identity_fields},
+            "coordinator": next(key for key, name in founders.items() if name == data["coordinator"]),
             "founders": {key: {"name": name} for key, name in founders.items()},
-            "areas": {key: {"name_lt": name, "name_en": said["areas"][name]} for key, name in areas.items()},
+            "areas": {key: {"name_lt": name, "name_en": data["areas"][name]} for key, name in areas.items()},
         }
 
-    def take(self, faults: tuple[Fault, ...]) -> None:
-        """Show the faults that loading has found, each at its field."""
-        file = self.file()
+    def add_faults(self, faults: tuple[Fault, ...]) -> None:
+        """Add the errors from loading the cluster file to the form, each at the field that caused it."""
+        file = self.as_cluster_file()
         for fault in faults:
+            # The place is "identity.<field>" or "<table>.<key>.<field>". Each of those tables has one form field.
             table, _dot, rest = fault.place.partition(".")
-            field, words = (rest if table == "identity" else table), fault.words
-            if table in ("founders", "areas") and (entry := file[table].get(rest.partition(".")[0])):
-                name = entry.get("name") or entry["name_lt"]
-                words = gettext("“%(name)s”: %(fault)s") % {"name": Truncator(name).chars(60), "fault": words}
-            self.add_error(field if field in self.fields else None, words)
+            field = rest if table == "identity" else table
+            message = fault.message
+            if table in ("founders", "areas"):
+                key = rest.partition(".")[0]
+                if entry := file[table].get(key):
+                    name = entry.get("name") or entry["name_lt"]
+                    message = gettext("“%(name)s”: %(fault)s") % {"name": Truncator(name).chars(60), "fault": message}
+            if field in self.fields:
+                self.add_error(field, message)
+            else:
+                self.add_error(None, message)

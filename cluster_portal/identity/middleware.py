@@ -1,4 +1,4 @@
-"""The portal opens when the cluster is set up."""
+"""Middleware that keeps the portal closed until the cluster has been set up."""
 
 from collections.abc import Callable
 from typing import Any, TypeVar
@@ -10,23 +10,27 @@ from django.utils.translation import gettext
 
 from cluster_portal.identity.current import identity, read_once
 
-# Before there is a cluster these work, and whatever `urls.py` says needs none: logging in, and a person's own account.
+# Views whose URL names have these prefixes (allauth's log-in and account pages) work before the set-up.
 OPEN_PREFIXES = ("account_", "mfa_")
-IN_SET_UP = ("identity_set_up", "login", "jsi18n")
-RETRY_AFTER = 3600  # seconds
+# These are the URL names of the admin views that the set-up itself needs.
+SET_UP_URL_NAMES = ("identity_set_up", "login", "jsi18n")
+RETRY_AFTER_SECONDS = 3600
 
 View = TypeVar("View", bound=Callable)
 open_views: set[Callable] = set()
 
 
 def needs_no_cluster(view: View) -> View:
-    """The view, which is shown before there is a cluster as well."""
+    """Register a view as available even before the cluster has been set up, and return it unchanged."""
     open_views.add(view)
     return view
 
 
 class IdentityMiddleware:
-    """Reads the identity once a request; until there is one, all pages say so and the superuser is led to set it up."""
+    """Cache the identity for each request, and answer with a 503 page until the cluster has been set up.
+
+    At the desk, a superuser is redirected to the set-up form instead.
+    """
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
         self.get_response = get_response
@@ -36,23 +40,26 @@ class IdentityMiddleware:
             return self.get_response(request)
 
     def process_view(self, request: HttpRequest, view: Callable, *_arguments: Any) -> HttpResponse | None:
-        """What is answered in place of a page that needs the cluster; None once it is there, or where no
-        page needs it.
-        """
-        match = request.resolver_match
-        name = (match and match.url_name) or ""
-        if view in open_views or identity().is_set_up or name.startswith(OPEN_PREFIXES):
+        """Block a view that needs the cluster while the portal has not been set up. Otherwise return None."""
+        url_name = ""
+        app_name = ""
+        if request.resolver_match:
+            url_name = request.resolver_match.url_name or ""
+            app_name = request.resolver_match.app_name
+        if view in open_views or identity().is_set_up or url_name.startswith(OPEN_PREFIXES):
             return None
-        if match and match.app_name == "admin":
-            if name in IN_SET_UP or not request.user.is_authenticated:
-                return None  # the desk asks for a log-in itself
+        if app_name == "admin":
+            # The admin itself sends anonymous visitors to the log-in page.
+            if url_name in SET_UP_URL_NAMES or not request.user.is_authenticated:
+                return None
             if request.user.is_superuser:
                 return redirect("admin:identity_set_up")
         response: HttpResponse
-        if match and match.app_name == "ninja":  # a program asks, and reads JSON
+        if app_name == "ninja":
+            # Clients of the API expect JSON.
             response = JsonResponse({"detail": gettext("The portal is being set up.")}, status=503)
         else:
             response = render(request, "identity/being_set_up.html", status=503)
-        response["Retry-After"] = str(RETRY_AFTER)
+        response["Retry-After"] = str(RETRY_AFTER_SECONDS)
         response["Cache-Control"] = "no-store"
         return response

@@ -1,7 +1,7 @@
-"""The identity: all that is particular to the cluster whose portal this is."""
+"""The cluster's identity: the names, texts, contacts, logo and colours that are specific to one cluster."""
 
 from email.utils import formataddr, parseaddr
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import pghistory
 from django.conf import settings
@@ -27,17 +27,21 @@ from cluster_portal.base.text.cleaning import (
 from cluster_portal.identity import colours
 from cluster_portal.identity.mark import clean_mark, coloured, in_page
 
-# What a cluster has until it chooses its own.
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+# These are the logo and colours of a cluster that has not chosen any.
 PLAIN_MARK = (
     '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32" fill="none" stroke="currentColor" stroke-width="3">'
     '<circle cx="16" cy="16" r="13"/><circle cx="16" cy="16" r="5"/></svg>'
 )
-PLAIN_PRIMARY, PLAIN_SIGNAL = "#234b6b", "#d99a00"
+PLAIN_PRIMARY = "#234b6b"
+PLAIN_SIGNAL = "#d99a00"
 hex_colour = RegexValidator(r"^#[0-9a-fA-F]{6}\Z", _("A colour is # and six hexadecimal digits, such as #1d3f72."))
 
 
 class Licence(models.TextChoices):
-    """The licences under which the cluster may give its data and texts away; all three are Creative Commons'."""
+    """The Creative Commons licences under which the cluster may publish its data and texts."""
 
     BY = "by", "CC BY 4.0"
     BY_SA = "by-sa", "CC BY-SA 4.0"
@@ -45,25 +49,26 @@ class Licence(models.TextChoices):
 
     @property
     def url(self) -> str:
-        """The licence's own page."""
-        path = "publicdomain/zero/1.0" if self is Licence.ZERO else f"licenses/{self}/4.0"
-        return f"https://creativecommons.org/{path}/"
+        """Return the URL of the licence's text."""
+        if self is Licence.ZERO:
+            return "https://creativecommons.org/publicdomain/zero/1.0/"
+        return f"https://creativecommons.org/licenses/{self}/4.0/"
 
 
 class SecondFactor(models.TextChoices):
-    """How far the cluster insists on a second factor: a passkey or an authenticator app."""
+    """Whether two-factor authentication (a passkey or an authenticator app) is optional or required."""
 
     OFFERED = "offered", _("everyone may use it")
     REQUIRED = "required", _("the desk requires it, and founders’ voters are asked to use it")
 
 
-def text(label: Any, help_text: Any = "") -> LongTextField:
-    """A field of a longer text."""
+def text(label: "StrOrPromise", help_text: "StrOrPromise" = "") -> LongTextField:
+    """Return an optional model field for a multi-line text of up to 3,000 characters."""
     return LongTextField(label, help_text=help_text, max_length=3000, blank=True)
 
 
-def line(label: Any, help_text: Any = "", *, length: int = 200, blank: bool = True) -> LineField:
-    """A field of one line."""
+def line(label: "StrOrPromise", help_text: "StrOrPromise" = "", *, length: int = 200, blank: bool = True) -> LineField:
+    """Return a model field for a single line of text, which is optional by default."""
     return LineField(label, help_text=help_text, max_length=length, blank=blank)
 
 
@@ -75,9 +80,9 @@ POINTS = _("Paragraphs separated by an empty line; the first line of each is its
     pghistory.InsertEvent(), pghistory.UpdateEvent(), obj_field=pghistory.ObjForeignKey(related_name="events")
 )
 class Identity(models.Model):
-    """The one row of what is particular to this cluster. Read it by `current.identity()`.
+    """The single row with everything that is specific to this cluster. Read it with `current.identity()`.
 
-    Texts that are empty are left out of the pages, with their headings.
+    Pages leave out an empty text together with its heading.
     """
 
     name_lt = line(_("name (Lithuanian)"), length=120, blank=False)
@@ -174,8 +179,10 @@ class Identity(models.Model):
     )
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
 
-    is_preview = False  # its mark has no address yet
-    row_version = ""  # `current.identity()` sets it to a text that changes whenever the row does.
+    # This is true for an unsaved identity in a preview, whose logo is not available at a URL yet.
+    is_preview = False
+    # `current.identity()` sets this to a string that changes whenever the row changes.
+    row_version = ""
 
     name = Bilingual()
     short_name = Bilingual()
@@ -218,103 +225,117 @@ class Identity(models.Model):
 
     @classmethod
     def unnamed(cls) -> "Identity":
-        """What stands for the identity until the cluster is set up."""
+        """Return the unsaved placeholder identity that is used until the cluster has been set up."""
         return cls(name_lt="Klasterio portalas", name_genitive_lt="Klasterio portalo", name_en="cluster portal")
 
     def save(self, *args: Any, **kwargs: Any) -> None:
-        """There is one row."""
+        """Save with primary key 1, because the table has only one row."""
         self.pk = 1
         super().save(*args, **kwargs)
 
     def clean(self) -> None:
-        """Bring the colours and the mark into the form in which they are kept, and refuse what could not be read."""
+        """Sanitise the logo, lower-case the colours, and reject colours whose contrast is too low."""
         faults = {}
         try:
             self.mark = clean_mark(self.mark)
         except ValidationError as fault:
             faults["mark"] = fault
-        self.primary_colour, self.signal_colour = self.primary_colour.lower(), self.signal_colour.lower()
-        if all(colours.HEX.fullmatch(colour) for colour in (self.primary_colour, self.signal_colour)):
-            of_primary, of_signal = colours.weakest(self.primary_colour, self.signal_colour)
-            if of_primary < colours.AT_LEAST:
-                faults["primary_colour"] = too_weak(
-                    _(
-                        "Against the page’s light backgrounds its contrast is only %(figure)s:1; it must be at least"
-                        " 4.5:1."
-                    ),
-                    of_primary,
+        self.primary_colour = self.primary_colour.lower()
+        self.signal_colour = self.signal_colour.lower()
+        if colours.HEX.fullmatch(self.primary_colour) and colours.HEX.fullmatch(self.signal_colour):
+            primary_contrast, signal_contrast = colours.lowest_contrasts(self.primary_colour, self.signal_colour)
+            if primary_contrast < colours.MIN_CONTRAST:
+                message = _(
+                    "Against the page’s light backgrounds its contrast is only %(figure)s:1; it must be at least 4.5:1."
                 )
-            if of_signal < colours.AT_LEAST:
-                faults["signal_colour"] = too_weak(
-                    _("Dark text on it has a contrast of only %(figure)s:1; it must be at least 4.5:1."), of_signal
-                )
+                faults["primary_colour"] = low_contrast_error(message, primary_contrast)
+            if signal_contrast < colours.MIN_CONTRAST:
+                message = _("Dark text on it has a contrast of only %(figure)s:1; it must be at least 4.5:1.")
+                faults["signal_colour"] = low_contrast_error(message, signal_contrast)
         if faults:
             raise ValidationError(faults)
 
     @property
     def is_set_up(self) -> bool:
-        """Whether this is the cluster's own identity, and not what stands for it before."""
+        """Return whether this is the saved identity, as opposed to the placeholder of a new portal."""
         return self.pk is not None
 
     @property
     def asks_second_factor(self) -> bool:
-        """Whether staff need a second factor and voters are asked for one; a demo's accounts are open to everybody."""
+        """Return whether staff must use a second factor and voters are asked to add one.
+
+        This is never so in a demo, whose accounts are open to everybody.
+        """
         return self.is_set_up and self.second_factor == SecondFactor.REQUIRED and not settings.DEMO
 
     @property
     def genitive(self) -> str:
-        """The name as it follows what belongs to the cluster: „… nariai“, “members of the …”."""
-        return self.name_en if get_language() == "en" else self.name_genitive_lt
+        """Return the cluster's name for phrases like "members of the …", which need the genitive in Lithuanian."""
+        if get_language() == "en":
+            return self.name_en
+        return self.name_genitive_lt
 
     @property
     def short(self) -> str:
-        """The short name, or the name."""
+        """Return the cluster's short name, or its full name if it has no short one."""
         return self.short_name or self.name
 
     def points(self) -> list[tuple[str, str]]:
-        """The purpose as pairs of heading and text."""
-        paragraphs = (paragraph.strip().partition("\n") for paragraph in self.purpose.split("\n\n"))
-        return [(heading, " ".join(rest.split())) for heading, _line, rest in paragraphs if heading]
+        """Split the purpose text into (heading, text) pairs. The first line of each paragraph is its heading."""
+        points = []
+        for paragraph in self.purpose.split("\n\n"):
+            heading, _newline, body = paragraph.strip().partition("\n")
+            if heading:
+                points.append((heading, " ".join(body.split())))
+        return points
 
     def get_licence(self) -> Licence:
         return Licence(self.licence)
 
     @property
     def style_sheet_path(self) -> str:
-        """The path of the style sheet with the cluster's colours: another one whenever they change."""
+        """Return the URL path of the style sheet with the cluster's colours. It changes whenever they change."""
         return address("colours", colours.VERSION, self.primary_colour[1:], self.signal_colour[1:])
 
     def colour(self, name: str, mode: str = "light") -> str:
-        """One of the colours that are made from the two (see `colours.variables`)."""
+        """Return a colour of the cluster's palette by its CSS variable name (see `colours.variables`)."""
         return colours.variables(self.primary_colour, self.signal_colour)[mode][name]
 
     def mark_in_page(self, size: int) -> SafeString:
-        return in_page(self.mark, size, "" if self.is_preview else address("mark", "light"))
+        """Return the HTML that shows the cluster's logo in a page, `size` pixels high."""
+        if self.is_preview:
+            return in_page(self.mark, size)
+        return in_page(self.mark, size, url=address("mark", "light"))
 
     def mark_file(self, mode: str = "light") -> str:
-        """The mark as an SVG file in the colour of light or dark mode."""
+        """Return the logo as a standalone SVG, in the primary colour of "light" or "dark" mode."""
         return coloured(self.mark, self.colour("primary", mode))
 
     @property
     def sender_email(self) -> str:
-        """The address that emails come from."""
+        """Return the email address that the portal sends from. The default is that of DEFAULT_FROM_EMAIL."""
         return self.sender_address or clean_address(parseaddr(settings.DEFAULT_FROM_EMAIL)[1])
 
     @property
     def sender(self) -> str:
-        """Who emails come from, in the current language: name and address."""
+        """Return the From header for emails: the sender's name in the current language, and the email address."""
         return formataddr((self.sender_name or self.name, ascii_address(self.sender_email)))
 
 
-def too_weak(words: Any, contrast: float) -> ValidationError:
-    figure = f"{int(contrast * 10) / 10:.1f}"  # rounded down, so that 4.49 does not read 4.5
-    return ValidationError(words % {"figure": figure if get_language() == "en" else figure.replace(".", ",")})
+def low_contrast_error(message: "StrOrPromise", contrast: float) -> ValidationError:
+    """Return a ValidationError whose message has the contrast ratio filled in as `%(figure)s`."""
+    # Round down, so that a failing 4.49 is not shown as 4.5.
+    figure = f"{int(contrast * 10) / 10:.1f}"
+    if get_language() != "en":
+        figure = figure.replace(".", ",")
+    return ValidationError(message % {"figure": figure})
 
 
 class LaidOut(models.Model):
-    """That an entry of a cluster's file has become a record, so that loading the file again leaves it alone.
+    """A note that an entry of a cluster file has been loaded, so that loading the file again skips it.
 
-    It holds whatever people have done to the record since: renamed it, given it another address, deleted it.
+    `record` is the primary key of the record that was created. The note stays valid even if that record is later
+    renamed, given another slug or deleted.
     """
 
     table = models.CharField(max_length=40)

@@ -1,4 +1,4 @@
-"""What of the cluster's data the desk's start page asks a new portal for."""
+"""The items about the cluster's identity in the checklist that the desk shows to a new portal."""
 
 from django.db.models import Exists, Q
 from django.utils.translation import gettext_lazy as _
@@ -11,8 +11,11 @@ PAGE = "admin:identity_identity_changelist"
 
 
 def filled_in(*names: str) -> Exists:
-    """Whether the cluster's data have a text in all these fields."""
-    return Exists(Identity.objects.exclude(Q(*((name, "") for name in names), _connector=Q.OR)))
+    """Return a query condition that is true if all the named fields of the identity are non-empty."""
+    any_is_empty = Q()
+    for name in names:
+        any_is_empty |= Q(**{name: ""})
+    return Exists(Identity.objects.exclude(any_is_empty))
 
 
 CHECKLIST = [

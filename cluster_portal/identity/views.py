@@ -1,4 +1,4 @@
-"""The identity's files for browsers: its colours as a style sheet, its mark as a picture."""
+"""Views that serve the cluster's colours as a style sheet, and its logo as an SVG file and as icons."""
 
 from io import BytesIO
 
@@ -8,18 +8,20 @@ from django.views.decorators.http import require_safe
 
 from cluster_portal.identity import colours
 from cluster_portal.identity.current import identity
-from cluster_portal.identity.mark import in_square
+from cluster_portal.identity.mark import square_icon
 from cluster_portal.page_cache.pages import public_page
 
 
 @login_not_required
 @require_safe
 def style_sheet(request: HttpRequest, version: str, primary: str, signal: str) -> HttpResponse:
-    """The colours that the address names, so that it needs no database and may be kept for a year."""
+    """Serve the CSS variables for the two colours in the URL. It needs no database and can be cached for a year."""
     response = HttpResponse(colours.style_sheet(f"#{primary}", f"#{signal}"), content_type="text/css; charset=utf-8")
-    # An address of another release may be met while both run: what it gets now is not what it will get.
-    is_ours = version == colours.VERSION
-    response["Cache-Control"] = "public, max-age=31536000, immutable" if is_ours else "no-cache"
+    if version == colours.VERSION:
+        response["Cache-Control"] = "public, max-age=31536000, immutable"
+    else:
+        # During an upgrade, the URL may belong to another release, which would compute different colours.
+        response["Cache-Control"] = "no-cache"
     return response
 
 
@@ -27,7 +29,7 @@ def style_sheet(request: HttpRequest, version: str, primary: str, signal: str) -
 @public_page()
 @require_safe
 def mark(request: HttpRequest, mode: str) -> HttpResponse:
-    """The mark as an SVG file, in the colour of light or dark mode."""
+    """Serve the cluster's logo as an SVG file, coloured for "light" or "dark" mode."""
     if mode not in ("light", "dark"):
         raise Http404
     return HttpResponse(identity().mark_file(mode), content_type="image/svg+xml")
@@ -37,10 +39,12 @@ def mark(request: HttpRequest, mode: str) -> HttpResponse:
 @public_page()
 @require_safe
 def icon(request: HttpRequest, name: str) -> HttpResponse:
-    """The mark at the addresses where browsers and phones look for it unasked."""
-    mark, file = identity().mark_file(), BytesIO()
+    """Serve the cluster's logo as favicon.ico or apple-touch-icon.png."""
+    svg = identity().mark_file()
+    file = BytesIO()
     if name == "favicon.ico":
-        in_square(mark, 48, 0, "#fff0").save(file, "ICO")
+        square_icon(svg, side=48, margin=0, background="#fff0").save(file, "ICO")
         return HttpResponse(file.getvalue(), content_type="image/x-icon")
-    in_square(mark, 180, 24, "white").save(file, "PNG")  # a phone would make black of what is see-through
+    # Phones would show a transparent background as black.
+    square_icon(svg, side=180, margin=24, background="white").save(file, "PNG")
     return HttpResponse(file.getvalue(), content_type="image/png")

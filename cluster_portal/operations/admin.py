@@ -1,6 +1,4 @@
-"""The backups at the desk: the coordinator sees that there are some, and whether they would outlive the
-server's disk.
-"""
+"""The desk's list of backups, where the coordinator sees that they exist and whether they are on another disk."""
 
 from typing import Any
 
@@ -15,7 +13,7 @@ from cluster_portal.operations.models import Backup
 
 @admin.register(Backup)
 class BackupAdmin(StaffReads):
-    """They are made and restored on the server alone."""
+    """A read-only list of backups. They can be made and restored only on the server."""
 
     section = "settings"
     purpose = _("When the portal’s data were last copied")
@@ -26,7 +24,7 @@ class BackupAdmin(StaffReads):
     change_list_template = "admin/operations/backups.html"
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """With the last one, whose age is said when it is late."""
+        """Show the list, adding the latest backup to the context so that the page can warn if it is overdue."""
         last = Backup.objects.order_by("made_at").last()
         return super().changelist_view(request, {"last": last, **(extra_context or {})})
 

@@ -1,4 +1,4 @@
-"""The base of the commands for whoever runs the server."""
+"""The base class of the management commands for the server administrator."""
 
 import re
 from typing import Any
@@ -11,12 +11,12 @@ from cluster_portal.base.uploads.files import NoStorage
 
 
 class ServerCommand(BaseCommand):
-    """What fails is said in one sentence: the database, the disk or the bucket is away, full or closed to us."""
+    """A command that reports a failure of the database, disk or bucket in one sentence instead of a traceback."""
 
     def execute(self, *args: Any, **options: Any) -> str | None:
         try:
             return super().execute(*args, **options)
         except (DatabaseError, OSError, NoStorage, BotoCoreError, ClientError) as error:
-            said = str(error.__cause__ or error).strip().partition("\n")[0] or repr(error)
-            reason = re.sub(r"^\[Errno \d+\] ", "", said).removesuffix(".")
+            first_line = str(error.__cause__ or error).strip().partition("\n")[0] or repr(error)
+            reason = re.sub(r"^\[Errno \d+\] ", "", first_line).removesuffix(".")
             raise CommandError(f"It failed, and nothing is lost: {reason}. Try again once that is solved.") from error

@@ -1,6 +1,4 @@
-"""What whoever watches the portal asks: whether it works, for load balancers in a word and for whoever runs it in full,
-and `metrics.py`.
-"""
+"""The monitoring endpoints: `/healthz` for load balancers, and `/healthz/full` and `/metrics` for operators."""
 
 import logging
 from collections.abc import Callable
@@ -20,8 +18,8 @@ from cluster_portal.operations.checks import WATCHED, State, findings, worst
 from cluster_portal.operations.checks.database import database
 
 logger = logging.getLogger(__name__)
-# What a proxy adds to a request: it then comes from somewhere else, even if the proxy is on this machine.
-OF_PROXIES = {
+# A request with one of these headers has come through a proxy, so it is not local even if the proxy is.
+PROXY_HEADERS = {
     "HTTP_FORWARDED",
     "HTTP_VIA",
     "HTTP_X_FORWARDED_FOR",
@@ -29,12 +27,13 @@ OF_PROXIES = {
     "HTTP_X_FORWARDED_PROTO",
     "HTTP_X_REAL_IP",
 }
-HERE = {"127.0.0.1", "::1", ""}  # the last by a socket of this machine
+# The empty string is the REMOTE_ADDR of a connection through a Unix socket.
+LOCAL_IP_ADDRESSES = {"127.0.0.1", "::1", ""}
 
 
 @cache_control(no_store=True)
 def healthz(request: HttpRequest) -> JsonResponse:
-    """200 when the database answers, else 503; without Redis and the workers pages work all the same."""
+    """Return 200 if the database is reachable, or else 503. Pages work without Redis and the workers."""
     finding = database()
     if finding.state == State.FAULT:
         logger.error("the database %s", finding.found)
@@ -42,54 +41,67 @@ def healthz(request: HttpRequest) -> JsonResponse:
     return JsonResponse({"status": "ok"})
 
 
-def for_watchers(view: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
-    """Answers whoever asks on this machine, without a proxy, and whoever has the token."""
+def is_local_request(request: HttpRequest) -> bool:
+    """Return whether the request comes directly from this machine, and not through a proxy."""
+    return request.META["REMOTE_ADDR"] in LOCAL_IP_ADDRESSES and PROXY_HEADERS.isdisjoint(request.META)
+
+
+def has_health_token(request: HttpRequest) -> bool:
+    """Return whether HEALTH_TOKEN is set and the request sends it as its bearer token."""
+    if not settings.HEALTH_TOKEN:
+        return False
+    return constant_time_compare(request.headers.get("Authorization", ""), f"Bearer {settings.HEALTH_TOKEN}")
+
+
+def local_or_token_required(view: Callable[[HttpRequest], HttpResponse]) -> Callable[[HttpRequest], HttpResponse]:
+    """Restrict a view to direct requests from this machine and to requests with HEALTH_TOKEN."""
 
     @cache_control(no_store=True)
     @wraps(view)
-    def answer(request: HttpRequest) -> HttpResponse:
-        is_here = request.META["REMOTE_ADDR"] in HERE and OF_PROXIES.isdisjoint(request.META)
-        token = f"Bearer {settings.HEALTH_TOKEN}" if settings.HEALTH_TOKEN else ""
-        if is_here or (token and constant_time_compare(request.headers.get("Authorization", ""), token)):
+    def wrapper(request: HttpRequest) -> HttpResponse:
+        if is_local_request(request) or has_health_token(request):
             return view(request)
-        words = "Only from the portal’s own machine, or with HEALTH_TOKEN as a bearer token.\n"
-        return HttpResponseForbidden(words, content_type="text/plain; charset=utf-8")
+        message = "Only from the portal’s own machine, or with HEALTH_TOKEN as a bearer token.\n"
+        return HttpResponseForbidden(message, content_type="text/plain; charset=utf-8")
 
-    return answer
+    return wrapper
 
 
-def full(request: HttpRequest) -> JsonResponse:
-    """What is checked often, each with its state; 503 where one of them is a fault."""
+def healthz_full(request: HttpRequest) -> JsonResponse:
+    """Run the quick health checks and return their results as JSON, with status 503 if one finds a fault."""
     found = list(findings(WATCHED))
     state = worst(found)
-    answer = {
+    body = {
         "status": state.name.lower(),
         "version": __version__,
         "release": settings.BASE_DIR.name,
         "checks": {finding.check: finding.as_json() for finding in found},
     }
-    return JsonResponse(answer, status=503 if state == State.FAULT else 200, json_dumps_params={"ensure_ascii": False})
+    status = 503 if state == State.FAULT else 200
+    return JsonResponse(body, status=status, json_dumps_params={"ensure_ascii": False})
 
 
 urlpatterns = [
     path("healthz", healthz, name="healthz"),
-    path("healthz/full", for_watchers(full), name="healthz-full"),
-    path("metrics", for_watchers(metrics.metrics), name="metrics"),
+    path("healthz/full", local_or_token_required(healthz_full), name="healthz-full"),
+    path("metrics", local_or_token_required(metrics.metrics), name="metrics"),
 ]
-VIEWS = {f"/{address.pattern}": address.callback for address in urlpatterns}
+VIEWS_BY_PATH = {f"/{url.pattern}": url.callback for url in urlpatterns}
 
 
 def monitoring(get_response: Callable[[HttpRequest], HttpResponseBase]) -> Callable[[HttpRequest], HttpResponseBase]:
-    """The first middleware answers whoever watches, and measures all other answers. Load balancers and Prometheus name
-    any host and know no https: no other one may refuse or redirect them.
+    """Return middleware that answers the monitoring URLs itself, and records metrics for all other requests.
+
+    It must come first. Load balancers and Prometheus use plain HTTP and arbitrary Host headers, which later middleware
+    would redirect or reject.
     """
 
-    def answer(request: HttpRequest) -> HttpResponseBase:
-        if view := VIEWS.get(request.path):
+    def middleware(request: HttpRequest) -> HttpResponseBase:
+        if view := VIEWS_BY_PATH.get(request.path):
             return view(request)
-        begun = perf_counter()
+        started_at = perf_counter()
         response = get_response(request)
-        metrics.count(request, response, perf_counter() - begun)
+        metrics.record_response(request, response, seconds=perf_counter() - started_at)
         return response
 
-    return answer
+    return middleware

@@ -1,4 +1,7 @@
-"""When Celery's clock and its workers were last seen. Each tells the database itself, over whatever else is broken."""
+"""Heartbeats, which show that Celery's beat and workers are running.
+
+Each process writes its heartbeat directly to the database, so this works even when the broker is down.
+"""
 
 import logging
 from datetime import timedelta
@@ -11,21 +14,25 @@ from django.db.models.functions import Now
 from cluster_portal.operations.models import Heartbeat
 
 logger = logging.getLogger(__name__)
-EVERY = 30  # seconds
+INTERVAL_SECONDS = 30
+# A process counts as stopped when its last heartbeat is this old.
 STANDS_STILL = timedelta(seconds=120)
 PROCESSES = ("beat", "worker")
+# The `monotonic()` time at which each process's next heartbeat is due.
 _next: dict[str, float] = {}
 
 
 def beat(process: str) -> None:
-    """This process is at work; called as often as one likes, it is told every half minute. The time is the
-    database's.
+    """Record that the named process is running, using the database's clock.
+
+    This may be called at any rate. It writes at most once every INTERVAL_SECONDS.
     """
     if monotonic() < _next.get(process, 0):
         return
-    _next[process] = monotonic() + EVERY
+    _next[process] = monotonic() + INTERVAL_SECONDS
     try:
-        if not connection.in_atomic_block:  # a connection that was cut, as by a restore, is made again
+        # Reconnect if the connection was lost, for example because a restore terminated it.
+        if not connection.in_atomic_block:
             connection.close_if_unusable_or_obsolete()
         Heartbeat.objects.update_or_create(process=process, defaults={"seen_at": Now()})
     except Error as error:
@@ -34,6 +41,6 @@ def beat(process: str) -> None:
 
 
 def ages() -> dict[str, timedelta]:
-    """How long ago each was seen; `timedelta.max` for one that never was."""
+    """Return the time since each process's last heartbeat, or `timedelta.max` if it has never sent one."""
     never = dict.fromkeys(PROCESSES, timedelta.max)
     return never | dict(Heartbeat.objects.annotate(age=Now() - F("seen_at")).values_list("process", "age"))

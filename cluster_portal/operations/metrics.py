@@ -1,7 +1,7 @@
-"""What Prometheus reads: requests, counted by each process of the web server, and figures of the moment.
+"""Prometheus metrics: request statistics from each web server process, and gauges that are read on demand.
 
-The names of the first are those of django-prometheus, so that its dashboards fit; its middlewares take ten times as
-long.
+The request metrics have the same names as in django-prometheus, so that its dashboards work. That package is not used
+because its middleware takes ten times as long.
 """
 
 import os
@@ -37,21 +37,27 @@ PUBLIC_PAGES = Counter(
 )
 
 
-def count(request: HttpRequest, response: HttpResponseBase, seconds: float) -> None:
-    """Count an answer. Files and addresses that lead nowhere have no view; what clients call a method is
-    not repeated.
-    """
-    view = request.resolver_match.view_name if request.resolver_match else "none"
+def record_response(request: HttpRequest, response: HttpResponseBase, seconds: float) -> None:
+    """Add a response and its duration to the request metrics."""
+    # Static files and unknown URLs have no view.
+    view = "none"
+    if request.resolver_match:
+        view = request.resolver_match.view_name
+    # Clients can send any method name, which must not become a label.
     method = request.method if request.method in METHODS else "other"
     LATENCY.labels(view, method).observe(seconds)
     RESPONSES.labels(response.status_code, view, method).inc()
-    if hasattr(request, "was_kept"):
-        PUBLIC_PAGES.labels("yes" if request.was_kept else "no").inc()
+    if hasattr(request, "page_cache_hit"):
+        PUBLIC_PAGES.labels("yes" if request.page_cache_hit else "no").inc()
 
 
 @dataclass(frozen=True)
 class Figure:
-    """A number of the moment: `read` gives it, or those of each value of `label`."""
+    """A Prometheus gauge that is read on every scrape. `words` is its help text.
+
+    `read` returns a single number. If the gauge has a `label`, it returns a number for each value of that label
+    instead.
+    """
 
     name: str
     words: str
@@ -59,46 +65,58 @@ class Figure:
     label: str = ""
 
 
-def mails() -> dict[str, int]:
-    """How many emails stand how; each status is there."""
+def email_counts() -> dict[str, int]:
+    """Return the number of emails with each status, including the statuses that have none."""
     counts = OutgoingMail.objects.order_by().values_list("status").annotate(Count("pk"))
     return dict.fromkeys(OutgoingMail.Status.values, 0) | dict(counts)
 
 
 FIGURES = [
-    Figure("portal_info", "The version that runs.", lambda: {__version__: 1}, "version"),
+    Figure(name="portal_info", words="The version that runs.", read=lambda: {__version__: 1}, label="version"),
     Figure(
-        "portal_check_state",
-        "What /healthz/full checks: 0 is well, 1 a warning, 2 a fault.",
-        lambda: {finding.check: finding.state for finding in findings(WATCHED)},
-        "check",
+        name="portal_check_state",
+        words="What /healthz/full checks: 0 is well, 1 a warning, 2 a fault.",
+        read=lambda: {finding.check: finding.state for finding in findings(WATCHED)},
+        label="check",
     ),
-    Figure("portal_mails", "Emails by status.", mails, "status"),
+    Figure(name="portal_mails", words="Emails by status.", read=email_counts, label="status"),
     Figure(
-        "portal_mail_queue_age_seconds", "How long the oldest due email waits.", lambda: queue_age().total_seconds()
+        name="portal_mail_queue_age_seconds",
+        words="How long the oldest due email waits.",
+        read=lambda: queue_age().total_seconds(),
     ),
 ]
 
 
-class Figures(Collector):
-    """All figures, as Prometheus wants them; without the database only that it is away."""
+def read_gauge(figure: Figure) -> GaugeMetricFamily:
+    """Read the figure's current value or values, and return them as a Prometheus gauge."""
+    value = figure.read()
+    if not isinstance(value, Mapping):
+        return GaugeMetricFamily(figure.name, figure.words, value=value)
+    gauge = GaugeMetricFamily(figure.name, figure.words, labels=[figure.label])
+    for label_value, number in value.items():
+        gauge.add_metric([label_value], number)
+    return gauge
+
+
+class FigureCollector(Collector):
+    """A Prometheus collector for `FIGURES`. If the database is down, it reports only that."""
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
-        answers = database().state != State.FAULT
-        yield GaugeMetricFamily("portal_database_up", "Whether the database answers.", answers)
-        for figure in FIGURES if answers else ():
-            gauge = GaugeMetricFamily(figure.name, figure.words, labels=[figure.label] if figure.label else [])
-            value = figure.read()
-            for label, number in value.items() if isinstance(value, Mapping) else [("", value)]:
-                gauge.add_metric([label] if figure.label else [], number)
-            yield gauge
+        database_is_up = database().state != State.FAULT
+        yield GaugeMetricFamily("portal_database_up", "Whether the database answers.", value=database_is_up)
+        if database_is_up:
+            for figure in FIGURES:
+                yield read_gauge(figure)
 
 
 def metrics(request: HttpRequest) -> HttpResponse:
-    """Of the requests those that all processes of this web server have answered since its start."""
-    requests, figures = REGISTRY, CollectorRegistry()
+    """Serve all metrics in Prometheus's format. Request counts cover all web server processes since their start."""
+    request_registry = REGISTRY
     if "PROMETHEUS_MULTIPROC_DIR" in os.environ:
-        requests = CollectorRegistry()
-        MultiProcessCollector(requests)
-    figures.register(Figures())
-    return HttpResponse(generate_latest(requests) + generate_latest(figures), content_type=CONTENT_TYPE_LATEST)
+        request_registry = CollectorRegistry()
+        MultiProcessCollector(request_registry)
+    figure_registry = CollectorRegistry()
+    figure_registry.register(FigureCollector())
+    body = generate_latest(request_registry) + generate_latest(figure_registry)
+    return HttpResponse(body, content_type=CONTENT_TYPE_LATEST)

@@ -1,7 +1,6 @@
-"""The seals of the record, how long records are kept, and the backups."""
+"""Models for running the portal: seals, retention periods, backups and heartbeats."""
 
 from datetime import timedelta
-from typing import Any
 
 import pghistory
 import pgtrigger
@@ -11,10 +10,10 @@ from django.utils.translation import gettext_lazy as _
 
 
 class Seal(models.Model):
-    """One link of the chain: a hash over the link before and all rows of histories, minutes and rules that have come
-    since.
+    """One link in the hash chain that makes later changes to the history detectable.
 
-    Made by the database alone (`sql/seals.sql`); `seals.py` makes and checks them.
+    Its value is a hash of the previous seal and of all history rows, minutes and decision rules added since. Only the
+    database creates seals (`sql/seals.sql`). `seals.py` requests and verifies them.
     """
 
     sealed_at = models.DateTimeField()
@@ -32,18 +31,20 @@ class Seal(models.Model):
     pghistory.InsertEvent(), pghistory.UpdateEvent(), obj_field=pghistory.ObjForeignKey(related_name="events")
 )
 class RetentionPeriod(models.Model):
-    """For how many days something is kept, where the coordinator has set it (`retention.py`)."""
+    """The number of days that the coordinator has chosen for a retention rule, instead of its default.
+
+    See `retention.py`. pghistory adds the related manager `events` with the row's history.
+    """
 
     name = models.CharField(max_length=40, unique=True)
     days = models.PositiveIntegerField(_("days"))
-    events: Any  # its history, made by pghistory
 
     def __str__(self) -> str:
         return self.name
 
 
 class RetentionRun(models.Model):
-    """How many records of one kind were erased in a night because their time was over."""
+    """One nightly run of a retention rule, with the number of records that it erased."""
 
     name = models.CharField(max_length=40)
     at = models.DateTimeField(default=timezone.now)
@@ -58,13 +59,17 @@ class RetentionRun(models.Model):
 
 
 class Backup(models.Model):
-    """A backup that was made and read back (`backup/making.py`)."""
+    """A backup archive that was written and verified (see `backup/making.py`)."""
 
-    LATE = timedelta(hours=26)  # there is one each night, and it may take its time
+    # A backup is made every night. The two extra hours allow for a slow one.
+    LATE = timedelta(hours=26)
+
     made_at = models.DateTimeField(_("time"))
     path = models.TextField(_("file"))
-    size = models.PositiveBigIntegerField(_("size"))  # bytes
-    is_apart = models.BooleanField(_("on another disk"))  # on another file system than DATA_DIR: it outlives that one
+    # The size is in bytes.
+    size = models.PositiveBigIntegerField(_("size"))
+    # This is true if the archive is on another file system than DATA_DIR, so it survives the loss of that disk.
+    is_apart = models.BooleanField(_("on another disk"))
 
     class Meta:
         verbose_name = _("backup")
@@ -76,12 +81,12 @@ class Backup(models.Model):
 
     @property
     def is_late(self) -> bool:
-        """Whether another should have been made since."""
+        """Return whether this backup is so old that a newer one should exist by now."""
         return timezone.now() - self.made_at > self.LATE
 
 
 class Heartbeat(models.Model):
-    """When one of the processes beside the web server was last at work (`heartbeats.py`)."""
+    """The time at which Celery's beat or worker process last reported that it is running (see `heartbeats.py`)."""
 
     process = models.CharField(max_length=20, primary_key=True)
     seen_at = models.DateTimeField()

@@ -1,5 +1,6 @@
-"""What happens in the portal, counted: for the month's email to the coordinator's staff, which holds the last seal as
-well, and for the report on the year.
+"""The monthly email to the coordinator's staff, with last month's figures and the latest seal.
+
+The yearly report shows the same figures.
 """
 
 from collections.abc import Callable
@@ -14,36 +15,43 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.operations.models import Seal
 
-FIRST_DAYS = 7  # when the email goes out: later in a month it would be no news
+# The email is sent only in this many days at the start of a month. Later it would be old news.
+FIRST_DAYS = 7
 
 
 @dataclass(frozen=True)
 class Counted:
-    """`count` is given the first and the last day; `whole_list` leads to what was counted of a year."""
+    """A figure in the monthly email and the yearly report. `words` is its label.
+
+    `count` takes the first and last day of a period. `whole_list` takes a year, and returns the URL of the desk's list
+    with the counted records.
+    """
 
     words: str | Promise
     count: Callable[[date, date], int]
     whole_list: Callable[[int], str] = lambda year: ""
 
 
+# `contents.py` registers the figures.
 COUNTED: list[Counted] = []
 
 
-def tell() -> None:
-    """Queue the email on last month, in the first days of the next one; once, however often this is called."""
+def queue_monthly_email() -> None:
+    """Queue the email about last month, if the new month has just begun and the email has not been queued yet."""
     today = timezone.localdate()
-    last = today.replace(day=1) - timedelta(days=1)
-    key, seal = f"month:{last:%Y-%m}", Seal.objects.last()
+    last_day = today.replace(day=1) - timedelta(days=1)
+    first_day = last_day.replace(day=1)
+    key = f"month:{last_day:%Y-%m}"
+    seal = Seal.objects.last()
     if today.day > FIRST_DAYS or seal is None or OutgoingMail.objects.filter(occasion=key).exists():
         return
-    first = last.replace(day=1)
     queue_mails(
         key=key,
         recipients=[Recipient(user.email, user.language, str(user)) for user in staff()],
         template="operations/emails/month",
         context={
-            "month": first,
-            "counts": [(counted.words, counted.count(first, last)) for counted in COUNTED],
+            "month": first_day,
+            "counts": [(figure.words, figure.count(first_day, last_day)) for figure in COUNTED],
             "seal": seal,
         },
         topic="month",

@@ -1,5 +1,7 @@
-"""How long personal data are kept: `contents.py` lists what is erased after how long, the coordinator sets the time
-within bounds, and each night what is older is erased. What was done stays on record, without the person.
+"""Retention of personal data: the rules for how long it is stored, and the nightly run that erases it.
+
+`contents.py` registers the rules of each app. The coordinator may change a rule's period within its bounds. The history
+of what happened remains, but without the personal data.
 """
 
 import logging
@@ -18,14 +20,20 @@ from cluster_portal.mail import outbox
 from cluster_portal.operations.models import RetentionPeriod, RetentionRun
 
 logger = logging.getLogger(__name__)
-HOUR = 2  # after which the night's erasing is due
+# The nightly run is due from this hour of local time.
+HOUR = 2
 
 
 @dataclass(frozen=True)
 class Rule:
-    """`count` tells how many records are older than a time, `erase` erases them and returns how many.
+    """A retention rule for one kind of personal data.
 
-    `warn` is called each night before: it tells people of what will soon be erased.
+    `days` is the default period, and `least` and `most` are the bounds for the coordinator's choice. `effect` explains
+    to people what erasing does.
+
+    The three functions take the retention period. `count` returns how many records are older than it. `erase` erases
+    those records and returns their number. `warn` runs every night just before `erase`, to notify people whose data
+    will be erased soon.
     """
 
     name: str
@@ -36,51 +44,57 @@ class Rule:
     most: int
     count: Callable[[timedelta], int]
     erase: Callable[[timedelta], int]
-    warn: Callable[[timedelta], None] = lambda kept: None
+    warn: Callable[[timedelta], None] = lambda period: None
 
 
 RULES = {
     "email-texts": Rule(
-        "email-texts",
-        _("Texts of emails"),
-        _("A line stays: to whom, when and about what. What has failed keeps its text until it is dealt with."),
-        settings.MAIL_KEEP_DAYS,
-        min(30, settings.MAIL_KEEP_DAYS),
-        max(730, settings.MAIL_KEEP_DAYS),
-        lambda kept: outbox.old_contents(kept).count(),
-        outbox.prune,
+        name="email-texts",
+        title=_("Texts of emails"),
+        effect=_("A line stays: to whom, when and about what. What has failed keeps its text until it is dealt with."),
+        days=settings.MAIL_KEEP_DAYS,
+        least=min(30, settings.MAIL_KEEP_DAYS),
+        most=max(730, settings.MAIL_KEEP_DAYS),
+        count=lambda period: outbox.old_contents(period).count(),
+        erase=outbox.prune,
     )
 }
 
-# What else erases an address that has no account, when `manage.py forget` asks for it
+# `manage.py forget` calls these functions to erase the email address of a person without an account from each app.
 FORGET_ADDRESS: list[Callable[[str], int]] = []
 
 
 def periods() -> dict[str, int]:
-    """For how many days each kind is kept."""
+    """Return the retention period in days for each rule: the coordinator's choice, or else the default."""
     chosen = dict(RetentionPeriod.objects.values_list("name", "days"))
     return {name: chosen.get(name, rule.days) for name, rule in RULES.items()}
 
 
 def carry_out_when_due() -> None:
-    """Erase what is too old, once a night. A rule that fails holds up no other; it is tried again each hour, and
-    `doctor` tells.
+    """Run every retention rule that has not run yet today, once it is past HOUR.
+
+    A rule that fails is rolled back and does not stop the others. It is tried again every hour, and `manage.py doctor`
+    reports it if it keeps failing.
     """
     now = timezone.localtime()
-    kept = periods()
-    for name, rule in RULES.items() if now.hour >= HOUR else ():
+    days_by_rule = periods()
+    if now.hour < HOUR:
+        return
+    for name, rule in RULES.items():
         try:
             with transaction.atomic():
-                lock_table(RetentionRun)  # of two workers at once the second finds it done
+                # If two workers run at once, the second waits here and then finds that the rule has run.
+                lock_table(RetentionRun)
                 if RetentionRun.objects.filter(name=name, at__date=now.date()).exists():
                     continue
-                rule.warn(timedelta(days=kept[name]))
-                count = rule.erase(timedelta(days=kept[name]))
+                period = timedelta(days=days_by_rule[name])
+                rule.warn(period)
+                count = rule.erase(period)
                 RetentionRun.objects.create(name=name, at=now, count=count)
         except Exception:
             logger.exception("retention: “%s” failed, nothing of it was erased", name)
 
 
 def last_runs() -> dict[str, RetentionRun]:
-    """The last run of each rule."""
+    """Return the most recent run of each retention rule, by the rule's name."""
     return {run.name: run for run in RetentionRun.objects.order_by("name", "-at").distinct("name")}

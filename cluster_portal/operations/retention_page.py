@@ -1,10 +1,11 @@
-"""The page of the desk that says how long data are kept, what the next night erases, and sets the times."""
+"""The desk's page for setting retention periods, which also shows what the next nightly run will erase."""
 
 from datetime import timedelta
-from typing import Any
+from functools import partial
 
 from django import forms
 from django.contrib import messages
+from django.contrib.auth.base_user import AbstractBaseUser
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
@@ -15,12 +16,13 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.history import revisions
 from cluster_portal.desk.permissions import DeskArea, works_on
+from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.operations.models import RetentionPeriod
 from cluster_portal.operations.retention import RULES, Rule, last_runs, periods
 
 
 class PeriodForm(EditForm):
-    """For how many days what one rule names is kept, within the rule's bounds."""
+    """The form for one retention rule's period in days, limited to the rule's bounds."""
 
     holds_unsaved = True
 
@@ -40,43 +42,57 @@ class PeriodForm(EditForm):
         self.prompt_fields()
 
     def add_prefix(self, field_name: str) -> str:
-        """All rules are on one page: the days go by the rule's name."""
-        return self.rule.name if field_name == "days" else f"{self.rule.name}-{field_name}"
+        """Prefix field names with the rule's name, because the forms of all rules share one page."""
+        if field_name == "days":
+            return self.rule.name
+        return f"{self.rule.name}-{field_name}"
 
-    def last_editor(self) -> Any:
-        return next((edition.who for edition in revisions(self.instance)), None)
+    def last_editor(self) -> AbstractBaseUser | None:
+        """Return the user who last changed this period, if known."""
+        history = revisions(self.instance)
+        if not history:
+            return None
+        return history[0].who
 
 
 def may_see(request: HttpRequest) -> bool:
-    """Who sets what holds for the whole portal."""
+    """Return whether the user may see and change the retention periods."""
     return works_on(request.user, DeskArea.SETTINGS)
 
 
-def urls(site: Any) -> list[URLPattern]:
-    def page(request: HttpRequest) -> HttpResponse:
-        """With the times that are typed, POST with `_try` shows what would be erased; without it they are saved."""
-        if not may_see(request):
-            raise PermissionDenied
-        sent = request.POST if request.method == "POST" else None
-        if sent:
-            lock_table(RetentionPeriod)
-        chosen = {period.name: period for period in RetentionPeriod.objects.all()}
-        rows = [PeriodForm(rule, chosen.get(name), sent) for name, rule in RULES.items()]
-        kept = periods()
-        has_faults = any([form.errors for form in rows])  # each says what is wrong with it
-        if sent and not has_faults:
-            if "_try" not in sent:
-                for form in rows:
-                    if form.has_changed():
-                        form.save()
-                messages.success(request, _("Saved. The change applies from tomorrow night."))
-                return redirect("admin:retention")
-            kept = {form.rule.name: form.cleaned_data["days"] for form in rows}
-        runs = last_runs()
-        counted = [
-            (form, form.rule.count(timedelta(days=kept[form.rule.name])), runs.get(form.rule.name)) for form in rows
-        ]
-        status = 422 if has_faults else 200
-        return site.show(request, "admin/retention.html", _("How long data are kept"), status, rows=counted)
+def retention_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
+    """Show and save the retention periods.
 
-    return [path("retention/", site.admin_view(page), name="retention")]
+    A POST with the `_try` button saves nothing. It shows how many records the entered periods would erase.
+    """
+    if not may_see(request):
+        raise PermissionDenied
+    data = request.POST if request.method == "POST" else None
+    if data:
+        lock_table(RetentionPeriod)
+    chosen = {period.name: period for period in RetentionPeriod.objects.all()}
+    period_forms = [PeriodForm(rule, chosen.get(name), data) for name, rule in RULES.items()]
+    days_by_rule = periods()
+    # Every form is validated, so that each can show its errors.
+    invalid_forms = [form for form in period_forms if form.errors]
+    if data and not invalid_forms:
+        if "_try" not in data:
+            for form in period_forms:
+                if form.has_changed():
+                    form.save()
+            messages.success(request, _("Saved. The change applies from tomorrow night."))
+            return redirect("admin:retention")
+        days_by_rule = {form.rule.name: form.cleaned_data["days"] for form in period_forms}
+
+    runs = last_runs()
+    rows = []
+    for form in period_forms:
+        due_count = form.rule.count(timedelta(days=days_by_rule[form.rule.name]))
+        rows.append((form, due_count, runs.get(form.rule.name)))
+    status = 422 if invalid_forms else 200
+    return site.show(request, "admin/retention.html", _("How long data are kept"), status=status, rows=rows)
+
+
+def urls(site: CoordinatorSite) -> list[URLPattern]:
+    """Return the URL pattern of the retention page, for the desk's admin site."""
+    return [path("retention/", site.admin_view(partial(retention_page, site)), name="retention")]

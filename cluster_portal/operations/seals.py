@@ -1,7 +1,7 @@
-"""The chain of seals: each day's proves all that was recorded until then.
+"""Making and verifying seals, a daily hash chain that shows whether the recorded history was changed later.
 
-Whoever owns the tables could change a row and make every seal after it again. The value that went out by email
-(`month.py`) is then not in the chain any more.
+The owner of the tables could change a row and recompute all later seals. But the seal value that the monthly email
+(`month.py`) has sent out would then be missing from the chain.
 """
 
 from datetime import datetime
@@ -15,8 +15,9 @@ LOCK_NOT_AVAILABLE = "55P03"
 
 
 def seal_when_due() -> bool:
-    """Make today's seal where there is none yet; False where there is, or where somebody is writing at this very
-    moment.
+    """Make today's seal if it does not exist yet, and return whether one was made.
+
+    No seal is made while another transaction is writing to a sealed table. The scheduled task then tries again.
     """
     last = Seal.objects.last()
     if last and timezone.localdate(last.sealed_at) == timezone.localdate():
@@ -31,13 +32,13 @@ def seal_when_due() -> bool:
 
 
 def make_seal() -> None:
-    """Seal what was recorded since the last seal."""
+    """Add a seal that covers everything recorded since the previous seal."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT make_seal()")
 
 
 def broken() -> list[datetime]:
-    """When those seals were made whose rows are no longer what they were; empty when nothing was changed."""
+    """Return the times of the seals that do not match their rows any more. An empty list means that all is intact."""
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT sealed_at FROM (SELECT *, lag(value, 1, '') OVER (ORDER BY id) AS previous FROM operations_seal)"

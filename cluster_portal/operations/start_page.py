@@ -1,7 +1,6 @@
-"""What the desk's start page says of the server: the coordinator may be the only one who looks."""
+"""Reminders about backups on the desk's start page, because the coordinator may be the only one who would notice."""
 
-from typing import Any
-
+from django.contrib.auth.base_user import AbstractBaseUser
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
@@ -13,27 +12,27 @@ from cluster_portal.operations.models import Backup
 
 CHECKLIST = [
     Item(
-        _("Backups on another disk"),
-        _("If the server’s disk fails, the backups on it are lost too."),
-        lambda: Exists(Backup.objects.filter(is_apart=True)),
-        "admin:operations_backup_changelist",
-        DeskArea.SETTINGS,
+        title=_("Backups on another disk"),
+        why=_("If the server’s disk fails, the backups on it are lost too."),
+        is_done=lambda: Exists(Backup.objects.filter(is_apart=True)),
+        page="admin:operations_backup_changelist",
+        area=DeskArea.SETTINGS,
     ),
 ]
 
 
-def too_old(person: Any) -> QuerySet[Backup]:
-    """The last backup, if the nights since then have made none."""
+def overdue_backup(user: AbstractBaseUser) -> QuerySet[Backup]:
+    """Return a queryset with the latest backup if a newer one is overdue, or else an empty one."""
     newer = Backup.objects.filter(made_at__gt=OuterRef("made_at"))
     return Backup.objects.filter(~Exists(newer), made_at__lt=timezone.now() - Backup.LATE)
 
 
 WAITING = [
     Source(
-        "backups-too-old",
-        _("No newer backup than this one"),
-        too_old,
-        "admin:operations_backup_change",
+        name="backups-too-old",
+        title=_("No newer backup than this one"),
+        records=overdue_backup,
+        page="admin:operations_backup_change",
         label="path",
         moment="made_at",
         hint=_("Ask the server administrator why"),

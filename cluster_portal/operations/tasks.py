@@ -5,17 +5,17 @@ from cluster_portal.operations import month, retention, seals
 
 @shared_task
 def seal_record() -> bool:
-    """Make the day's seal of the record; returns whether it was due."""
+    """Make today's seal over the history if it is due, and return whether one was made."""
     return seals.seal_when_due()
 
 
 @shared_task
 def mail_month() -> None:
-    """Tell the coordinator's staff of the month that has ended, once."""
-    month.tell()
+    """Email the coordinator's staff a summary of last month, unless that has been done."""
+    month.queue_monthly_email()
 
 
 @shared_task
 def erase_what_is_old() -> None:
-    """Erase what has been kept for its time, once a night."""
+    """Erase the personal data whose retention period has ended. The erasing runs only once a night."""
     retention.carry_out_when_due()

@@ -1,12 +1,12 @@
-"""The generation of the public content: it is another one after every change that the public pages show.
+"""The "generation" of the public content: a value that changes whenever something on a public page changes.
 
-The database makes it. A trigger on every table that a public page reads (`migrations/0001`) puts a random mark into
-`public_mark` in the transaction of the change, and takes the older marks out, so that the set of marks that a reader
-sees is another one as soon as the change is seen, whoever made it: a form, an import's COPY, a worker, psql. Time
-changes pages too, when a planned post comes due.
+The page cache uses it to know when its pages are stale. Every table that a public page reads has a trigger
+(`migrations/0001`), which replaces the rows of `public_mark` with a new random one in the transaction of the change.
+The generation therefore changes exactly when the change becomes visible, whether a form, an import, a worker or psql
+made it. It also changes with time, for example when a scheduled post becomes due.
 
-What is made after the generation was read shows at least the state that the generation stands for. So whatever is
-kept is kept under the generation that was read before it was made, and can never be older than it says.
+The generation must be read before a page is rendered. Then a cached page is never older than the generation that it is
+stored under.
 """
 
 import logging
@@ -18,86 +18,93 @@ from django.conf import settings
 from django.db import DatabaseError, InterfaceError, OperationalError, connection
 from django.utils import timezone
 
-TRUSTED = 0.5  # seconds for which a process believes what it has read: a change is visible that much later at most
-BYTES_MAX = 32 * 1024 * 1024  # of what one process keeps
+# A process reuses the generation that it has read for this long, so a change appears at most this much later.
+REFRESH_SECONDS = 0.5
+# The size limit of the page cache in each process.
+BYTES_MAX = 32 * 1024 * 1024
 ALL_MARKS = "string_agg(mark::text, ' ' ORDER BY mark)"
-# For what the clock changes by itself: each gives the newest moment up to %s, the present one, at which it did (see
-# `contents.py`).
+# SQL expressions for content that changes with time alone. Each takes the current time as its one `%s` parameter, and
+# gives the time of the latest such change. `contents.py` registers them.
 SCHEDULED_CHANGES: list[str] = []
 Value = tuple[Any, ...] | None
 logger = logging.getLogger(__name__)
 
 
 class Generation:
-    """The generation as this process last read it, and what the process has made of it.
+    """The generation that this process read last, together with the pages cached for it.
 
-    The lock is held for moments, never while the database is asked.
+    The lock is held only briefly, and never during a database query.
     """
 
     def __init__(self) -> None:
         self.lock = Lock()
-        self.until = 0.0
-        self.begun = 0.0  # when the reading began that gave `value`
-        self.become(None)
+        # These are `monotonic()` times: when `value` must be read again, and when the query that gave it started.
+        self.valid_until = 0.0
+        self.read_started_at = 0.0
+        self.reset(None)
 
     def current(self) -> Value:
-        """The generation, at most TRUSTED seconds old; None while nothing may be kept.
+        """Return the generation, at most REFRESH_SECONDS old, or None if nothing may be cached at the moment.
 
-        Within a transaction nothing may: what it sees is not what is public until it is committed.
+        Nothing is cached inside a transaction, because it may see uncommitted data. While the database is unreachable,
+        the last known generation is returned, so that anonymous visitors still get the cached pages.
         """
         if not settings.PAGE_CACHE or connection.in_atomic_block:
             return None
         now = monotonic()
-        if now < self.until:
+        if now < self.valid_until:
             return self.value
         try:
             value = read()
-        except (OperationalError, InterfaceError) as error:  # strangers still see the pages of before
+        except (OperationalError, InterfaceError) as error:
             logger.warning("the database is away, and what was kept stays: %s", error)
             return self.value
-        except DatabaseError as error:  # the page itself fails, or does not
+        except DatabaseError as error:
+            # The page itself may still work, so it is rendered without the cache.
             logger.warning("nothing is kept, for the generation of the content cannot be read: %s", error)
             value = None
         with self.lock:
-            # Of two threads that read at once, the one that began later knows better.
-            if now >= self.begun:
-                self.begun = now
-                self.until = now + TRUSTED
+            # If two threads read at once, the one that started later has the newer value.
+            if now >= self.read_started_at:
+                self.read_started_at = now
+                self.valid_until = now + REFRESH_SECONDS
                 if value != self.value:
-                    self.become(value)
+                    self.reset(value)
         return value
 
-    def become(self, value: Value) -> None:
-        """Begin another generation, of which nothing is made yet."""
-        self.value, self.bytes = value, 0
-        self.made: dict[tuple, Any] = {}  # each key begins with the generation
+    def reset(self, value: Value) -> None:
+        """Empty the cache and make `value` its generation."""
+        self.value = value
+        self.bytes = 0
+        # The first item of every key is the generation.
+        self.entries: dict[tuple, Any] = {}
 
-    def keep(self, key: tuple, made: Any, size: int) -> None:
-        """Remember what was made, for as long as its generation is the present one; without room for it all
-        others go.
+    def store(self, key: tuple, entry: object, size: int) -> None:
+        """Cache an entry of `size` bytes, unless the generation at the start of its key is out of date.
+
+        If the cache is full, all other entries are dropped.
         """
         with self.lock:
             if self.value is None or key[0] != self.value:
                 return
             if self.bytes + size > BYTES_MAX:
-                self.become(self.value)
-            self.made[key] = made
+                self.reset(self.value)
+            self.entries[key] = entry
             self.bytes += size
 
-    def doubt(self) -> None:
-        """Read the generation again when it is next asked for; what somebody is reading now may be too old."""
+    def expire(self) -> None:
+        """Make the next call of `current` query the database, and ignore the results of queries already running."""
         with self.lock:
-            self.begun, self.until = monotonic(), 0.0
+            self.read_started_at = monotonic()
+            self.valid_until = 0.0
 
 
 def read() -> Value:
-    """Ask the database."""
-    # The application's clock, as for the pages themselves: a page made later on it shows at least the posts due now.
+    """Query the database for the current generation of the public content."""
+    columns = ", ".join([ALL_MARKS, *SCHEDULED_CHANGES])
     with connection.cursor() as cursor:
-        cursor.execute(
-            f"SELECT {', '.join([ALL_MARKS, *SCHEDULED_CHANGES])} FROM public_mark",
-            [timezone.now()] * len(SCHEDULED_CHANGES),
-        )
+        # Views use the application's clock too, so a page rendered afterwards shows at least the posts due by now.
+        cursor.execute(f"SELECT {columns} FROM public_mark", [timezone.now()] * len(SCHEDULED_CHANGES))
         return cursor.fetchone()
 
 

@@ -1,8 +1,8 @@
-"""Public pages kept whole for visitors without a session, and known to be fresh by the generation of the content.
+"""An in-memory cache of whole public pages, for visitors without a session.
 
-A view is kept only where it says so (`public_page`), and only for addresses whose parameters it names; everything
-else passes untouched. Each process keeps its own: a page is made quickly, and so need not be shared. Nothing depends on
-the kept pages: without a generation, every visit makes its page.
+A view opts in with `@public_page`. A cached page is served until the content's generation changes (see
+`generation.py`). Each process has a separate cache, because pages render too quickly to be worth sharing. The cache is
+optional: without a generation, every request renders its page.
 """
 
 import gzip
@@ -24,23 +24,28 @@ from cluster_portal.base.requests import messages
 from cluster_portal.page_cache import generation
 
 View = TypeVar("View", bound=Callable)
+# Larger pages are not cached.
 PAGE_BYTES_MAX = 512 * 1024
-ENTRY_BYTES = 8 * 1024  # of every page beside its content: its key, its headers, the objects around them
-ADDRESS_MAX = 500  # characters of a path with its query
-CONDITIONS = {"HTTP_IF_MATCH", "HTTP_IF_NONE_MATCH"}  # that an ETag answers
-OF_THE_BODY = {"Content-Type", "Content-Length", "Content-Encoding"}
+# This estimates the memory that an entry needs besides its body, for its key, headers and Python objects.
+ENTRY_OVERHEAD_BYTES = 8 * 1024
+# Requests whose path and query string together are longer than this are not cached.
+URL_LENGTH_MAX = 500
+ETAG_REQUEST_HEADERS = {"HTTP_IF_MATCH", "HTTP_IF_NONE_MATCH"}
+BODY_HEADERS = {"Content-Type", "Content-Length", "Content-Encoding"}
+# This finds "br" and "gzip" in an Accept-Encoding header, unless the client refuses them with "q=0".
 ENCODING = re.compile(r"\b(br|gzip)\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))")
 ENCODE = {
     "br": lambda body: brotli.compress(body, quality=5),
-    "gzip": lambda body: gzip.compress(body, 6, mtime=0),
+    "gzip": lambda body: gzip.compress(body, compresslevel=6, mtime=0),
     "": bytes,
 }
 
 
 def public_page(*parameters: str) -> Callable[[View], View]:
-    """Marks a view whose answer to a stranger depends on nothing but the address, the language and the content.
+    """Return a decorator that lets the page cache store a view's responses to anonymous visitors.
 
-    `parameters` are those that it reads from the address; with any other the page is made and not kept.
+    The response must depend only on the URL, the language and the public content. `parameters` are the query parameters
+    that the view reads. A request with any other parameter is not cached.
     """
 
     def mark(view: View) -> View:
@@ -51,13 +56,13 @@ def public_page(*parameters: str) -> Callable[[View], View]:
 
 
 class PageCacheMiddleware:
-    """Answers strangers with the page as it was made before, if nothing has changed since."""
+    """Serve anonymous visitors the cached copy of a public page, as long as the content has not changed."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
         self.get_response = get_response
-        self.files = settings.STATIC_URL
-        # Whoever carries one of these may be known, or be told something, or have chosen a language.
-        self.personal = {
+        self.static_url = settings.STATIC_URL
+        # A visitor with one of these cookies may be logged in, have a message waiting or have chosen a language.
+        self.personal_cookies = {
             settings.SESSION_COOKIE_NAME,
             settings.CSRF_COOKIE_NAME,
             settings.LANGUAGE_COOKIE_NAME,
@@ -65,70 +70,87 @@ class PageCacheMiddleware:
         }
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
-        if request.path.startswith(self.files) or (settings.SECURE_SSL_REDIRECT and not request.is_secure()):
-            return self.get_response(request)  # neither a file nor the way to https asks anything of the database
-        query = request.META.get("QUERY_STRING", "")
-        if not self.personal.isdisjoint(request.COOKIES):
-            generation.latest.doubt()  # whoever has just changed something looks at it next
+        # Static files and redirects to HTTPS must not cause a database query.
+        if request.path.startswith(self.static_url) or (settings.SECURE_SSL_REDIRECT and not request.is_secure()):
             return self.get_response(request)
-        if (
-            request.method not in ("GET", "HEAD")
-            or len(request.path) + len(query) > ADDRESS_MAX
-            or "HTTP_AUTHORIZATION" in request.META
-            or not is_our_host(request.META.get("HTTP_HOST", request.META["SERVER_NAME"]), *settings.ALLOWED_HOSTS)
-        ):
+        if not self.personal_cookies.isdisjoint(request.COOKIES):
+            # This visitor may be changing something, and may look at the public page right afterwards.
+            generation.latest.expire()
             return self.get_response(request)
-        now = generation.latest.current()  # first, so that a page is never older than its generation says
+        if not is_cacheable_request(request):
+            return self.get_response(request)
+
+        # The generation is read before the view runs, so that a page is never older than the generation in its key.
+        current = generation.latest.current()
         encoding = accepted_encoding(request.META.get("HTTP_ACCEPT_ENCODING", ""))
-        # Neither the host nor the scheme: all addresses in a page are paths or begin with SITE_URL.
-        key = now, request.method, get_language_from_request(request), encoding, request.path, query
-        if found := generation.latest.made.get(key):
-            vars(request)["was_kept"] = True
-            request.resolver_match, headers, body = found
-            return conditional(request, HttpResponse(body, headers=headers))
+        query = request.META.get("QUERY_STRING", "")
+        # The key needs neither the host nor the scheme, because every URL in a page is a path or starts with SITE_URL.
+        key = (current, request.method, get_language_from_request(request), encoding, request.path, query)
+        if entry := generation.latest.entries.get(key):
+            # operations/metrics.py counts hits and misses by this attribute.
+            vars(request)["page_cache_hit"] = True
+            request.resolver_match, headers, body = entry
+            return conditional_response(request, HttpResponse(body, headers=headers))
+
         response = self.get_response(request)
-        if not isinstance(response, HttpResponse) or not is_for_everyone(request, response):
+        if not isinstance(response, HttpResponse) or not is_cacheable_response(request, response):
             return response
-        vars(request)["was_kept"] = False
-        finish(response, encoding)
+        vars(request)["page_cache_hit"] = False
+        compress_and_add_etag(response, encoding)
         if len(response.content) <= PAGE_BYTES_MAX:
-            kept = request.resolver_match, dict(response.items()), response.content
-            generation.latest.keep(key, kept, len(response.content) + ENTRY_BYTES)
-        return conditional(request, response)
+            entry = (request.resolver_match, dict(response.items()), response.content)
+            generation.latest.store(key, entry, size=len(response.content) + ENTRY_OVERHEAD_BYTES)
+        return conditional_response(request, response)
+
+
+def is_cacheable_request(request: HttpRequest) -> bool:
+    """Return whether this is a GET or HEAD request for a short URL on an allowed host, without credentials."""
+    return (
+        request.method in ("GET", "HEAD")
+        and len(request.path) + len(request.META.get("QUERY_STRING", "")) <= URL_LENGTH_MAX
+        and "HTTP_AUTHORIZATION" not in request.META
+        and is_allowed_host(request.META.get("HTTP_HOST", request.META["SERVER_NAME"]), *settings.ALLOWED_HOSTS)
+    )
 
 
 @lru_cache(maxsize=256)
-def is_our_host(host: str, *allowed: str) -> bool:
-    """Whether Django would take a request to `host`; it answers the others itself."""
+def is_allowed_host(host: str, *allowed: str) -> bool:
+    """Return whether a Host header matches one of the `allowed` patterns, by the rules of ALLOWED_HOSTS."""
     domain, _port = split_domain_port(host)
     return bool(domain) and validate_host(domain, allowed)
 
 
-def conditional(request: HttpRequest, response: HttpResponse) -> HttpResponse:
-    """The page, or the 304 that tells a browser that it has it already."""
-    if CONDITIONS.isdisjoint(request.META):
+def conditional_response(request: HttpRequest, response: HttpResponse) -> HttpResponse:
+    """Apply the request's ETag conditions: return the response itself, or a 304 or 412 response in its place."""
+    if ETAG_REQUEST_HEADERS.isdisjoint(request.META):
         return response
-    answer = get_conditional_response(request, response["ETag"], None, response) or response
+    result = get_conditional_response(request, etag=response["ETag"], response=response) or response
+    # A browser applies the security headers of a 304 response to its cached page, so they must match the page's.
     for name, value in response.items():
-        if name not in OF_THE_BODY:  # a browser holds the policies of a 304 against the page that it has
-            answer.headers.setdefault(name, value)
-    return answer
+        if name not in BODY_HEADERS:
+            result.headers.setdefault(name, value)
+    return result
 
 
 def accepted_encoding(header: str) -> str:
-    """ "br", "gzip" or neither, as the client's Accept-Encoding allows."""
+    """Return the best compression that an Accept-Encoding header allows: "br", "gzip" or ""."""
     offered = ENCODING.findall(header)
-    return "br" if "br" in offered else "gzip" if offered else ""
+    if "br" in offered:
+        return "br"
+    if "gzip" in offered:
+        return "gzip"
+    return ""
 
 
-def is_for_everyone(request: HttpRequest, response: HttpResponse) -> bool:
-    """Whether the answer is a whole public page with nothing in it that is this visitor's own."""
+def is_cacheable_response(request: HttpRequest, response: HttpResponse) -> bool:
+    """Return whether the response is a complete `@public_page` with nothing in it that is specific to the visitor."""
     view = getattr(request.resolver_match, "func", None)
     parameters = getattr(view, "public_parameters", None)
     return (
         parameters is not None
         and parameters.issuperset(request.GET)
-        and not request.GET.get("q")  # words that somebody types hardly ever come again
+        # Search queries hardly ever repeat, so they would only fill the cache.
+        and not request.GET.get("q")
         and response.status_code == 200
         and not response.streaming
         and not response.cookies
@@ -138,10 +160,11 @@ def is_for_everyone(request: HttpRequest, response: HttpResponse) -> bool:
     )
 
 
-def finish(response: HttpResponse, encoding: str) -> None:
-    """Compress the page and name its state: a browser asks each time, and is told in one line that nothing is new.
+def compress_and_add_etag(response: HttpResponse, encoding: str) -> None:
+    """Compress a public page in place, and add the headers with which browsers revalidate it on every visit.
 
-    Compressing is safe here alone: a page for everyone holds no secret that its length could give away.
+    Compression is safe only for public pages, because they contain no secret that the compressed length could reveal
+    (the BREACH attack).
     """
     patch_vary_headers(response, ["Accept-Encoding", "Cookie"])
     if encoding and response.get("Content-Type", "").startswith(("text/", "application/", "image/svg")):

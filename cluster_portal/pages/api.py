@@ -1,4 +1,4 @@
-"""The public API, read only, for everyone: the directory, the news and the events."""
+"""The public, read-only API for the member directory, the news and the events."""
 
 from collections.abc import Callable
 from functools import wraps
@@ -18,19 +18,21 @@ from news.api import router as news_router
 
 
 class PublicAPI(NinjaAPI):
-    """An API that asks for no log-in: the site's LoginRequiredMiddleware lets its addresses pass."""
+    """A NinjaAPI whose views need no log-in, answer HEAD requests and use the page cache."""
 
     @property
     def urls(self) -> tuple:
         patterns, app_name, namespace = super().urls
         for pattern in patterns:
-            pattern.callback = view = answering_head(required(pattern.callback))
+            view = allow_head(required(pattern.callback))
+            pattern.callback = view
+            # This is what `login_not_required` sets for LoginRequiredMiddleware.
             vars(view)["login_required"] = False
             public_page(*MemberFilters.model_fields)(view)
         return patterns, app_name, namespace
 
     def get_openapi_schema(self, **options: Any) -> OpenAPISchema:
-        """ninja describes the good answers only; the refusals are alike at every address."""
+        """Return the OpenAPI schema, with the cluster's details and the error responses that Ninja leaves out."""
         schema = super().get_openapi_schema(**options)
         cluster = identity()
         licence = cluster.get_licence()
@@ -40,37 +42,41 @@ class PublicAPI(NinjaAPI):
         schema["servers"] = [{"url": settings.SITE_URL}]
         schema["info"]["license"] = {"name": licence.label, "url": licence.url}
         for path, operations in schema["paths"].items():
-            refusals = {"422": "A value that is not known here, or not allowed"}
-            if "{" in path:
-                refusals["404"] = "There is none"
+            errors = {"422": "A value that is not known here, or not allowed"}
+            has_path_parameter = "{" in path
+            if has_path_parameter:
+                errors["404"] = "There is none"
             for operation in operations.values():
-                operation["responses"].update({status: refusal(words) for status, words in refusals.items()})
+                for status, description in errors.items():
+                    operation["responses"][status] = error_response_schema(description)
         return schema
 
 
-def answering_head(view: Callable[..., HttpResponse]) -> Callable[..., HttpResponse]:
-    """The view, which ninja lets answer GET alone, answering HEAD as well; the server leaves the body out."""
+def allow_head(view: Callable[..., HttpResponse]) -> Callable[..., HttpResponse]:
+    """Wrap a GET-only Ninja view so that it also answers HEAD requests. The web server drops the body."""
 
     @wraps(view)
-    def answer(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
+    def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         method = request.method
-        request.method = "GET" if method == "HEAD" else method
+        if method == "HEAD":
+            request.method = "GET"
         try:
             return view(request, *args, **kwargs)
         finally:
             request.method = method
 
-    return answer
+    return wrapper
 
 
-def refusal(words: str) -> dict[str, Any]:
-    """The description of a refused request's answer: JSON that says why in `detail`."""
+def error_response_schema(description: str) -> dict[str, Any]:
+    """Return the OpenAPI description of an error response, whose JSON body gives the reason in `detail`."""
     content = {"type": "object", "properties": {"detail": {}}, "required": ["detail"]}
-    return {"description": words, "content": {"application/json": {"schema": content}}}
+    return {"description": description, "content": {"application/json": {"schema": content}}}
 
 
 api = PublicAPI(
-    title="Cluster portal API",  # after which generators name the package of a client
+    # Client generators name their package after this title, so it must not depend on the cluster.
+    title="Cluster portal API",
     version="1",
     docs_url=None,
     openapi_url="/openapi.json",

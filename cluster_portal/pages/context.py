@@ -1,4 +1,4 @@
-"""What every template may use."""
+"""The context processor that adds the portal's variables to every template."""
 
 from django.conf import settings
 from django.contrib.auth.models import AnonymousUser
@@ -10,49 +10,54 @@ from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
 from cluster_portal.base.addresses import address
-from cluster_portal.identity.current import at_hand
+from cluster_portal.identity.current import cached_identity
 from members.directory.picture import SIZE
 from members.permissions import Roles
 from news.models import Post
 
 
 def portal(request: HttpRequest) -> dict:
-    """`cluster`, `demo`, `mail_leaves`, `site_url`, `canonical_url`, `roles`, `has_events`, `language_links` as (code,
-    name, path, is_current), and `shared_picture` as (path, width, height), which a page may have of its own.
-    """
-    current, path = translation.get_language(), request.get_full_path()
-    links = [
-        (
-            code,
-            translation.get_language_info(code)["name_local"],
-            path if code == current else translate_url(path, code),
-            code == current,
-        )
-        for code, _name in settings.LANGUAGES
-    ]
+    """Return the variables that every template may use, such as the cluster's identity and the user's roles."""
     return {
-        "cluster": at_hand(),
+        "cluster": cached_identity(),
         "demo": settings.DEMO,
         "mail_leaves": bool(settings.EMAIL_URL),
         "site_url": settings.SITE_URL,
         "canonical_url": settings.SITE_URL + escape_uri_path(request.path),
-        "language_links": links,
+        "language_links": _language_links(request),
+        # This is the (path, width, height) of the picture for link previews. A view may override it.
         "shared_picture": (address("picture"), *SIZE),
         "has_events": SimpleLazyObject(lambda: _has_events(request)),
         "roles": SimpleLazyObject(lambda: Roles(request.user)),
     }
 
 
+def _language_links(request: HttpRequest) -> list[tuple[str, str, str, bool]]:
+    """Return (language code, language name, path of this page, is current) for each link of the language switch."""
+    current_language = translation.get_language()
+    full_path = request.get_full_path()
+    links = []
+    for code, _name in settings.LANGUAGES:
+        is_current = code == current_language
+        path = full_path if is_current else translate_url(full_path, code)
+        links.append((code, translation.get_language_info(code)["name_local"], path, is_current))
+    return links
+
+
 def events_are_for_members() -> Subquery:
-    """True if all events and calls are for members only, false if one is public, and null if there is none."""
+    """Return a subquery for whether all events and calls are for members only. It is NULL if there are none."""
     posts = Post.objects.live().events_and_calls()
     return Subquery(posts.order_by("members_only").values("members_only")[:1])
 
 
 def _has_events(request: HttpRequest) -> bool:
-    """Whether the menu leads to the events. A request that was refused early has no user."""
-    are_for_members = getattr(at_hand(), "events_are_for_members", None)
-    if not are_for_members:
-        return are_for_members is not None
+    """Return whether the user can see any event or call, which decides whether the menu links to the events."""
+    # The identity's query annotates this value (see READ_ALONG in identity/current.py).
+    members_only = getattr(cached_identity(), "events_are_for_members", None)
+    if members_only is None:
+        return False
+    if not members_only:
+        return True
+    # A request that was rejected before the authentication middleware has no user.
     user = getattr(request, "user", AnonymousUser())
     return user.is_authenticated and Post.objects.visible_to(user).events_and_calls().exists()

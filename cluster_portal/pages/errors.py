@@ -1,4 +1,4 @@
-"""The pages for failures."""
+"""The views for server errors and CSRF failures."""
 
 import errno
 import sys
@@ -15,28 +15,32 @@ from django.views import csrf
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.uploads.files import NoStorage
 
-NO_ROOM = {errno.ENOSPC, errno.EDQUOT, errno.EROFS}
+# The disk is full, over its quota or read-only.
+DISK_ERRORS = {errno.ENOSPC, errno.EDQUOT, errno.EROFS}
 
 
 def server_error(request: HttpRequest) -> HttpResponse:
-    """The page for a failure, without the database: 503 when that or the place for files is what is away, else 500."""
+    """Render the error page without the database: 503 if the database or file storage is unavailable, or else 500."""
     error = sys.exc_info()[1]
     if isinstance(error, OperationalError | InterfaceError):
         return HttpResponse(render_to_string("503.html"), status=503, headers={"Retry-After": "10"})
-    if isinstance(error, NoStorage) or (isinstance(error, OSError) and error.errno in NO_ROOM):
+    if isinstance(error, NoStorage) or (isinstance(error, OSError) and error.errno in DISK_ERRORS):
         return HttpResponse(render_to_string("503_files.html"), status=503, headers={"Retry-After": "600"})
     return HttpResponse(render_to_string("500.html"), status=500)
 
 
 def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
-    """A form of ours whose token is stale (a log-in in another window renews it) comes back with what was typed.
+    """Handle a CSRF failure by showing the form again with the user's input, where that is safe and possible.
 
-    What another site sent, or a browser without our cookie, gets the page that says what to do.
+    A token goes stale when the user logs in in another window. A request from another site, or from a browser without
+    the CSRF cookie, gets the normal CSRF error page.
     """
-    ours = request.headers.get("Origin") == f"{request.scheme}://{request.get_host()}"
-    with_cookies = settings.CSRF_COOKIE_NAME in request.COOKIES
-    again = redirect(request.get_full_path())
-    if ours and with_cookies and request.resolver_match and unsent.keep(request, request.resolver_match.func, again):
-        messages.warning(request, _("The form had expired, so nothing is saved yet."))
-        return again
+    is_same_origin = request.headers.get("Origin") == f"{request.scheme}://{request.get_host()}"
+    has_csrf_cookie = settings.CSRF_COOKIE_NAME in request.COOKIES
+    back_to_form = redirect(request.get_full_path())
+    if is_same_origin and has_csrf_cookie and request.resolver_match:
+        input_was_stored = unsent.keep(request, request.resolver_match.func, back_to_form)
+        if input_was_stored:
+            messages.warning(request, _("The form had expired, so nothing is saved yet."))
+            return back_to_form
     return csrf.csrf_failure(request, reason)

@@ -1,4 +1,4 @@
-"""Logos and the pictures of posts, served by the portal itself: the storage may be a disk or a bucket."""
+"""The view that serves members' logos and the pictures of posts, whether they are on disk or in a bucket."""
 
 import re
 
@@ -11,29 +11,32 @@ from django.views.decorators.http import require_safe
 from news.models import Post
 from news.pictures import is_shown
 
-# No part of a path may begin with a dot, which shuts out "..", hidden files and absolute paths alike.
+# No segment of the path may be empty or begin with a dot. That excludes "..", hidden files and absolute paths.
 PUBLIC_NAME = re.compile(r"(?:logos|news)/(?:(?!\.)[\w.-]+/)*(?!\.)[\w.-]+\.(png|jpg|jpeg|webp)")
 CONTENT_TYPES = {"png": "image/png", "jpg": "image/jpeg", "jpeg": "image/jpeg", "webp": "image/webp"}
-SAME = '"1"'  # the one version of a picture
+# A file name is never reused for other content, so one constant ETag is enough.
+ETAG = '"1"'
 
 
 @login_not_required
 @require_safe
 def media(request: HttpRequest, name: str) -> HttpResponseBase:
-    """The picture `name`, streamed; 404 for what is outside these two folders, no picture, or in no post that the
-    visitor sees.
+    """Stream a logo or a post's picture from the storage.
+
+    Raise Http404 for any other file, and for a picture that is not in a post which the visitor may see.
     """
-    match, is_logo = PUBLIC_NAME.fullmatch(name), name.startswith("logos/")
-    if not match or not (is_logo or is_shown(name, Post.objects.with_files_for(request.user))):
+    match = PUBLIC_NAME.fullmatch(name)
+    if not match:
         raise Http404
-    # A stored name is never used twice, so a logo may be kept for long. A post may be closed at any time: browsers ask
-    # again.
-    headers = (
-        {"Cache-Control": "public, max-age=31536000"}
-        if is_logo
-        else {"Cache-Control": "private, no-cache", "ETag": SAME}
-    )
-    if request.headers.get("If-None-Match") == SAME:
+    if name.startswith("logos/"):
+        # A new logo gets a new name, so browsers may cache this one for a year.
+        headers = {"Cache-Control": "public, max-age=31536000"}
+    elif is_shown(name, Post.objects.with_files_for(request.user)):
+        # The visitor may lose access to the post at any time, so browsers must revalidate its pictures.
+        headers = {"Cache-Control": "private, no-cache", "ETag": ETAG}
+    else:
+        raise Http404
+    if request.headers.get("If-None-Match") == ETAG:
         return HttpResponseNotModified(headers=headers)
     try:
         file = default_storage.open(name)

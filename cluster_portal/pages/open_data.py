@@ -1,4 +1,4 @@
-"""What of the portal others may use: open data and the wall of logos to embed."""
+"""Pages for reusing the portal's content: the open data, and the wall of logos that other sites can embed."""
 
 from csp.decorators import csp_replace
 from django.conf import settings
@@ -8,6 +8,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.urls import reverse
 from django.utils.html import format_html
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.views.decorators.clickjacking import xframe_options_exempt
 from django.views.decorators.http import require_safe
@@ -24,7 +25,7 @@ WALL_SHOWN = 60
 @public_page()
 @require_safe
 def open_data(request: HttpRequest) -> HttpResponse:
-    """What of the portal everyone may use: where it is, and under which licence."""
+    """Show where the open data can be downloaded and under which licence."""
     licence = identity().get_licence()
     files = [(kind, settings.SITE_URL + reverse(f"members:{kind.lower()}")) for kind in ("CSV", "JSON")]
     dataset = {
@@ -34,9 +35,7 @@ def open_data(request: HttpRequest) -> HttpResponse:
         "url": settings.SITE_URL + reverse("open-data"),
         "license": licence.url,
         "creator": schema_org.cluster(),
-        "distribution": [
-            {"@type": "DataDownload", "encodingFormat": kind, "contentUrl": address} for kind, address in files
-        ],
+        "distribution": [{"@type": "DataDownload", "encodingFormat": kind, "contentUrl": url} for kind, url in files],
     }
     return render(
         request,
@@ -49,23 +48,26 @@ def open_data(request: HttpRequest) -> HttpResponse:
     )
 
 
-FRAME = '<iframe src="{}" title="{}" width="100%" height="{}" loading="lazy" frameborder="0"></iframe>'
+def iframe_snippet(url: str, title: str, height: int) -> SafeString:
+    """Return the HTML of an iframe that another site can paste into its page."""
+    return format_html(
+        '<iframe src="{}" title="{}" width="100%" height="{}" loading="lazy" frameborder="0"></iframe>',
+        url,
+        title,
+        height,
+    )
 
 
 @login_not_required
 @public_page()
 @require_safe
 def embed(request: HttpRequest) -> HttpResponse:
-    """How another site shows the members: the wall of logos as an iframe, ready to copy."""
-    wall = settings.SITE_URL + reverse("embed-wall")
-    choices = [
-        (_("All members"), wall, _("Members of the %(cluster)s"), 480),
-        (_("Founders only"), f"{wall}?founders=1", _("Founders of the %(cluster)s"), 240),
-    ]
+    """Show the iframe snippets with which another site can embed the wall of members' logos."""
+    wall_url = settings.SITE_URL + reverse("embed-wall")
     cluster = {"cluster": identity().genitive}
-    snippets = [
-        (name, format_html(FRAME, address, title % cluster, height)) for name, address, title, height in choices
-    ]
+    all_members = iframe_snippet(wall_url, _("Members of the %(cluster)s") % cluster, height=480)
+    founders = iframe_snippet(f"{wall_url}?founders=1", _("Founders of the %(cluster)s") % cluster, height=240)
+    snippets = [(_("All members"), all_members), (_("Founders only"), founders)]
     return render(request, "pages/embed.html", {"snippets": snippets, "site_url": settings.SITE_URL})
 
 
@@ -73,7 +75,7 @@ def embed(request: HttpRequest) -> HttpResponse:
 @public_page("founders")
 @require_safe
 @xframe_options_exempt
-@csp_replace({"frame-ancestors": ["*"]})  # the one page that others may frame
+@csp_replace({"frame-ancestors": ["*"]})
 def embed_wall(request: HttpRequest) -> HttpResponse:
     """The wall of logos that other sites frame: the founders first, the newest members after them."""
     members = Member.objects.public()

@@ -1,5 +1,6 @@
-"""What people take along: a report as PDF and as a workbook, and what is on record as PDF. Typst sets them after the
-layouts in `templates/reports/`.
+"""Rendering reports as PDF files and Excel workbooks, and stored records as PDF files.
+
+Typst typesets the PDF files from the layouts in `templates/reports/`.
 """
 
 import json
@@ -7,7 +8,7 @@ from datetime import datetime
 from functools import cache
 from io import BytesIO
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from urllib.parse import urljoin
 
 import typst
@@ -17,55 +18,77 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.identity.current import identity
 from cluster_portal.reports.glyphs import FONTS, printable
-from cluster_portal.reports.tables import Filled
+from cluster_portal.reports.tables import Filled, ReportRow
+
+if TYPE_CHECKING:
+    from openpyxl.cell import Cell
+    from openpyxl.worksheet._write_only import WriteOnlyWorksheet
+    from openpyxl.worksheet.worksheet import Worksheet
 
 LAYOUTS = Path(settings.BASE_DIR, "templates", "reports")
+# These are Excel's rules for the name of a sheet.
+SHEET_NAME_LENGTH = 31
+FORBIDDEN_IN_SHEET_NAME = r"\/*?:[]"
 
 
-def in_words(value: int | str | None) -> str:
-    """A value as a table shows it."""
-    return _("not on record") if value is None else str(value)
+def format_value(value: int | str | None) -> str:
+    """Return the text of a report cell. None is shown as "not on record"."""
+    if value is None:
+        return _("not on record")
+    return str(value)
+
+
+def absolute_url(row: ReportRow) -> str:
+    """Return the absolute URL of the desk's list behind a report row, or "" if the row has no link."""
+    if not row.address:
+        return ""
+    return urljoin(settings.SITE_URL, row.address)
 
 
 def pdf(title: str, tables: list[Filled]) -> bytes:
-    """The report."""
-    return of_cluster(
-        "report.typ",
-        {
-            "title": title,
-            "date": formats.date_format(timezone.localtime(), "DATE_FORMAT"),
-            "tables": [
-                {
-                    "title": str(filled.table.title),
-                    "hint": str(filled.table.hint),
-                    "columns": [str(column) for column in filled.table.columns],
-                    "rows": [[row.label, *map(in_words, row.values)] for row in filled.rows],
-                }
-                for filled in tables
-            ],
-        },
-        links=[[row.address and urljoin(settings.SITE_URL, row.address) for row in filled.rows] for filled in tables],
-    )
+    """Render the tables of a report as a PDF file."""
+    table_texts = []
+    links = []
+    for filled in tables:
+        table_texts.append(
+            {
+                "title": str(filled.table.title),
+                "hint": str(filled.table.hint),
+                "columns": [str(column) for column in filled.table.columns],
+                "rows": [[row.label, *map(format_value, row.values)] for row in filled.rows],
+            }
+        )
+        links.append([absolute_url(row) for row in filled.rows])
+    today = formats.date_format(timezone.localtime(), "DATE_FORMAT")
+    return of_cluster("report.typ", {"title": title, "date": today, "tables": table_texts}, links=links)
 
 
 def record(title: str, about: str, hint: str, sections: list[dict[str, Any]]) -> bytes:
-    """What is on record, as PDF: `sections` are `{"title", "parts": [{"title", "rows": [[value]], "left"}]}`, a value
-    is `{"label", "text", "long"}`. `left` says what is left out.
+    """Render stored data, such as a copy of an application or a person's data, as a PDF file.
+
+    Each section is `{"title": …, "parts": [part, …]}`. Each part is `{"title": …, "rows": [[value, …], …], "left": …}`,
+    where `left` is a note about omitted data. Each value is `{"label": …, "text": …, "long": …}`.
     """
     return of_cluster("record.typ", {"title": title, "about": about, "hint": hint, "sections": sections})
 
 
 def of_cluster(layout: str, words: dict[str, Any], **others: Any) -> bytes:
-    """With the cluster's name, in the language of the moment."""
+    """Render a PDF from the named Typst layout, adding the cluster's name and the current language to `words`.
+
+    See `typeset` for `words` and `others`.
+    """
     words |= {"cluster": identity().name, "language": translation.get_language()}
     return typeset(LAYOUTS / layout, words, timezone.now(), **others)
 
 
 def typeset(layout: Path, words: dict[str, Any], moment: datetime, **others: Any) -> bytes:
-    """A PDF for archives (PDF/A-2a) and for screen readers (PDF/UA-1), with the cluster's look. The same data and
-    moment give the same bytes.
+    """Compile a Typst layout to a PDF with the cluster's logo and colour.
 
-    Every word goes as data, so that nothing is read as markup; `others` is what is no text, as pictures and addresses.
+    `words` contains the texts, which are reduced to characters that the fonts support. `others` is passed unchanged,
+    for data such as pictures and URLs. Both reach Typst as JSON, so nothing is interpreted as markup.
+
+    The result conforms to PDF/A-2a (archiving) and PDF/UA-1 (screen readers). The same data and `moment` always give
+    the same bytes.
     """
     return typst.compile(
         layout.read_bytes(),
@@ -79,51 +102,50 @@ def typeset(layout: Path, words: dict[str, Any], moment: datetime, **others: Any
 
 
 def look() -> dict[str, str]:
-    """The cluster's mark and colour."""
+    """Return the cluster's logo (as SVG) and primary colour, for the Typst layouts."""
     cluster = identity()
     return {"mark": cluster.mark_file(), "primary": cluster.primary_colour}
 
 
 @cache
 def fonts() -> typst.Fonts:
-    """Our own, and those inside typst: a document looks the same whatever machine makes it."""
+    """Return the bundled fonts and Typst's built-in ones. System fonts are excluded so that all machines agree."""
     return typst.Fonts(include_system_fonts=False, font_paths=[FONTS])
 
 
 def workbook(tables: list[Filled]) -> bytes:
-    """A sheet for each table; a line's name leads to its records."""
-    # Only here: to load it takes a tenth of the portal's start, and few ask for it.
+    """Render a report as an Excel workbook with one sheet per table. Row labels link to their records."""
+    # Importing openpyxl would add a tenth to the portal's start-up time, and few requests need it.
     from openpyxl import Workbook
     from openpyxl.styles import Font
     from openpyxl.utils import get_column_letter
 
     book = Workbook()
     for number, filled in enumerate(tables, 1):
-        title = "".join(letter for letter in str(filled.table.title) if letter not in r"\/*?:[]")
-        sheet = book.create_sheet(f"{number}. {title}"[:31])
+        title = "".join(letter for letter in str(filled.table.title) if letter not in FORBIDDEN_IN_SHEET_NAME)
+        sheet = book.create_sheet(f"{number}. {title}"[:SHEET_NAME_LENGTH])
         sheet.append(text_cells(sheet, ["", *map(str, filled.table.columns)]))
         for cell in sheet[1]:
             cell.font = Font(bold=True)
         for row in filled.rows:
-            values = [value if isinstance(value, int) else in_words(value) for value in row.values]
+            values = [value if isinstance(value, int) else format_value(value) for value in row.values]
             sheet.append(text_cells(sheet, [row.label, *values]))
             if row.address:
-                sheet.cell(sheet.max_row, 1).hyperlink = urljoin(settings.SITE_URL, row.address)
+                sheet.cell(row=sheet.max_row, column=1).hyperlink = absolute_url(row)
         sheet.column_dimensions["A"].width = 48
         for column in range(2, len(filled.table.columns) + 2):
             sheet.column_dimensions[get_column_letter(column)].width = 18
         sheet.freeze_panes = "B2"
-    if tables:  # there is no workbook without a sheet
+    # A workbook needs at least one sheet, so the default one stays if there are no tables.
+    if tables:
         book.remove(book.worksheets[0])
     file = BytesIO()
     book.save(file)
     return file.getvalue()
 
 
-def text_cells(sheet: Any, values: list[Any]) -> list[Any]:
-    """The values as cells of a workbook's sheet, in which a text is never a formula, not even once somebody has edited
-    it.
-    """
+def text_cells(sheet: "Worksheet | WriteOnlyWorksheet", values: list[Any]) -> "list[Cell]":
+    """Return the values as spreadsheet cells whose strings never become formulas, even after a user edits them."""
     from openpyxl.cell import WriteOnlyCell
 
     cells = [WriteOnlyCell(sheet, value) for value in values]

@@ -1,4 +1,4 @@
-"""Words made fit to be set: every character is one that a font of the layouts has."""
+"""Preparing text for PDF files, so that it contains only characters that the fonts can draw."""
 
 import re
 import unicodedata
@@ -9,8 +9,8 @@ from typing import Any
 from PIL import ImageFont
 
 FONTS = Path(__file__).with_name("fonts")
-# What Libertinus Serif, the layouts' font for words, has in each of the styles that they use. typst refuses a PDF/A
-# with a character that no font has, and a name must never stop a decision.
+# These are the ranges of code points that Libertinus Serif, the text font, has in every style that the layouts use.
+# Typst refuses to write a PDF/A with a character that no font has, and an unusual name must never block a decision.
 HAS_GLYPHS = [
     (0x20, 0x7E),
     (0xA0, 0x23F),
@@ -20,56 +20,68 @@ HAS_GLYPHS = [
     (0x2010, 0x2027),
     *((ord(sign), ord(sign)) for sign in "‰′″‹›€№™←→↑↓−≤≥≈≠∞"),
 ]
-MARK = "□"  # stands for a character that the fonts lack
+# This replaces a character that the fonts lack.
+MARK = "□"
 BLANKS = re.compile(r"[^\S\N{NO-BREAK SPACE}]+")
-LONGEST_WORD = 30  # a longer run of characters without a blank may be broken anywhere
+# A longer run of characters without a space may be broken anywhere.
+LONGEST_WORD = 30
 
 
 def printable(value: Any) -> Any:
-    """The words with every text made fit to be set.
-
-    What nobody sees (control and format characters, marks of direction included) is left out, what the fonts lack
-    becomes MARK, and a long run without blanks gets places to break.
-    """
+    """Apply `settable` to a string, or to every string in nested dicts and lists, to prepare it for a PDF."""
     if isinstance(value, dict):
         return {key: printable(inner) for key, inner in value.items()}
     if isinstance(value, list):
         return [printable(inner) for inner in value]
-    return settable(value) if isinstance(value, str) else value
+    if isinstance(value, str):
+        return settable(value)
+    return value
 
 
 def settable(text: str) -> str:
-    """One text as `printable` says; its lines stay lines."""
-    return re.sub(rf"\S{{{LONGEST_WORD + 1},}}", lambda run: "\N{ZERO WIDTH SPACE}".join(run[0]), covered(text))
+    """Return the text in a form that Typst can typeset, keeping its line breaks.
+
+    Invisible characters (control and format characters, including direction marks) are removed. Characters that the
+    fonts lack become MARK. Very long words get zero-width spaces, so that they can wrap.
+    """
+    long_word = rf"\S{{{LONGEST_WORD + 1},}}"
+    return re.sub(long_word, lambda match: "\N{ZERO WIDTH SPACE}".join(match[0]), replace_unsupported(text))
 
 
-def covered(text: str) -> str:
-    """The text in characters that the fonts have."""
-    lines = (BLANKS.sub(" ", line).strip() for line in unicodedata.normalize("NFC", text).splitlines())
-    return "\n".join("".join(map(shown, line)) for line in lines)
+def replace_unsupported(text: str) -> str:
+    """Normalise the text and its spaces, and replace or remove the characters that the fonts cannot draw."""
+    lines = []
+    for line in unicodedata.normalize("NFC", text).splitlines():
+        line = BLANKS.sub(" ", line).strip()
+        lines.append("".join(shown(character) for character in line))
+    return "\n".join(lines)
 
 
-@lru_cache(1000)
+@lru_cache(maxsize=1000)
 def shown(character: str) -> str:
-    """The character itself, MARK in its place, or nothing for one that is not seen anyway."""
-    if (
-        unicodedata.category(character) in ("Cc", "Cf")
-        or "\N{VARIATION SELECTOR-1}" <= character <= "\N{VARIATION SELECTOR-16}"
-    ):
+    """Return what a PDF shows for a character: itself, MARK if no font has it, or "" if it is invisible."""
+    category = unicodedata.category(character)
+    is_variation_selector = "\N{VARIATION SELECTOR-1}" <= character <= "\N{VARIATION SELECTOR-16}"
+    # The Unicode categories are Cc for control characters, Cf for format characters and Cn for unassigned code points.
+    if category in ("Cc", "Cf") or is_variation_selector:
         return ""
-    in_words = any(first <= ord(character) <= last for first, last in HAS_GLYPHS)
-    return character if (in_words and unicodedata.category(character) != "Cn") or is_emoji(character) else MARK
+    in_text_font = category != "Cn" and any(first <= ord(character) <= last for first, last in HAS_GLYPHS)
+    if in_text_font or is_emoji(character):
+        return character
+    return MARK
 
 
 def is_emoji(character: str) -> bool:
-    """Whether Noto Emoji has it: what a font lacks is drawn as its glyph for that."""
-    return drawn(character) != drawn("\N{REPLACEMENT CHARACTER}")
+    """Return whether the Noto Emoji font has a glyph for the character."""
+    # The font draws the same placeholder for every character that it lacks, including the replacement character.
+    return emoji_bitmap(character) != emoji_bitmap("\N{REPLACEMENT CHARACTER}")
 
 
-def drawn(character: str) -> bytes:
-    return bytes(emoji().getmask(character))
+def emoji_bitmap(character: str) -> bytes:
+    """Return the pixels of the character as the emoji font draws it."""
+    return bytes(emoji_font().getmask(character))
 
 
 @cache
-def emoji() -> ImageFont.FreeTypeFont:
-    return ImageFont.truetype(FONTS / "NotoEmoji-Regular.ttf", 16, layout_engine=ImageFont.Layout.BASIC)
+def emoji_font() -> ImageFont.FreeTypeFont:
+    return ImageFont.truetype(FONTS / "NotoEmoji-Regular.ttf", size=16, layout_engine=ImageFont.Layout.BASIC)

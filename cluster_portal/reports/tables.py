@@ -1,4 +1,4 @@
-"""What the reports tell: tables and figures; `contents.py` lists them."""
+"""The building blocks of reports. Apps define tables and figures, and `contents.py` registers them here."""
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
@@ -18,8 +18,10 @@ Value = int | str | None
 
 @dataclass(frozen=True)
 class ReportRow:
-    """A line of a table; None: nothing is on record, which is not the same as none. `address`: where its
-    records are.
+    """A row of a report table.
+
+    A value of None means that nothing is on record, which is different from zero. `address` is the URL path of the
+    desk's list with the records that the row counts.
     """
 
     label: str
@@ -29,7 +31,7 @@ class ReportRow:
 
 @dataclass(frozen=True)
 class ReportTable:
-    """`rows` is given the year."""
+    """The definition of a report table. `rows` is a function that computes the rows for a given year."""
 
     name: str
     title: str | Promise
@@ -40,42 +42,60 @@ class ReportTable:
 
 @dataclass(frozen=True)
 class Filled:
-    """A table with the rows of a year."""
+    """A report table together with its computed rows for one year."""
 
     table: ReportTable
     rows: list[ReportRow]
 
 
-def counted(year: int) -> list[ReportRow]:
-    """What apps have counted for the month's email as well (`operations/month.py`)."""
-    first, last = date(year, 1, 1), date(year, 12, 31)
-    return [ReportRow(str(one.words), [one.count(first, last)], one.whole_list(year)) for one in COUNTED]
+def monthly_email_figures(year: int) -> list[ReportRow]:
+    """Return a row with the whole year's count for each figure of the monthly email (see operations/month.py)."""
+    first_day = date(year, 1, 1)
+    last_day = date(year, 12, 31)
+    return [
+        ReportRow(label=str(figure.words), values=[figure.count(first_day, last_day)], address=figure.whole_list(year))
+        for figure in COUNTED
+    ]
 
 
-FIGURES: list[Callable[[int], list[ReportRow]]] = [counted]
+# Each of these functions adds rows to the table "In figures".
+FIGURES: list[Callable[[int], list[ReportRow]]] = [monthly_email_figures]
 
 
 def figures(year: int) -> list[ReportRow]:
-    return [row for rows in FIGURES for row in rows(year)]
+    """Return the rows of the table "In figures" for a year, from all functions in `FIGURES`."""
+    rows = []
+    for compute_rows in FIGURES:
+        rows += compute_rows(year)
+    return rows
 
 
-IN_FIGURES = ReportTable("figures", _("In figures"), [_("Number")], figures)
+IN_FIGURES = ReportTable(name="figures", title=_("In figures"), columns=[_("Number")], rows=figures)
+# These are the tables of the yearly report, and of the report on the cluster's readiness for a quality label.
 YEAR: list[ReportTable] = []
 READINESS: list[ReportTable] = []
 
 
 def listed(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, str]:
-    """How many of the records these lookups find, and the address of the desk's list that shows them. `filters` is what
-    tells that list which records are meant, where they are not all.
+    """Count the records that match `lookups`, and return the count with the URL of the desk's list that shows them.
+
+    If `records` is already filtered, pass the equivalent query parameters as `filters`. They are appended to the URL.
     """
-    address = reverse(f"admin:{records.model._meta.label_lower.replace('.', '_')}_changelist")
-    query = {name: ",".join(map(str, value)) if isinstance(value, list) else value for name, value in lookups.items()}
-    return records.filter(**lookups).distinct().count(), f"{address}?{urlencode(query)}{filters}"
+    changelist_url = reverse(f"admin:{records.model._meta.label_lower.replace('.', '_')}_changelist")
+    query = {}
+    for name, value in lookups.items():
+        if isinstance(value, list):
+            value = ",".join(map(str, value))
+        query[name] = value
+    count = records.filter(**lookups).distinct().count()
+    return count, f"{changelist_url}?{urlencode(query)}{filters}"
 
 
 def fill(tables: list[ReportTable], year: int) -> list[Filled]:
-    """The tables that have something to say, without their lines of zeros."""
-    filled = [
-        Filled(table, [row for row in table.rows(year) if any(value != 0 for value in row.values)]) for table in tables
-    ]
-    return [one for one in filled if one.rows]
+    """Compute the tables' rows for a year. Rows of only zeros are left out, and so are tables without rows."""
+    filled = []
+    for table in tables:
+        rows = [row for row in table.rows(year) if any(value != 0 for value in row.values)]
+        if rows:
+            filled.append(Filled(table, rows))
+    return filled

@@ -205,7 +205,7 @@ def test_a_clock_that_is_two_minutes_off_is_named(monkeypatch):
 @pytest.mark.django_db
 def test_taken_connections_and_missing_migrations_are_named(monkeypatch):
     assert (database.connections().state, database.migrations().state) == (State.OK, State.OK)
-    monkeypatch.setattr(database, "MANY", 0)
+    monkeypatch.setattr(database, "MAX_CONNECTION_SHARE", 0)
     assert is_named(database.connections(), State.WARNING, "connections are taken")
     required(MigrationRecorder.Migration.objects.filter(app="operations").last()).delete()
     assert is_named(database.migrations(), State.FAULT, "the first is operations")

@@ -106,7 +106,7 @@ def test_the_alerts_read_figures_that_are_there(client, at_work):
 @pytest.mark.django_db(transaction=True)
 def test_a_kept_page_is_counted_like_any_other(client, settings):
     settings.PAGE_CACHE = True
-    generation.latest.doubt()
+    generation.latest.expire()
 
     def counted() -> tuple[float, float, float]:
         requests = REGISTRY.get_sample_value(

@@ -9,8 +9,8 @@ from cluster_portal.page_cache import generation
 def keeping(settings, transactional_db):
     """Public pages are kept, and nothing is yet."""
     settings.PAGE_CACHE = True
-    generation.latest.become(None)
-    generation.latest.doubt()
+    generation.latest.reset(None)
+    generation.latest.expire()
     yield
-    generation.latest.become(None)
-    generation.latest.doubt()
+    generation.latest.reset(None)
+    generation.latest.expire()

@@ -207,7 +207,7 @@ def test_a_process_asks_at_most_twice_a_second(alfa, settings, monkeypatch):
                 monkeypatch.setattr("cluster_portal.page_cache.generation.monotonic", lambda now=moment + later: now)
                 assert len({process.current() for _ in range(20)}) == 1
         assert len(queries) == 1
-    process.doubt()
+    process.expire()
     with CaptureQueriesContext(connection) as queries:
         process.current()
     assert len(queries) == 1
@@ -215,21 +215,21 @@ def test_a_process_asks_at_most_twice_a_second(alfa, settings, monkeypatch):
 
 def test_what_is_made_is_kept_for_its_generation_alone():
     process = Generation()
-    process.become(("one",))
-    process.keep((("before",), "a"), "old", 3)
-    process.keep((("one",), "b"), "new", 3)
-    assert process.made == {(("one",), "b"): "new"}
-    process.become(("two",))
-    assert process.made == {}
+    process.reset(("one",))
+    process.store((("before",), "a"), "old", 3)
+    process.store((("one",), "b"), "new", 3)
+    assert process.entries == {(("one",), "b"): "new"}
+    process.reset(("two",))
+    assert process.entries == {}
 
 
 def test_where_there_is_no_more_room_the_others_go():
     process = Generation()
-    process.become(("one",))
+    process.reset(("one",))
     for number in range(10_000):
-        process.keep((("one",), number), number, 16_384)
-        assert process.made[("one",), number] == number
-        assert len(process.made) <= BYTES_MAX // 16_384
+        process.store((("one",), number), number, 16_384)
+        assert process.entries[("one",), number] == number
+        assert len(process.entries) <= BYTES_MAX // 16_384
 
 
 def test_nobody_waits_for_another_ones_question_to_the_database(settings, monkeypatch):

@@ -101,12 +101,12 @@ def is_kept(path: str, client: Client | None = None) -> bool:
 
 def wait_for_it() -> None:
     """The time after which a change must be seen everywhere."""
-    time.sleep(generation.TRUSTED + 0.05)
+    time.sleep(generation.REFRESH_SECONDS + 0.05)
 
 
 def kept() -> int:
     """How many pages this process keeps."""
-    return len(generation.latest.made)
+    return len(generation.latest.entries)
 
 
 def test_a_kept_page_is_the_page_as_it_would_be_made_now(alfa, settings):
@@ -281,7 +281,7 @@ def test_where_the_generation_is_not_known_the_page_is_made(alfa, caplog):
     with connection.cursor() as cursor:
         cursor.execute("ALTER TABLE public_mark RENAME TO public_mark_away")
     try:
-        generation.latest.doubt()
+        generation.latest.expire()
         assert not is_kept("/nariai/alfa/")
     finally:
         with connection.cursor() as cursor:
@@ -400,7 +400,7 @@ def test_a_page_is_the_same_and_kept_once_whatever_host_and_port_were_asked(alfa
 
 def test_the_way_to_https_asks_nothing_of_the_database(settings, django_assert_num_queries):
     settings.SECURE_SSL_REDIRECT = True
-    generation.latest.doubt()
+    generation.latest.expire()
     with django_assert_num_queries(0):
         answer = Client().get("/nariai/")
     assert (answer.status_code, answer["Location"]) == (301, "https://testserver/nariai/")
@@ -525,5 +525,5 @@ def test_a_kept_call_closes_with_its_last_day(monkeypatch):
     call = factories.call()
     for moment, is_closed in ((call.closes_at - timedelta(milliseconds=1), False), (call.closes_at, True)):
         monkeypatch.setattr("django.utils.timezone.now", lambda now=moment: now)
-        generation.latest.doubt()
+        generation.latest.expire()
         assert ("Partnerių paieška baigėsi" in text("/naujienos/stendas/")) == is_closed

@@ -1,4 +1,4 @@
-"""`{{ cluster|mark:40 }}`: the cluster's mark within a page, so many pixels wide."""
+"""Template tags and filters for the cluster's identity. `{{ cluster|mark:40 }}` shows the logo 40 pixels high."""
 
 from django import template
 
@@ -12,5 +12,5 @@ register.simple_tag(last_known, name="last_known_cluster")
 
 @register.filter
 def lines(text: str) -> list[str]:
-    """The lines of a text that are not empty."""
+    """Split a text into stripped lines, and drop the empty ones."""
     return [line.strip() for line in text.splitlines() if line.strip()]

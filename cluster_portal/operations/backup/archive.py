@@ -1,7 +1,8 @@
-"""The archive of a backup: a plain tar, written and read as a stream, and by `age` if it is encrypted.
+"""Writing, reading and verifying backup archives.
 
-Its last part is the manifest, which says what the backup is of and has the size and checksum of every other part; its
-own checksum is in its header. So an archive that was cut or changed is known as such, and by which part.
+An archive is an uncompressed tar file, optionally encrypted with `age`, and is always processed as a stream. Its last
+part is the manifest, which describes the backup and lists the size and checksum of every other part. The manifest's
+checksum is in its tar header. A truncated or modified archive is therefore detected, along with the damaged part.
 """
 
 import hashlib
@@ -13,24 +14,30 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass
 from datetime import datetime
-from io import BytesIO
+from io import BufferedReader, BytesIO
 from pathlib import Path
 from subprocess import PIPE, Popen
 from tempfile import TemporaryFile
 from time import time
-from typing import IO, Any
+from typing import IO, Any, cast
 
 from django.core.management import CommandError
 
-DUMP, MANIFEST = "database.dump", "manifest.json"
-ENCRYPTED = b"age-encryption.org/"
-CHECKSUM = "comment"  # in the header of the manifest, where other programs leave it alone
-BLOCK = 64 * 1024
+DUMP = "database.dump"
+MANIFEST = "manifest.json"
+# Every file that `age` has encrypted starts with these bytes.
+AGE_SIGNATURE = b"age-encryption.org/"
+# The manifest's checksum is stored in this PAX header, which other tar programs ignore.
+CHECKSUM_HEADER = "comment"
+BLOCK_SIZE = 64 * 1024
 
 
 @dataclass(frozen=True)
 class Manifest:
-    """What a backup is of, and what belongs into its archive: `rows` by table, [size, SHA-256] by part."""
+    """The description of a backup.
+
+    `rows` maps each table to its number of rows. `parts` maps each file in the archive to its [size, SHA-256].
+    """
 
     version: str
     made_at: str
@@ -42,114 +49,132 @@ class Manifest:
 
     @property
     def moment(self) -> datetime:
-        """When the state was taken that the backup keeps."""
+        """Return the time at which the backup was made."""
         return datetime.fromisoformat(self.made_at)
 
 
+def sha256_of(content: IO[bytes]) -> str:
+    """Read a file from its current position to its end, and return the hexadecimal SHA-256 checksum."""
+    # The stubs ask for more than IO[bytes], but every binary file works.
+    return hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[arg-type]
+
+
 class ArchiveWriter:
-    """Puts parts into an archive one after another; the manifest ends it."""
+    """Adds parts to a new archive, and finally the manifest that lists them."""
 
     def __init__(self, tar: tarfile.TarFile) -> None:
         self.tar = tar
         self.parts: dict[str, list[Any]] = {}
 
     def add(self, name: str, content: IO[bytes]) -> None:
-        """The content is read twice: its size and checksum come before it."""
+        """Add a file to the archive. `content` must be seekable, because it is read once more for its checksum."""
         content.seek(0)
-        checksum: str = hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[arg-type]  # any file will do
+        checksum = sha256_of(content)
         part = tarfile.TarInfo(name)
-        part.size, part.mode, part.mtime = content.seek(0, os.SEEK_END), 0o600, int(time())
+        part.size = content.seek(0, os.SEEK_END)
+        part.mode = 0o600
+        part.mtime = int(time())
         if name == MANIFEST:
-            part.pax_headers = {CHECKSUM: checksum}
+            part.pax_headers = {CHECKSUM_HEADER: checksum}
         content.seek(0)
         self.tar.addfile(part, content)
         self.parts[name] = [part.size, checksum]
 
-    def finish(self, **said: Any) -> None:
-        """Add the manifest; all but its `parts` is said."""
-        words = json.dumps(asdict(Manifest(parts=self.parts, **said)), ensure_ascii=False, indent=1)
-        self.add(MANIFEST, BytesIO(words.encode()))
+    def finish(self, **manifest_fields: Any) -> None:
+        """End the archive with its manifest. The keyword arguments are all fields of `Manifest` except `parts`."""
+        manifest = Manifest(parts=self.parts, **manifest_fields)
+        text = json.dumps(asdict(manifest), ensure_ascii=False, indent=1)
+        self.add(MANIFEST, BytesIO(text.encode()))
 
 
 @contextmanager
 def written_to(target: IO[bytes]) -> Iterator[ArchiveWriter]:
-    """A new archive; its parts are added within the block."""
-    with tarfile.open(fileobj=target, mode="w|", bufsize=BLOCK) as tar:
+    """Open a new archive on the stream `target`, and yield the writer that adds parts to it."""
+    with tarfile.open(fileobj=target, mode="w|", bufsize=BLOCK_SIZE) as tar:
         yield ArchiveWriter(tar)
 
 
 @contextmanager
 def opened(path: Path, identity: str = "", key: IO[bytes] | None = None) -> Iterator[IO[bytes]]:
-    """The archive as it was before `age` encrypted it, if it did: `identity` is then the file with the key, "-" for
-    `key`.
+    """Open an archive for reading, and decrypt it with `age` if it is encrypted.
+
+    `identity` is the path of the file with the private key, or "-" to read the key from the open file `key`.
     """
     with path.open("rb") as file:
-        if file.read(len(ENCRYPTED)) != ENCRYPTED:
+        if file.read(len(AGE_SIGNATURE)) != AGE_SIGNATURE:
             file.seek(0)
             yield file
             return
     if not identity:
         raise CommandError(f"{path} is encrypted: name the file with its key by --identity.")
     with running(["age", "--decrypt", "--identity", identity, str(path)], stdin=key, stdout=PIPE) as age:
-        decrypted: Any = age.stdout
-        if decrypted.peek(1):  # else it has failed, and `running` says why
+        decrypted = cast(BufferedReader, age.stdout)
+        # No output means that `age` has failed, and `running` then raises its error message.
+        if decrypted.peek(1):
             yield decrypted
+            # Read the rest, so that `age` can finish normally.
             decrypted.read()
             return
-    raise damaged("its beginning")
+    raise damaged_error("its beginning")
 
 
 def parts(archive: IO[bytes]) -> Iterator[tuple[tarfile.TarInfo, IO[bytes]]]:
-    """The parts in their order, each to be read before the next is asked for."""
-    with tarfile.open(fileobj=archive, mode="r|", bufsize=BLOCK) as tar:
+    """Yield the header and content of each file in the archive. Read each content before asking for the next."""
+    with tarfile.open(fileobj=archive, mode="r|", bufsize=BLOCK_SIZE) as tar:
         for part in tar:
             if content := tar.extractfile(part):
                 yield part, content
 
 
-def damaged(part: str) -> CommandError:
+def damaged_error(part: str) -> CommandError:
+    """Return the error for an archive that is truncated or modified at the named part."""
     return CommandError(
         f"The archive is cut short or was changed, at {part}: nothing was done with it, take another one."
     )
 
 
 def checked(archive: IO[bytes]) -> Manifest:
-    """The manifest, once the whole archive was read and is as it was written. Raises CommandError naming the first
-    damaged part.
+    """Read the whole archive, verify it against its manifest, and return the manifest.
+
+    Raise CommandError, naming the first damaged part, if the archive is truncated or modified.
     """
     found: dict[str, list[Any]] = {}
-    manifest, place = None, "its beginning"
+    manifest = None
+    # This says how far the reading has come, for the error message.
+    position = "its beginning"
     with suppress(tarfile.TarError, EOFError, ValueError):
         for part, content in parts(archive):
-            place = part.name
-            if place == MANIFEST:
-                words = content.read()
-                if hashlib.sha256(words).hexdigest() == part.pax_headers.get(CHECKSUM):
-                    manifest = Manifest(**json.loads(words))
+            position = part.name
+            if part.name == MANIFEST:
+                data = content.read()
+                if hashlib.sha256(data).hexdigest() == part.pax_headers.get(CHECKSUM_HEADER):
+                    manifest = Manifest(**json.loads(data))
                 break
-            found[place] = [part.size, hashlib.file_digest(content, "sha256").hexdigest()]  # type: ignore[arg-type]
-            place = f"what follows {place}"
+            found[part.name] = [part.size, sha256_of(content)]
+            position = f"what follows {part.name}"
     if manifest is None:
-        raise damaged(place)
+        raise damaged_error(position)
     for name, expected in manifest.parts.items():
         if found.get(name) != expected:
-            raise damaged(name)
+            raise damaged_error(name)
     return manifest
 
 
 @contextmanager
 def running(command: list[str], **options: Any) -> Iterator[Popen[bytes]]:
-    """One of PostgreSQL's programs, or `age`, beside us while the block runs. Raises CommandError with its own words
-    where it fails.
+    """Run a program (`age` or a PostgreSQL client) during the `with` block, and wait for it at the end.
+
+    `options` are passed to `Popen`. Raise CommandError with the program's error message if it fails.
     """
     if not shutil.which(command[0]):
         raise CommandError(f"The program {command[0]} is missing: apt-get install age.")
     with TemporaryFile() as errors:
-        # Not in the folder of whoever called us: it may be closed to the user that we are, and PostgreSQL's programs
-        # complain.
+        # The caller's working directory may be unreadable to this user, and PostgreSQL's programs would complain about
+        # it.
         with Popen(command, cwd="/", stderr=errors, **options) as process:
             try:
-                with suppress(BrokenPipeError):  # it has ended early, and its own words say why
+                # A broken pipe means that the program has exited early. Its error message is raised below.
+                with suppress(BrokenPipeError):
                     yield process
             except BaseException:
                 process.kill()
@@ -159,9 +184,11 @@ def running(command: list[str], **options: Any) -> Iterator[Popen[bytes]]:
                     with suppress(BrokenPipeError):
                         process.stdin.close()
         errors.seek(0)
-        said = errors.read().decode(errors="replace").splitlines()
+        error_lines = errors.read().decode(errors="replace").splitlines()
     if process.returncode:
-        reason = next(
-            (line.rpartition("error: ")[2] for line in said if "error: " in line), f"status {process.returncode}"
-        )
+        reason = f"status {process.returncode}"
+        for line in error_lines:
+            if "error: " in line:
+                reason = line.rpartition("error: ")[2]
+                break
         raise CommandError(f"{os.path.basename(command[0])} failed: {reason}")

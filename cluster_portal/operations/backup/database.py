@@ -1,4 +1,4 @@
-"""The database as a backup sees it: what belongs to it, and PostgreSQL's programs that write and read it."""
+"""Facts about the database for a backup's manifest, and the command lines of pg_dump and pg_restore."""
 
 import os
 import shutil
@@ -14,7 +14,7 @@ from cluster_portal.identity.models import Identity
 
 
 def row_counts() -> dict[str, int]:
-    """How many rows each table has."""
+    """Return the number of rows in each table of the database."""
     counts = {}
     with connection.cursor() as cursor:
         for table in sorted(connection.introspection.table_names(cursor)):
@@ -24,45 +24,51 @@ def row_counts() -> dict[str, int]:
 
 
 def known_migrations() -> set[str]:
-    """Those of this version's code."""
+    """Return the migrations that exist in this version's code, as "app.name"."""
     return {f"{app}.{name}" for app, name in MigrationLoader(None).disk_migrations}
 
 
-def migrations() -> list[str]:
-    """Which of ours the database has been migrated to. Since a rollback it may have those of a newer version too,
-    beside which our code works, and so it does on what is restored.
+def applied_migrations() -> list[str]:
+    """Return the migrations that the database has applied and that this version's code also has.
+
+    After a rollback, the database may also have migrations of a newer version. They are left out, because this code
+    works with them and must be allowed to restore the backup.
     """
     applied = {f"{app}.{name}" for app, name in MigrationRecorder(connection).applied_migrations()}
     return sorted(known_migrations() & applied)
 
 
 def cluster_name() -> str:
-    """Whose portal it is; empty before a cluster was set up."""
+    """Return the cluster's Lithuanian name, or "" if the database is empty or the portal has not been set up."""
     if Identity._meta.db_table not in connection.introspection.table_names():
         return ""
     return Identity.objects.values_list("name_lt", flat=True).first() or ""
 
 
 def postgres_major() -> int:
-    """The server's major version."""
+    """Return the major version of the PostgreSQL server."""
     connection.ensure_connection()
     return connection.connection.server_version // 10_000
 
 
 def postgres_command(name: str, *arguments: str) -> tuple[list[str], dict[str, str]]:
-    """One of PostgreSQL's programs on the database that we are connected to, as the role that we are: command and
-    environment.
+    """Return the command line and environment that run a PostgreSQL client program on the current database.
 
-    It must be of the server's major version: an older one refuses the server, a newer one writes what the server's own
-    cannot read.
+    The program connects as the same role as Django. It must have the server's major version: an older one refuses the
+    server, and a newer one writes dumps that the server's version cannot read.
     """
-    major, where = postgres_major(), connection.get_connection_params()
-    del where["cursor_factory"]
-    environment = {**os.environ, "PGPASSWORD": where.pop("password", "")}  # everybody may see a command
+    major = postgres_major()
+    params = connection.get_connection_params()
+    del params["cursor_factory"]
+    # The password goes into the environment, because every user of the machine can see a command line.
+    environment = {**os.environ, "PGPASSWORD": params.pop("password", "")}
     for folder in (f"/usr/lib/postgresql/{major}/bin", *os.get_exec_path()):
         path = shutil.which(name, path=folder)
-        if path and f" {major}." in subprocess.run([path, "--version"], capture_output=True, text=True).stdout:
-            return [path, *arguments, f"--dbname={make_dsn(**where)}"], environment
+        if not path:
+            continue
+        version = subprocess.run([path, "--version"], capture_output=True, text=True).stdout
+        if f" {major}." in version:
+            return [path, *arguments, f"--dbname={make_dsn(**params)}"], environment
     raise CommandError(
         f"There is no {name} of PostgreSQL {major}, the server’s version: apt-get install postgresql-client-{major}."
     )

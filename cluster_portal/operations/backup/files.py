@@ -1,11 +1,9 @@
-"""The uploaded files: those that the database's rows name, wherever they are kept.
+"""Access to the uploaded files, on disk or in a bucket, for backups, restores and moves.
 
-A file's name is made up for it and never used a second time, so whoever finds a file by its name finds the same
-content.
+File names are generated and never reused, so a name always refers to the same content.
 """
 
 from collections.abc import Iterator, Mapping
-from typing import Any
 
 from django.apps import apps
 from django.core.files.base import ContentFile
@@ -15,24 +13,28 @@ from django.db import models
 
 from cluster_portal.base.uploads.files import FollowsRow
 
-PUBLIC, PRIVATE = "media", "private"  # the folders of the two storages
+# These are the folders of the two storages, and the first segment of a file's path in a backup.
+PUBLIC = "media"
+PRIVATE = "private"
 
 
 class Uploads:
-    """Public and private files together, by names such as "media/logos/….png". Each is small enough to be held in
-    memory.
+    """The public and private storages as one, addressed by paths such as "media/logos/….png".
+
+    Files are read whole, because every upload is small enough to fit in memory.
     """
 
     def __init__(self, storages: Mapping[str, Storage]) -> None:
         self.storages = storages
 
-    def place(self, path: str) -> tuple[Storage, str]:
+    def locate(self, path: str) -> tuple[Storage, str]:
+        """Return the storage that a path belongs to, and the file's name within that storage."""
         folder, _slash, name = path.partition("/")
         return self.storages[folder], name
 
     def read(self, path: str) -> bytes | None:
-        """The content; None where there is no such file."""
-        storage, name = self.place(path)
+        """Return the content of a file, or None if it does not exist."""
+        storage, name = self.locate(path)
         try:
             with storage.open(name) as file:
                 return file.read()
@@ -40,56 +42,60 @@ class Uploads:
             return None
 
     def exists(self, path: str) -> bool:
-        storage, name = self.place(path)
+        storage, name = self.locate(path)
         return storage.exists(name)
 
     def put(self, path: str, content: bytes) -> None:
-        """Have the file there with this content, read back; one that is whole already stays as it is."""
+        """Write a file and verify it by reading it back. Do nothing if it already has this content."""
         if self.read(path) == content:
             return
-        self.delete(path)  # what is left of a run that was interrupted, or was damaged
-        storage, name = self.place(path)
+        # A file that is there is damaged, or is left over from an interrupted run.
+        self.delete(path)
+        storage, name = self.locate(path)
         storage.save(name, ContentFile(content))
         if self.read(path) != content:
             raise CommandError(f"The file {path} was written and cannot be read back: look at the disk or the bucket.")
 
     def delete(self, path: str) -> None:
-        storage, name = self.place(path)
+        storage, name = self.locate(path)
         storage.delete(name)
 
     def all(self) -> Iterator[str]:
-        """Every file that is there, named by a row or not."""
+        """Yield the path of every stored file, whether or not a database row refers to it."""
         folders = list(self.storages)
         while folders:
-            storage, name = self.place(folder := folders.pop())
+            folder = folders.pop()
+            storage, name = self.locate(folder)
             try:
-                inner, files = storage.listdir(name)
-            except FileNotFoundError:  # nothing was ever uploaded
+                subfolders, files = storage.listdir(name)
+            except FileNotFoundError:
+                # Nothing has ever been uploaded to this storage.
                 continue
-            folders += [f"{folder}/{each}" for each in inner]
-            yield from (f"{folder}/{each}" for each in files)
+            folders += [f"{folder}/{subfolder}" for subfolder in subfolders]
+            yield from (f"{folder}/{file}" for file in files)
 
 
-def fields() -> Iterator[tuple[type[models.Model], Any, str]]:
-    """The fields whose files go with their rows, and their folders. Histories name files as well, but those may be
-    gone.
+def file_fields() -> Iterator[tuple[type[models.Model], models.FileField, str]]:
+    """Yield (model, field, PUBLIC or PRIVATE) for every file field whose files live and die with their rows.
+
+    History tables also contain file names, but are left out because those files may have been deleted.
     """
     for model in apps.get_models():
         for field in model._meta.concrete_fields:
-            if isinstance(field, FollowsRow):
-                kept: Any = field
-                yield model, kept, PUBLIC if kept.storage is default_storage else PRIVATE
+            if isinstance(field, models.FileField) and isinstance(field, FollowsRow):
+                folder = PUBLIC if field.storage is default_storage else PRIVATE
+                yield model, field, folder
 
 
 def uploads() -> Uploads:
-    """This portal's own."""
-    return Uploads({folder: field.storage for _model, field, folder in fields()})
+    """Return the uploaded files in the storages that the portal is configured to use."""
+    return Uploads({folder: field.storage for _model, field, folder in file_fields()})
 
 
 def named_files() -> set[str]:
-    """The files that the database's rows name now."""
-    return {
-        f"{folder}/{name}"
-        for model, field, folder in fields()
-        for name in model._base_manager.exclude(**{field.attname: ""}).values_list(field.attname, flat=True)
-    }
+    """Return the paths of all uploaded files that database rows currently refer to."""
+    paths: set[str] = set()
+    for model, field, folder in file_fields():
+        names = model._base_manager.exclude(**{field.attname: ""}).values_list(field.attname, flat=True)
+        paths.update(f"{folder}/{name}" for name in names)
+    return paths

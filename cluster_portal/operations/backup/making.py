@@ -1,5 +1,6 @@
-"""Making a backup: one archive of the database and the uploaded files, written beside, read back, and then given its
-name.
+"""Making a backup, which is one archive with the database and the uploaded files, and deleting old backups.
+
+The archive is written under a temporary name, read back and verified, and only then renamed.
 """
 
 import fcntl
@@ -12,7 +13,7 @@ from io import BytesIO
 from pathlib import Path
 from subprocess import PIPE
 from tempfile import TemporaryFile
-from typing import IO, Any
+from typing import IO
 
 from django.conf import settings
 from django.core.management import CommandError
@@ -20,40 +21,55 @@ from django.db import connection, transaction
 from django.utils import timezone
 
 from cluster_portal import __version__
+from cluster_portal.base.required import required
 from cluster_portal.operations.backup import database
 from cluster_portal.operations.backup.archive import DUMP, ArchiveWriter, checked, opened, running, written_to
 from cluster_portal.operations.backup.files import named_files, uploads
 from cluster_portal.operations.models import Backup
 
 NAME = "portal-%Y-%m-%d-%H%M%S.tar"
-OURS = re.compile(r"portal-(\d{4}-\d\d-\d\d-\d{6})\.tar(?:\.age)?")
-DAYS, WEEKS = 7, 4  # of each of the last so many that have a backup the newest is kept
+NAME_PATTERN = re.compile(r"portal-(\d{4}-\d\d-\d\d-\d{6})\.tar(?:\.age)?")
+# The newest backup of a day or week is kept for this many of the most recent days and weeks that have one.
+DAYS = 7
+WEEKS = 4
 
 
 def make(folder: Path, recipient: str = "") -> tuple[Backup, set[str]]:
-    """Make a backup in the folder, encrypted for the `age` recipient if there is one; returns it with the files that
-    rows name and that are nowhere. Where it fails nothing of it is left, and earlier backups are as they were.
+    """Make a backup in the folder, then delete the backups that have become too old.
+
+    If `recipient` (a public key of `age`) is given, the archive is encrypted for it. Return the new `Backup`, and the
+    paths of files that rows refer to but that are missing from the storage. If writing the archive fails, nothing of it
+    remains and earlier backups are untouched.
     """
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-    with alone_in(folder):
-        for killed in folder.glob("portal-*.part"):
-            killed.unlink()
+    with folder_lock(folder):
+        # These are left over from backups that were killed.
+        for leftover in folder.glob("portal-*.part"):
+            leftover.unlink()
+
         now = timezone.localtime()
-        while (path := folder / f"{now:{NAME}}{'.age' if recipient else ''}").exists():
-            now += timedelta(seconds=1)  # none takes the place of another one of the same second
-        part = path.with_name(f"{path.name}.part")
+        suffix = ".age" if recipient else ""
+        # A backup must not overwrite another one from the same second.
+        while (path := folder / f"{now.strftime(NAME)}{suffix}").exists():
+            now += timedelta(seconds=1)
+
+        partial_path = path.with_name(f"{path.name}.part")
         try:
-            part.touch(0o600)
-            with part.open("wb") as file, TemporaryFile() as key:
-                lost = write_encrypted(file, recipient, key) if recipient else write(file, folder)
+            partial_path.touch(mode=0o600)
+            with partial_path.open("wb") as file, TemporaryFile() as key:
+                if recipient:
+                    lost = write_encrypted_archive(file, recipient, key)
+                else:
+                    lost = write_archive(file, temporary_folder=folder)
                 file.flush()
                 os.fsync(file.fileno())
                 key.seek(0)
-                with opened(part, "-", key) as written:
+                with opened(partial_path, identity="-", key=key) as written:
                     checked(written)
-            part.rename(path)
+            partial_path.rename(path)
         finally:
-            part.unlink(missing_ok=True)
+            partial_path.unlink(missing_ok=True)
+
         is_apart = folder.stat().st_dev != settings.DATA_DIR.stat().st_dev
         backup = Backup.objects.create(made_at=now, path=str(path), size=path.stat().st_size, is_apart=is_apart)
         for old in superseded(folder, now):
@@ -63,8 +79,8 @@ def make(folder: Path, recipient: str = "") -> tuple[Backup, set[str]]:
 
 
 @contextmanager
-def alone_in(folder: Path) -> Iterator[None]:
-    """Raises CommandError where another one of us is at work in the folder."""
+def folder_lock(folder: Path) -> Iterator[None]:
+    """Lock the folder during the `with` block. Raise CommandError if another backup or restore has locked it."""
     lock = os.open(folder, os.O_RDONLY)
     try:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -75,48 +91,55 @@ def alone_in(folder: Path) -> Iterator[None]:
         os.close(lock)
 
 
-def write_encrypted(file: IO[bytes], recipient: str, key: IO[bytes]) -> set[str]:
-    """Write the archive through `age`: for its recipient, and for a key of the moment, with which it is
-    read back here.
+def write_encrypted_archive(file: IO[bytes], recipient: str, key: IO[bytes]) -> set[str]:
+    """Write the archive to `file` through `age`, and return the paths of the uploads that are missing.
+
+    The recipient's private key is not on this machine. So the archive is also encrypted for a throwaway key, which is
+    written to `key`, and with which the caller can verify the archive.
     """
     with running(["age-keygen"], stdout=key):
         pass
     key.seek(0)
-    ours = re.findall(r"age1\w+", key.read().decode())[0]
-    with running(["age", "--recipient", recipient, "--recipient", ours], stdin=PIPE, stdout=file) as age:
-        plain: Any = age.stdin
-        return write(plain, settings.DATA_DIR)  # the folder may be another machine's, for which we encrypt
+    throwaway_recipient = re.findall(r"age1\w+", key.read().decode())[0]
+    command = ["age", "--recipient", recipient, "--recipient", throwaway_recipient]
+    with running(command, stdin=PIPE, stdout=file) as age:
+        # The unencrypted dump must not touch the backup folder, which may be on another machine.
+        return write_archive(required(age.stdin), temporary_folder=settings.DATA_DIR)
 
 
-def write(target: IO[bytes], folder: Path) -> set[str]:
-    """Write the archive, with room for the dump in the folder; returns the files that are lost.
+def write_archive(target: IO[bytes], temporary_folder: Path) -> set[str]:
+    """Write the uploads, the database dump and the manifest, and return the paths of the uploads that are missing.
 
-    People go on working meanwhile. So what was uploaded since the last look is added, and a file that is not found was
-    deleted since, unless its row is still there at the next look. The dump is of the very state that was looked at
-    last.
+    The portal keeps running meanwhile, so this works in rounds. Each round takes a new database snapshot and adds the
+    files that are not in the archive yet. A missing file may just have been deleted together with its row, so it counts
+    as lost only if the next round still refers to it. The dump uses the snapshot of the last round.
     """
     lost: set[str] = set()
     with written_to(target) as archive:
         while True:
             with transaction.atomic(), connection.cursor() as cursor:
-                cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")  # one state, whatever others write
+                # All queries of this round see the same snapshot, whatever others write.
+                cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
                 missing = set()
                 for path in sorted(named_files() - archive.parts.keys()):
-                    if (content := uploads().read(path)) is None:
+                    content = uploads().read(path)
+                    if content is None:
                         missing.add(path)
                     else:
                         archive.add(path, BytesIO(content))
                 if missing == lost:
-                    cursor.execute("SELECT pg_export_snapshot()")  # by which pg_dump reads the same
-                    add_database(archive, cursor.fetchone()[0], folder)
+                    cursor.execute("SELECT pg_export_snapshot()")
+                    snapshot = cursor.fetchone()[0]
+                    add_database(archive, snapshot, temporary_folder)
                     return lost
                 lost = missing
 
 
-def add_database(archive: ArchiveWriter, state: str, folder: Path) -> None:
-    """End the archive with the dump of this state, and with what it is of."""
-    with TemporaryFile(dir=folder) as dump:  # a tar wants to know its size first
-        command, environment = database.postgres_command("pg_dump", "--format=custom", f"--snapshot={state}")
+def add_database(archive: ArchiveWriter, snapshot: str, temporary_folder: Path) -> None:
+    """Add a dump of the exported PostgreSQL snapshot to the archive, and end the archive with its manifest."""
+    # The dump goes into a temporary file first, because tar needs a part's size before its content.
+    with TemporaryFile(dir=temporary_folder) as dump:
+        command, environment = database.postgres_command("pg_dump", "--format=custom", f"--snapshot={snapshot}")
         with running(command, stdout=dump, env=environment):
             pass
         archive.add(DUMP, dump)
@@ -125,24 +148,32 @@ def add_database(archive: ArchiveWriter, state: str, folder: Path) -> None:
         made_at=timezone.localtime().isoformat(),
         cluster=database.cluster_name(),
         postgres=database.postgres_major(),
-        migrations=database.migrations(),
+        migrations=database.applied_migrations(),
         rows=database.row_counts(),
     )
 
 
 def superseded(folder: Path, now: datetime) -> list[Path]:
-    """The backups that are no longer kept. Those of the last day all stay: an upgrade may have to go back to one of
-    them.
+    """Return the backup files in the folder that are old enough to be deleted.
+
+    The newest backup of each of the last DAYS days and WEEKS weeks stays. So do all backups of the last 24 hours,
+    because a failed upgrade may have to go back to one of them.
     """
-    made = {
-        datetime.strptime(match[1], "%Y-%m-%d-%H%M%S").replace(tzinfo=now.tzinfo): path
-        for path in folder.iterdir()
-        if (match := OURS.fullmatch(path.name))
-    }
-    days: dict[date, datetime] = {}
-    weeks: dict[tuple[int, int], datetime] = {}
-    for moment in sorted(made, reverse=True):
-        days.setdefault(moment.date(), moment)
-        weeks.setdefault((moment.isocalendar().year, moment.isocalendar().week), moment)
-    kept = {*list(days.values())[:DAYS], *list(weeks.values())[:WEEKS]}
-    return [path for moment, path in made.items() if moment not in kept and now - moment > timedelta(days=1)]
+    paths_by_time: dict[datetime, Path] = {}
+    for path in folder.iterdir():
+        if match := NAME_PATTERN.fullmatch(path.name):
+            made_at = datetime.strptime(match[1], "%Y-%m-%d-%H%M%S").replace(tzinfo=now.tzinfo)
+            paths_by_time[made_at] = path
+
+    newest_of_day: dict[date, datetime] = {}
+    newest_of_week: dict[tuple[int, int], datetime] = {}
+    for made_at in sorted(paths_by_time, reverse=True):
+        newest_of_day.setdefault(made_at.date(), made_at)
+        newest_of_week.setdefault((made_at.isocalendar().year, made_at.isocalendar().week), made_at)
+    daily = list(newest_of_day.values())[:DAYS]
+    weekly = list(newest_of_week.values())[:WEEKS]
+
+    to_keep = {*daily, *weekly}
+    return [
+        path for made_at, path in paths_by_time.items() if made_at not in to_keep and now - made_at > timedelta(days=1)
+    ]

@@ -1,8 +1,8 @@
-"""Putting a backup in the place of the portal that is there.
+"""Restoring a backup in place of the current portal.
 
-The backup becomes a database beside the present one, and its files come beside the present files; then the two
-databases change their names in one transaction. Whenever this is interrupted, the portal is either what it was or what
-the backup has, and it can be done again.
+The backup is loaded into a new database next to the current one, and its files are added to the current files. Then the
+two databases are swapped by renaming them in one transaction. If a restore is interrupted, the portal has either its
+old data or the backup's, and the restore can be repeated.
 """
 
 import re
@@ -11,7 +11,7 @@ from collections.abc import Callable
 from datetime import timedelta
 from pathlib import Path
 from subprocess import PIPE
-from typing import IO, Any
+from typing import IO
 
 from django.conf import settings
 from django.contrib.auth import get_user_model
@@ -22,60 +22,75 @@ from django.utils import timezone
 
 from cluster_portal import __version__
 from cluster_portal.base.database import connected_with
+from cluster_portal.base.required import required
 from cluster_portal.base.restored import mark_as_copy
 from cluster_portal.operations.backup import database
 from cluster_portal.operations.backup.archive import DUMP, Manifest, checked, opened, parts, running
 from cluster_portal.operations.backup.files import named_files, uploads
-from cluster_portal.operations.backup.making import alone_in
+from cluster_portal.operations.backup.making import folder_lock
 from cluster_portal.operations.models import Heartbeat
 
-KEPT = timedelta(days=30)  # what a restore has replaced
-TRIES = 5
+# The database that a restore has replaced is kept for this long.
+KEEP_REPLACED_FOR = timedelta(days=30)
+SWAP_ATTEMPTS = 5
+# PostgreSQL raises this error code when a database to be renamed still has connections.
 OBJECT_IN_USE = "55006"
 
 
 def restore(
-    path: Path, identity: str, *, replace: bool, drill: bool, stood_still: bool, say: Callable[[str], Any]
+    path: Path, identity: str, *, replace: bool, drill: bool, stood_still: bool, report: Callable[[str], None]
 ) -> str:
-    """Restore the archive; returns the name under which the database that was there is kept."""
-    with alone_in(settings.DATA_DIR):
-        say("Reading the archive …")
+    """Restore a backup archive, and return the new name of the database that it has replaced.
+
+    `identity` is the path of the private key for an encrypted archive. `replace` allows overwriting an existing portal.
+    The restored portal runs no tasks until it is resumed, and a `drill` can never be resumed. `stood_still` skips that
+    pause, for when no worker has run since the backup. `report` receives progress messages.
+    """
+    with folder_lock(settings.DATA_DIR):
+        report("Reading the archive …")
         with opened(path, identity) as archive:
             manifest = checked(archive)
-        refuse_unfit(manifest, replace)
-        refuse_without_rights()
-        present = connection.settings_dict["NAME"]
-        beside, kept = f"{present}_restoring", f"{present}_replaced_{timezone.now():%Y%m%d_%H%M%S_%f}"
+        check_backup_fits(manifest, replace)
+        check_database_privileges()
+        current_name = connection.settings_dict["NAME"]
+        new_name = f"{current_name}_restoring"
+        replaced_name = f"{current_name}_replaced_{timezone.now():%Y%m%d_%H%M%S_%f}"
         try:
-            say(f"Restoring the database of {manifest.moment:%Y-%m-%d %H:%M} beside the present one …")
-            create_beside(beside)
-            with connected_with(NAME=beside):
+            report(f"Restoring the database of {manifest.moment:%Y-%m-%d %H:%M} beside the present one …")
+            create_beside(new_name)
+            with connected_with(NAME=new_name):
                 with opened(path, identity) as archive:
                     load(archive, manifest)
-                say("Bringing it to this version …")
+                report("Bringing it to this version …")
                 call_command("migrate", verbosity=0)
-                # They are of the backup's time; whoever is at work says so again within half a minute.
+                # The restored heartbeats are as old as the backup and would raise a false alarm. Running processes
+                # renew theirs within half a minute.
                 Heartbeat.objects.update(seen_at=Now())
                 if not stood_still:
                     mark_as_copy(manifest.moment, drill)
-                named = named_files() & manifest.parts.keys()
-            say(f"Putting the files in their place: {len(named)} …")
-            put_files(path, identity, named)
-            say("Changing the databases …")
-            # People may have deleted files until they were cut off.
-            change_places(
-                present,
-                kept,
-                beside,
-                lambda: put_files(path, identity, {name for name in named if not uploads().exists(name)}),
+                needed_files = named_files() & manifest.parts.keys()
+            report(f"Putting the files in their place: {len(needed_files)} …")
+            restore_files(path, identity, needed_files)
+
+            def restore_deleted_files() -> None:
+                """Restore again the files that users of the old database deleted before they were disconnected."""
+                restore_files(path, identity, {name for name in needed_files if not uploads().exists(name)})
+
+            report("Changing the databases …")
+            swap_databases(
+                current_name=current_name,
+                new_name=new_name,
+                replaced_name=replaced_name,
+                before_commit=restore_deleted_files,
             )
         finally:
-            drop(beside)
-    return kept
+            # After a successful swap, no database has this name.
+            drop_database(new_name)
+    return replaced_name
 
 
-def refuse_unfit(manifest: Manifest, replaces: bool) -> None:
-    """Raises CommandError where this backup cannot, or should not, take the place of the portal that is there."""
+def check_backup_fits(manifest: Manifest, replace: bool) -> None:
+    """Raise CommandError if the backup is from a newer version, or would overwrite a portal without `replace`."""
     if unknown := set(manifest.migrations) - database.known_migrations():
         raise CommandError(
             f"The backup is of a newer version, {manifest.version}, and this is {__version__}: install that one first"
@@ -86,20 +101,30 @@ def refuse_unfit(manifest: Manifest, replaces: bool) -> None:
             f"The backup is of PostgreSQL {manifest.postgres}, and this server is {database.postgres_major()}: restore"
             " it on a newer one."
         )
-    if replaces:  # then nothing is asked of the present tables, which may be those of another version
+    if replace:
+        # The current tables are not queried in this case, because they may belong to another version.
         return
-    cluster, accounts = database.cluster_name(), get_user_model()
-    if cluster or (accounts._meta.db_table in connection.introspection.table_names() and accounts.objects.exists()):
-        other = f" of another cluster, “{manifest.cluster}”" if cluster != manifest.cluster else ""
+    cluster = database.cluster_name()
+    if cluster or has_users():
+        other = ""
+        if cluster != manifest.cluster:
+            other = f" of another cluster, “{manifest.cluster}”"
         raise CommandError(
             f"There is a portal here already, “{cluster}”: to put this backup{other} in its place, add --replace."
             " The present database is kept then."
         )
 
 
-def refuse_without_rights() -> None:
-    """Raises CommandError where we may not make a database, or end the connections of those who use the present one:
-    what to do PostgreSQL does not say, and of the second it would tell only when all else is done.
+def has_users() -> bool:
+    """Return whether the database has any user account. It may be so new that it has no tables."""
+    user_model = get_user_model()
+    return user_model._meta.db_table in connection.introspection.table_names() and user_model.objects.exists()
+
+
+def check_database_privileges() -> None:
+    """Raise CommandError if the role may not create a database, or may not disconnect the users of the current one.
+
+    PostgreSQL's errors would not say how to fix this, and the second would appear only at the very end of the restore.
     """
     with connection.cursor() as cursor:
         cursor.execute("SELECT rolname, rolcreatedb OR rolsuper FROM pg_roles WHERE rolname = current_user")
@@ -123,44 +148,41 @@ def refuse_without_rights() -> None:
 
 
 def create_beside(name: str) -> None:
-    """An empty database with the options of the one that we are connected to: it sorts letters, and changes their case,
-    alike.
-    """
+    """Create an empty database with the same encoding, collation and other options as the current one."""
     command, environment = database.postgres_command("pg_dump", "--create", "--schema-only", "--exclude-schema=*")
     with running(command, stdout=PIPE, env=environment) as pg_dump:
-        said: Any = pg_dump.stdout
-        script = said.read().decode()
+        script = required(pg_dump.stdout).read().decode()
     options = re.findall(r"^CREATE DATABASE .+? WITH (TEMPLATE .+);$", script, re.M)[0]
     with connected_with(NAME=None), connection.cursor() as cursor:
-        # What a killed restore has asked for PostgreSQL does to its end: wait for that, and drop it.
+        # PostgreSQL finishes the statements of a restore that was killed. The lock waits for them, and then their
+        # database can be dropped.
         cursor.execute("SELECT pg_advisory_lock(hashtext(%s))", [name])
         cursor.execute(f"DROP DATABASE IF EXISTS {connection.ops.quote_name(name)} WITH (FORCE)")
         cursor.execute(f"CREATE DATABASE {connection.ops.quote_name(name)} WITH {options}")
 
 
-def drop(name: str) -> None:
+def drop_database(name: str) -> None:
     with connected_with(NAME=None), connection.cursor() as cursor:
         cursor.execute(f"DROP DATABASE IF EXISTS {connection.ops.quote_name(name)} WITH (FORCE)")
 
 
 def load(archive: IO[bytes], manifest: Manifest) -> None:
-    """Fill the empty database that we are connected to, and compare how much there is with what there was."""
+    """Load the archive's dump into the current, empty database, and verify its row counts against the manifest."""
     command, environment = database.postgres_command("pg_restore", "--no-owner", "--no-acl", "--exit-on-error")
     for part, content in parts(archive):
         if part.name == DUMP:
             with running(command, stdin=PIPE, env=environment) as pg_restore:
-                entrance: Any = pg_restore.stdin
-                shutil.copyfileobj(content, entrance)
-    if differing := dict(database.row_counts().items() ^ manifest.rows.items()):
-        raise CommandError(
-            f"Not as many rows came out as went in, in {', '.join(sorted(differing))}: nothing was changed."
-        )
+                shutil.copyfileobj(content, required(pg_restore.stdin))
+    differences = database.row_counts().items() ^ manifest.rows.items()
+    if differences:
+        tables = sorted({table for table, _count in differences})
+        raise CommandError(f"Not as many rows came out as went in, in {', '.join(tables)}: nothing was changed.")
     with connection.cursor() as cursor:
         cursor.execute("ANALYZE")
 
 
-def put_files(path: Path, identity: str, wanted: set[str]) -> None:
-    """Have those files of the archive where the portal keeps its own."""
+def restore_files(path: Path, identity: str, wanted: set[str]) -> None:
+    """Copy the `wanted` uploads from the archive at `path` into the portal's storages."""
     if not wanted:
         return
     files = uploads()
@@ -170,40 +192,45 @@ def put_files(path: Path, identity: str, wanted: set[str]) -> None:
                 files.put(part.name, content.read())
 
 
-def change_places(present: str, kept: str, beside: str, before_commit: Callable[[], None]) -> None:
-    """Let the database beside be the portal's, and keep the present one under another name.
+def swap_databases(*, current_name: str, new_name: str, replaced_name: str, before_commit: Callable[[], None]) -> None:
+    """Rename the current database to `replaced_name`, and the new one to `current_name`, in one transaction.
 
-    Whoever is connected is cut off. From the first renaming to the commit everybody else waits for us; somebody who has
-    connected just before it makes it fail, and then it is done again.
+    All connections to the current database are terminated. From the first rename until the commit, new connections
+    wait, and `before_commit` runs during that time. A client that connects just before the first rename makes it fail,
+    so the swap is tried several times.
     """
-    old, new, put_aside = map(connection.ops.quote_name, (present, beside, kept))
+    current = connection.ops.quote_name(current_name)
+    new = connection.ops.quote_name(new_name)
+    replaced = connection.ops.quote_name(replaced_name)
     with connected_with(NAME=None):
-        for left in reversed(range(TRIES)):
+        for attempt in range(1, SWAP_ATTEMPTS + 1):
             try:
                 with transaction.atomic(), connection.cursor() as cursor:
                     cursor.execute(
-                        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s AND usesysid IS NOT"
-                        " NULL",
-                        [present],
+                        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+                        " WHERE datname = %s AND usesysid IS NOT NULL",
+                        [current_name],
                     )
-                    cursor.execute(f"ALTER DATABASE {old} RENAME TO {put_aside}")
+                    cursor.execute(f"ALTER DATABASE {current} RENAME TO {replaced}")
                     before_commit()
-                    cursor.execute(f"ALTER DATABASE {new} RENAME TO {old}")
+                    cursor.execute(f"ALTER DATABASE {new} RENAME TO {current}")
                 return
             except OperationalError as error:
-                if getattr(error.__cause__, "pgcode", "") != OBJECT_IN_USE or not left:
+                is_in_use = getattr(error.__cause__, "pgcode", "") == OBJECT_IN_USE
+                if not is_in_use or attempt == SWAP_ATTEMPTS:
                     raise
 
 
 def drop_replaced() -> None:
-    """Delete the databases that restores have put aside and that are no longer kept."""
-    present = connection.settings_dict["NAME"]
-    last = f"{present}_replaced_{timezone.now() - KEPT:%Y%m%d_%H%M%S}"
+    """Drop the databases that a restore replaced more than KEEP_REPLACED_FOR ago."""
+    current_name = connection.settings_dict["NAME"]
+    # The names end with a timestamp, so they sort by age.
+    cutoff_name = f"{current_name}_replaced_{timezone.now() - KEEP_REPLACED_FOR:%Y%m%d_%H%M%S}"
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT datname FROM pg_database WHERE starts_with(datname, %s) AND datname < %s",
-            [f"{present}_replaced_", last],
+            [f"{current_name}_replaced_", cutoff_name],
         )
-        old = [name for (name,) in cursor.fetchall()]
-    for name in old:
-        drop(name)
+        expired = [name for (name,) in cursor.fetchall()]
+    for name in expired:
+        drop_database(name)

@@ -1,4 +1,4 @@
-"""The end of a restored portal's quiet."""
+"""Resuming a restored portal, which sends no emails and runs no tasks until then."""
 
 from collections.abc import Callable
 from datetime import timedelta
@@ -11,49 +11,57 @@ from cluster_portal.base.models import RestoredCopy
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import OutgoingMail
 
-SHOWN = 10  # subjects
-WAITS = timedelta(minutes=10)  # somebody who has asked for a code or a link
-# What the clock has waited with, in words, and how many there are (see `contents.py`)
+SUBJECTS_SHOWN = 10
+# After this long, nobody is waiting any more for a log-in code or link that they asked for.
+URGENT_EMAIL_LIFETIME = timedelta(minutes=10)
+# Scheduled work that has piled up during the pause, as (label, function that counts it). `contents.py` registers it.
 OVERDUE: list[tuple[str, Callable[[], int]]] = []
 
 
 class HeldMail:
-    """The emails that a copy has held back, by what becomes of them."""
+    """The queued emails of a paused portal, in three groups that are treated differently when it resumes."""
 
     def __init__(self, copy: RestoredCopy) -> None:
         queued = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED)
-        self.asked_for = queued.filter(urgent=True, created_at__lt=timezone.now() - WAITS)
-        others = queued.exclude(pk__in=self.asked_for)
-        # The portal that the backup was made of has gone on since.
-        self.before = others.filter(created_at__lte=copy.backed_up_at)
-        self.since = others.filter(created_at__gt=copy.backed_up_at)
+        self.expired = queued.filter(urgent=True, created_at__lt=timezone.now() - URGENT_EMAIL_LIFETIME)
+        others = queued.exclude(pk__in=self.expired)
+        # The original portal kept running after the backup, so it has probably sent these already.
+        self.before_backup = others.filter(created_at__lte=copy.backed_up_at)
+        self.after_backup = others.filter(created_at__gt=copy.backed_up_at)
 
 
-def outlook(copy: RestoredCopy) -> list[str]:
-    """What will happen when the copy resumes, a line each."""
+def describe_backlog(copy: RestoredCopy) -> list[str]:
+    """Return lines of text that list the emails and the scheduled work waiting for the restored portal to resume."""
     held = HeldMail(copy)
     return [
-        f"Emails that waited when the backup was made, and have probably been sent since: {held.before.count()}",
-        *subjects(held.before),
-        f"Emails written since: {held.since.count()}",
-        *subjects(held.since),
-        f"Codes and links that people no longer wait for, and that are discarded: {held.asked_for.count()}",
-        *(f"{words}: {count()}" for words, count in OVERDUE),
+        f"Emails that waited when the backup was made, and have probably been sent since: {held.before_backup.count()}",
+        *frequent_subjects(held.before_backup),
+        f"Emails written since: {held.after_backup.count()}",
+        *frequent_subjects(held.after_backup),
+        f"Codes and links that people no longer wait for, and that are discarded: {held.expired.count()}",
+        *(f"{label}: {count()}" for label, count in OVERDUE),
     ]
 
 
-def subjects(mails: QuerySet[OutgoingMail]) -> list[str]:
-    """Which emails they are: the most frequent subjects."""
+def frequent_subjects(mails: QuerySet[OutgoingMail]) -> list[str]:
+    """Return an indented line for each of the emails' most frequent subjects, with its count."""
     counted = mails.order_by().values_list("subject").annotate(count=Count("pk")).order_by("-count", "subject")
-    return [f"    {count} × {subject}" for subject, count in counted[:SHOWN]] + ["    …"] * counted[SHOWN:].exists()
+    lines = [f"    {count} × {subject}" for subject, count in counted[:SUBJECTS_SHOWN]]
+    if counted[SUBJECTS_SHOWN:].exists():
+        lines.append("    …")
+    return lines
 
 
 @transaction.atomic
-def resume(copy: RestoredCopy, discards_before: bool) -> None:
-    """Let the portal act again."""
+def resume(copy: RestoredCopy, discard_backed_up_emails: bool) -> None:
+    """End the pause of a restored portal, so that it sends emails and runs tasks again.
+
+    Expired log-in codes and links are always discarded. Emails that were already queued when the backup was made are
+    discarded only on request.
+    """
     held = HeldMail(copy)
-    if discards_before:
-        outbox.discard(held.before)
-    outbox.discard(held.asked_for)
+    if discard_backed_up_emails:
+        outbox.discard(held.before_backup)
+    outbox.discard(held.expired)
     copy.delete()
     outbox.wake_up_after_commit()

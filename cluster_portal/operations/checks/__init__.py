@@ -1,6 +1,7 @@
-"""What `manage.py doctor` looks at, and what of it `/healthz/full` does each time that it is asked.
+"""The health checks of `manage.py doctor`. `/healthz/full` and `/metrics` run the quick ones among them.
 
-A check is a function that answers with one finding; `contents.py` adds those of the apps' records.
+A check is a function without arguments that returns a `Finding`. Its function name appears in the output, so renaming
+it changes what monitoring sees. `contents.py` adds the checks of other apps.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -23,7 +24,7 @@ CHECKS: list[Check] = [
     services.bucket,
     services.certificate,
 ]
-# Those that ask the database: without an answer none of them is waited for.
+# These checks query the database. They are skipped if it is unreachable, so that they do not each wait for a timeout.
 OF_DATABASE: list[Check] = [
     database.clock,
     database.connections,
@@ -38,7 +39,7 @@ OF_DATABASE: list[Check] = [
     record.record,
     record.erasing,
 ]
-# These must be quick.
+# `/healthz/full` and `/metrics` run these checks on every request, so they must be quick.
 WATCHED: list[Check] = [
     configuration.disk,
     services.redis,
@@ -51,22 +52,35 @@ WATCHED: list[Check] = [
 
 
 def findings(checks: Iterable[Check]) -> Iterator[Finding]:
-    """What each has found; a check that fails is a finding, and holds up no other."""
-    answers = None
+    """Run the checks and yield their findings. An exception in one becomes a fault and does not stop the others.
+
+    Before the first check that needs the database, an extra finding says whether the database is reachable.
+    """
+    database_finding = None
     for check in checks:
-        if check in OF_DATABASE and answers is None:
-            answers = replace(database.database(), check="database")
-            yield answers
-        if check in OF_DATABASE and answers and answers.state == State.FAULT:
-            continue
-        try:
-            found = check()
-        except Exception as error:
-            reason = str(error).partition("\n")[0] if isinstance(error, Error) else repr(error)
-            found = fault(f"could not be checked: {reason}", "see to the other faults first")
-        yield replace(found, check=check.__name__, remedy=found.remedy if found.state else "")
+        if check in OF_DATABASE:
+            if database_finding is None:
+                database_finding = replace(database.database(), check="database")
+                yield database_finding
+            if database_finding.state == State.FAULT:
+                continue
+        finding = replace(run_check(check), check=check.__name__)
+        if finding.state == State.OK:
+            finding = replace(finding, remedy="")
+        yield finding
+
+
+def run_check(check: Check) -> Finding:
+    """Return the check's finding, or a fault that describes the exception if it raises one."""
+    try:
+        return check()
+    except Error as error:
+        reason = str(error).partition("\n")[0]
+    except Exception as error:
+        reason = repr(error)
+    return fault(f"could not be checked: {reason}", "see to the other faults first")
 
 
 def worst(found: Iterable[Finding]) -> State:
-    """The state of them all together."""
+    """Return the most severe state among the findings, or OK if there are none."""
     return max((finding.state for finding in found), default=State.OK)

@@ -1,4 +1,4 @@
-"""What the portal was told, and the disk that it was given."""
+"""Health checks of the portal's configuration and of its disk."""
 
 import os
 import shutil
@@ -15,8 +15,9 @@ GB = 1024**3
 
 
 def environment() -> Finding:
-    """Whether every variable has a value that can be meant; here alone the portal goes on without those
-    that have not.
+    """Check that all environment variables are valid, and that no obsolete one is set.
+
+    Only `manage.py doctor` can get this far with invalid variables. Every other command exits in the settings.
     """
     if settings.ENVIRONMENT_FAULTS:
         remedy = "correct it in the environment (.env.example explains each variable) and restart the portal"
@@ -27,43 +28,55 @@ def environment() -> Finding:
     return fine("every variable has a value that can be meant")
 
 
-def is_private() -> bool:
-    """Whether the portal has no address but one of this machine, as a developer's or a demo."""
+def is_local_site() -> bool:
+    """Return whether SITE_URL points to localhost, as it does for a developer or a demo."""
     return urlsplit(settings.SITE_URL).hostname in ("localhost", "127.0.0.1", "::1")
 
 
 def purpose() -> Finding:
-    """Whether a portal that others can reach runs as a demo or with Django's debug pages."""
-    wrong = [name for name in ("DEBUG", "DEMO") if getattr(settings, name)]
-    if wrong and not is_private():
-        found = (
-            f"{' and '.join(wrong)} is on at {settings.SITE_URL}: strangers see its inside, or log in by published"
-            " passwords"
-        )
-        return fault(found, f"set {' and '.join(f'{name}=0' for name in wrong)} and restart")
-    return fine("a demo on this machine" if wrong else "neither DEBUG nor DEMO is on")
+    """Check that DEBUG and DEMO are off, unless the portal runs on localhost."""
+    enabled = [name for name in ("DEBUG", "DEMO") if getattr(settings, name)]
+    if not enabled:
+        return fine("neither DEBUG nor DEMO is on")
+    if is_local_site():
+        return fine("a demo on this machine")
+    names = " and ".join(enabled)
+    assignments = " and ".join(f"{name}=0" for name in enabled)
+    found = f"{names} is on at {settings.SITE_URL}: strangers see its inside, or log in by published passwords"
+    return fault(found, f"set {assignments} and restart")
 
 
 def deployment() -> Finding:
-    """What Django's own checks say; those of a deployment only where there is one."""
-    messages = run_checks(include_deployment_checks=not is_private())
-    if said := [message for message in messages if not message.is_silenced()]:
-        found = "; ".join(f"{message.msg.strip().partition('. ')[0]} ({message.id})" for message in said)
-        tell = fault if any(message.is_serious() for message in said) else warning
-        return tell(found, "“portal check --deploy” has the hints")
-    return fine("Django’s checks find nothing")
+    """Run Django's system checks, including the deployment checks unless the portal runs on localhost."""
+    all_messages = run_checks(include_deployment_checks=not is_local_site())
+    messages = [message for message in all_messages if not message.is_silenced()]
+    if not messages:
+        return fine("Django’s checks find nothing")
+    summaries = []
+    for message in messages:
+        first_sentence = message.msg.strip().partition(". ")[0]
+        summaries.append(f"{first_sentence} ({message.id})")
+    found = "; ".join(summaries)
+    remedy = "“portal check --deploy” has the hints"
+    if any(message.is_serious() for message in messages):
+        return fault(found, remedy)
+    return warning(found, remedy)
 
 
 def disk() -> Finding:
-    """Whether DATA_DIR can be written, and how much is left there."""
+    """Check that DATA_DIR is writable and has free space. Under 1 GB is a fault, and under 10 % a warning."""
     folder = settings.DATA_DIR
     remedy = "make room there: uploads and kept backups grow"
     try:
         with tempfile.TemporaryFile(dir=folder) as file:
             file.write(b"0" * 4096)
             file.flush()
-        left = shutil.disk_usage(folder)
+        usage = shutil.disk_usage(folder)
     except OSError as error:
         return fault(f"{folder} cannot be written: {error.strerror}", f"{remedy}, or give it to the portal’s user")
-    tell = fault if left.free < GB else warning if left.free * 10 < left.total else fine
-    return tell(f"{left.free / GB:.1f} GB free ({left.free * 100 // left.total} %) in {folder}", remedy)
+    found = f"{usage.free / GB:.1f} GB free ({usage.free * 100 // usage.total} %) in {folder}"
+    if usage.free < GB:
+        return fault(found, remedy)
+    if usage.free * 10 < usage.total:
+        return warning(found, remedy)
+    return fine(found, remedy)

@@ -1,4 +1,4 @@
-"""PostgreSQL itself: whether it answers, and has what this version of the portal needs."""
+"""Health checks of the PostgreSQL server: reachability, clock, connections and migrations."""
 
 import time
 
@@ -7,12 +7,13 @@ from django.db.migrations.executor import MigrationExecutor
 
 from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
 
-APART = 5  # seconds that clocks may be apart
-MANY = 0.8  # of the server's connections
+MAX_CLOCK_SKEW_SECONDS = 5
+# Using more than this share of the server's connections gives a warning.
+MAX_CONNECTION_SHARE = 0.8
 
 
 def database() -> Finding:
-    """Whether it answers; all that follows asks it."""
+    """Check that the database is reachable, and report its version."""
     try:
         with connection.cursor() as cursor:
             cursor.execute("SHOW server_version")
@@ -25,31 +26,35 @@ def database() -> Finding:
 
 
 def clock() -> Finding:
-    """Whether this machine's clock is that of the database's."""
+    """Check that this machine's clock agrees with the database server's."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT extract(epoch FROM clock_timestamp())")
-        apart = time.time() - float(cursor.fetchone()[0])
-    if abs(apart) > APART:
-        found = f"{abs(apart):.0f} s {'ahead of' if apart > 0 else 'behind'} PostgreSQL’s"
+        skew = time.time() - float(cursor.fetchone()[0])
+    if abs(skew) > MAX_CLOCK_SKEW_SECONDS:
+        direction = "ahead of" if skew > 0 else "behind"
+        found = f"{abs(skew):.0f} s {direction} PostgreSQL’s"
         remedy = "switch on time synchronisation on both machines: “timedatectl set-ntp true”"
         return fault(f"{found}: deadlines come at the wrong time", remedy)
     return fine("that of PostgreSQL’s")
 
 
 def connections() -> Finding:
-    """How many of the server's connections are taken, by all who use it."""
+    """Check that the PostgreSQL server is not running out of connections, counting those of all its clients."""
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT sum(numbackends), current_setting('max_connections')::int"
             " - current_setting('superuser_reserved_connections')::int FROM pg_stat_database"
         )
-        used, most = cursor.fetchone()
+        used, limit = cursor.fetchone()
+    found = f"{used} of {limit} connections are taken"
     remedy = "raise max_connections in PostgreSQL’s configuration, or run fewer processes and threads of the portal"
-    return (warning if used > MANY * most else fine)(f"{used} of {most} connections are taken", remedy)
+    if used > MAX_CONNECTION_SHARE * limit:
+        return warning(found, remedy)
+    return fine(found, remedy)
 
 
 def migrations() -> Finding:
-    """Whether the tables are those of this version."""
+    """Check that all migrations have been applied."""
     executor = MigrationExecutor(connection)
     if missing := executor.migration_plan(executor.loader.graph.leaf_nodes()):
         found = f"{len(missing)} migrations were not applied, the first is {missing[0][0]}"

@@ -1,12 +1,11 @@
-"""What a check answers with."""
+"""The result type of health checks."""
 
 from dataclasses import dataclass
 from enum import IntEnum
-from functools import partial
 
 
 class State(IntEnum):
-    """How it stands; the worst one is the command's exit status."""
+    """The severity of a finding. The worst one is the exit status of `manage.py doctor`."""
 
     OK = 0
     WARNING = 1
@@ -15,15 +14,28 @@ class State(IntEnum):
 
 @dataclass(frozen=True)
 class Finding:
-    """What a check has found, in one line, and what to do about it if it is not well."""
+    """The result of a health check: its state, a one-line description, and advice on how to fix a problem."""
 
     state: State
     found: str
     remedy: str = ""
-    check: str = ""  # the name of its function
+    # `findings()` sets this to the name of the check's function.
+    check: str = ""
 
     def as_json(self) -> dict[str, str]:
         return {"state": self.state.name.lower(), "found": self.found, "remedy": self.remedy}
 
 
-fine, warning, fault = (partial(Finding, state) for state in State)
+def fine(found: str, remedy: str = "") -> Finding:
+    """Return a finding with the state OK."""
+    return Finding(State.OK, found, remedy)
+
+
+def warning(found: str, remedy: str = "") -> Finding:
+    """Return a finding with the state WARNING."""
+    return Finding(State.WARNING, found, remedy)
+
+
+def fault(found: str, remedy: str = "") -> Finding:
+    """Return a finding with the state FAULT."""
+    return Finding(State.FAULT, found, remedy)

@@ -1,4 +1,4 @@
-"""Whether what was recorded is still what it was, and whether what is old is erased."""
+"""Health checks that the recorded history is protected and unchanged, and that old data is being erased."""
 
 from datetime import timedelta
 
@@ -10,12 +10,12 @@ from cluster_portal.operations import retention, seals
 from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
 from cluster_portal.operations.models import Seal
 
-# The triggers that refuse changes of rows
+# Triggers whose names start like this refuse changes to rows.
 GUARDS = ("pgtrigger_append_only", "pgtrigger_only_by_workflow", "pgtrigger_never_")
 
 
 def roles() -> Finding:
-    """Whether the portal's role could change the tables themselves, and so what was recorded."""
+    """Check that the portal's database role does not own the tables, since an owner could rewrite the history."""
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT current_user, EXISTS (SELECT FROM pg_class WHERE relkind = 'r' AND relnamespace ="
@@ -29,16 +29,16 @@ def roles() -> Finding:
 
 
 def guards() -> Finding:
-    """Whether the triggers that record history and guard it are all there and switched on."""
+    """Check that all triggers that record and protect the history exist and are enabled."""
     wanted = {(model._meta.db_table, trigger.get_pgid(model)) for model, trigger in pgtrigger.registered()}
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT tgrelid::regclass::text, tgname FROM pg_trigger WHERE NOT tgisinternal AND tgenabled IN ('O', 'A')"
         )
-        there = set(cursor.fetchall())
-    # A table that guards its rows is not emptied as a whole either (`sql/guards.sql`).
+        enabled = set(cursor.fetchall())
+    # A table whose rows are protected must also be protected from TRUNCATE (`sql/guards.sql`).
     wanted |= {(table, "never_emptied") for table, name in wanted if name.startswith(GUARDS)}
-    if missing := sorted(wanted - there):
+    if missing := sorted(wanted - enabled):
         found = f"{len(missing)} guards of the history are missing or switched off, the first on {missing[0][0]}"
         remedy = (
             "run “portal migrate”; if that does not help, ALTER TABLE … ENABLE TRIGGER ALL, and find out who did it"
@@ -48,37 +48,43 @@ def guards() -> Finding:
 
 
 def record() -> Finding:
-    """Whether histories, minutes and rules are what they were when they were sealed."""
+    """Check that the sealed history, minutes and rules are unchanged, and that the last seal is recent."""
     last = Seal.objects.last()
     if broken := seals.broken():
         days = ", ".join(dict.fromkeys(str(timezone.localdate(sealed_at)) for sealed_at in broken))
         found = f"the history or minutes sealed on {days} were changed afterwards"
         return fault(found, "see “the record was changed” in docs/operations.md")
-    if last is None or timezone.now() - last.sealed_at > timedelta(days=2):
-        since = f"since {timezone.localdate(last.sealed_at)}" if last else "yet"
-        found = f"the history has not been sealed {since}"
-        return warning(
-            found, "wait two minutes after a start; else see that portal-worker and portal-beat run, and their logs"
-        )
+    remedy = "wait two minutes after a start; else see that portal-worker and portal-beat run, and their logs"
+    if last is None:
+        return warning("the history has not been sealed yet", remedy)
+    if timezone.now() - last.sealed_at > timedelta(days=2):
+        return warning(f"the history has not been sealed since {timezone.localdate(last.sealed_at)}", remedy)
     found = f"{Seal.objects.count()} seals hold; that of {timezone.localdate(last.sealed_at)} is {last.value}"
     return fine(found)
 
 
 def erasing() -> Finding:
-    """Whether each night's erasing of old data has been done; a portal of yesterday has had no night."""
-    runs, day, first_seal = retention.last_runs(), timezone.now() - timedelta(days=2), Seal.objects.first()
-    times = {name: run.at for name, run in runs.items()}
-    begun = first_seal.sealed_at if first_seal else timezone.now()
-    if late := [name for name in retention.RULES if times.get(name, begun) < day]:
+    """Check that every retention rule has run within the last two days."""
+    last_run_times = {name: run.at for name, run in retention.last_runs().items()}
+    two_days_ago = timezone.now() - timedelta(days=2)
+    # A rule that has never run is not late on a new portal. The first seal shows when the portal started.
+    first_seal = Seal.objects.first()
+    started_at = first_seal.sealed_at if first_seal else timezone.now()
+    late = [name for name in retention.RULES if last_run_times.get(name, started_at) < two_days_ago]
+    if late:
         found = f"what is old has not been erased for two days: {', '.join(late)}"
         remedy = "look for “retention” in the log of portal-worker"
         return warning(found, remedy)
     return fine("what was kept for its time has been erased")
 
 
-def compared(words: list[str]) -> Finding:
-    """Whether the value that was once emailed, typed in groups or not, is still a seal of the chain."""
-    if seal := Seal.objects.filter(value="".join("".join(words).split()).lower()).first():
+def find_seal(arguments: list[str]) -> Finding:
+    """Check that a seal value from a monthly email is still in the chain.
+
+    The value may be split over several command-line arguments. Spaces and letter case are ignored.
+    """
+    value = "".join("".join(arguments).split()).lower()
+    if seal := Seal.objects.filter(value=value).first():
         found = (
             f"the value is that of {timezone.localdate(seal.sealed_at)}; “record” says whether all until then still"
             " holds"

@@ -1,4 +1,4 @@
-"""The servers beside the database: Redis, mail, files, and what browsers see of the portal's certificate."""
+"""Health checks of Redis, the mail server, the storage bucket and the site's TLS certificate."""
 
 import smtplib
 import socket
@@ -19,12 +19,13 @@ from cluster_portal.mail.conversation import close, reason
 from cluster_portal.mail.delivery import can_send
 from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
 
-SECONDS = 5  # that a server may take to answer
-SELF_SIGNED = (18, 19)  # OpenSSL's numbers
+TIMEOUT_SECONDS = 5
+# These are OpenSSL's verification error codes for a self-signed certificate.
+SELF_SIGNED = (18, 19)
 
 
 def redis() -> Finding:
-    """Whether Redis takes a write, and would rather refuse one than throw away a task that waits."""
+    """Check that Redis accepts writes, and that it does not evict queued tasks when its memory is full."""
     try:
         with Redis.from_url(settings.REDIS_URL, socket_connect_timeout=1, socket_timeout=1) as client:
             client.set("portal:written", 1, ex=60)
@@ -39,12 +40,13 @@ def redis() -> Finding:
 
 
 def mail_server() -> Finding:
-    """Whether the mail server lets the portal in."""
+    """Check that the portal can connect and log in to the SMTP server."""
     if not can_send():
         return fault("no email leaves: EMAIL_URL is not set", "set EMAIL_URL and restart")
     if not settings.EMAIL_URL:
         return fine("none: a demo shows its emails at /demo/mail/")
-    place = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT or (465 if settings.EMAIL_USE_SSL else 25)}"
+    default_port = 465 if settings.EMAIL_USE_SSL else 25
+    place = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT or default_port}"
     server = EmailBackend()
     try:
         server.open()
@@ -56,7 +58,8 @@ def mail_server() -> Finding:
         )
         return fault(found, remedy)
     except (OSError, smtplib.SMTPException) as error:
-        if isinstance(error.__context__ or error, TimeoutError):  # smtplib calls it "disconnected"
+        # smtplib reports a timeout as a disconnection, with the TimeoutError as its context.
+        if isinstance(error.__context__ or error, TimeoutError):
             found = f"{place} has not answered within {settings.EMAIL_TIMEOUT} s: the emails wait"
             remedy = "see that no firewall is between; a server that is slow wants a longer EMAIL_TIMEOUT"
             return warning(found, remedy)
@@ -68,15 +71,14 @@ def mail_server() -> Finding:
 
 
 def bucket() -> Finding:
-    """Whether a file put into the bucket comes back."""
+    """Check that a test file can be written to the storage bucket, read back and deleted."""
     if not settings.STORAGE_URL:
         return fine("none: uploads are in DATA_DIR")
-    from botocore.exceptions import (  # only here: without a bucket every process starts sooner
-        BotoCoreError,
-        ClientError,
-    )
+    # The import is slow, so only installations that use a bucket pay for it.
+    from botocore.exceptions import BotoCoreError, ClientError
 
-    files, content = storages["private"], uuid4().bytes
+    files = storages["private"]
+    content = uuid4().bytes
     try:
         name = files.save(f"doctor/{uuid4()}", ContentFile(content))
         with files.open(name) as file:
@@ -93,24 +95,29 @@ def bucket() -> Finding:
 
 
 def certificate() -> Finding:
-    """Whether browsers trust the certificate of SITE_URL, and for how long."""
+    """Check that the TLS certificate of SITE_URL is trusted and does not expire within two weeks."""
     site = urlsplit(settings.SITE_URL)
     if site.scheme != "https":
         return fine("none: SITE_URL is not https://")
-    address = site.hostname or "", site.port or 443
+    host_and_port = (site.hostname or "", site.port or 443)
     renew = "renew it (“certbot renew”) and reload the proxy"
     try:
         with (
-            socket.create_connection(address, SECONDS) as plain,
+            socket.create_connection(host_and_port, timeout=TIMEOUT_SECONDS) as plain,
             ssl.create_default_context().wrap_socket(plain, server_hostname=site.hostname) as encrypted,
         ):
-            until = ssl.cert_time_to_seconds(str((encrypted.getpeercert() or {})["notAfter"]))
+            peer_certificate = encrypted.getpeercert() or {}
+            expiry_timestamp = ssl.cert_time_to_seconds(str(peer_certificate["notAfter"]))
     except ssl.SSLCertVerificationError as error:
-        tell = warning if error.verify_code in SELF_SIGNED else fault
-        return tell(f"browsers refuse that of {site.netloc}: {error.verify_message}", renew)
+        found = f"browsers refuse that of {site.netloc}: {error.verify_message}"
+        if error.verify_code in SELF_SIGNED:
+            return warning(found, renew)
+        return fault(found, renew)
     except OSError as error:
         remedy = "open it in a browser; if it works there, this machine only cannot reach itself by that name"
         return warning(f"{site.netloc} was not reached from here: {error}", remedy)
-    day = datetime.fromtimestamp(until, UTC)
-    is_soon = day - datetime.now(UTC) < timedelta(days=14)
-    return (warning if is_soon else fine)(f"valid until {day:%Y-%m-%d}", renew)
+    expires_at = datetime.fromtimestamp(expiry_timestamp, UTC)
+    found = f"valid until {expires_at:%Y-%m-%d}"
+    if expires_at - datetime.now(UTC) < timedelta(days=14):
+        return warning(found, renew)
+    return fine(found, renew)

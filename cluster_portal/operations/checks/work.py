@@ -1,4 +1,4 @@
-"""Whether what happens by itself does: the clock, the workers, the mail."""
+"""Health checks of the background work: Celery's beat and workers, email delivery and backups."""
 
 from collections.abc import Callable
 from datetime import timedelta
@@ -13,11 +13,13 @@ from cluster_portal.operations import heartbeats
 from cluster_portal.operations.checks.finding import Finding, State, fault, fine, warning
 from cluster_portal.operations.models import Backup
 
-SLOW, STUCK = timedelta(minutes=10), timedelta(hours=1)
+# An email that has been due for longer than these gives a warning and a fault.
+EMAIL_DELAY_WARNING = timedelta(minutes=10)
+EMAIL_DELAY_FAULT = timedelta(hours=1)
 
 
 def restored() -> Finding:
-    """Whether the portal is a restored copy that nobody has resumed: then nothing of what follows happens."""
+    """Warn if the portal was restored from a backup and has not been resumed, so that no task runs."""
     copy = restored_copy()
     if copy and not copy.is_drill:
         found = (
@@ -25,67 +27,86 @@ def restored() -> Finding:
             " no email leaves"
         )
         return warning(found, "look whether all is there, then “portal resume”")
-    return fine("a copy for a drill, quiet for ever" if copy else "the portal is not paused")
+    if copy:
+        return fine("a copy for a drill, quiet for ever")
+    return fine("the portal is not paused")
 
 
 def by_the_clock(check: Callable[[], Finding]) -> Callable[[], Finding]:
-    """A check of what happens by itself: in a restored copy nothing does, and that is no fault."""
+    """Decorate a check of background work so that it passes in a restored copy, where that work is paused."""
 
     @wraps(check)
-    def answer() -> Finding:
+    def wrapper() -> Finding:
         if restored_copy():
             return fine("not looked at: all stands still in a restored copy")
         return check()
 
-    return answer
+    return wrapper
 
 
 @by_the_clock
 def beat() -> Finding:
-    """Whether Celery's clock goes: without it nothing is closed, reminded or sent again."""
-    return seen("beat")
+    """Check that Celery's beat is running. Without it, no scheduled task starts."""
+    return check_heartbeat("beat")
 
 
 @by_the_clock
 def worker() -> Finding:
-    """Whether a worker is there for the tasks."""
-    return seen("worker")
+    """Check that a Celery worker is running."""
+    return check_heartbeat("worker")
 
 
-def seen(process: str) -> Finding:
+def check_heartbeat(process: str) -> Finding:
+    """Check that the "beat" or "worker" process has recorded a heartbeat recently."""
     age = heartbeats.ages()[process]
     if age < heartbeats.STANDS_STILL:
         return fine(f"seen {age.seconds} s ago")
-    since = "was never seen" if age == timedelta.max else f"stands still: last seen {spoken(age)} ago"
-    return fault(since, f"“systemctl restart portal-{process}”, and look at its log")
+    remedy = f"“systemctl restart portal-{process}”, and look at its log"
+    if age == timedelta.max:
+        return fault("was never seen", remedy)
+    return fault(f"stands still: last seen {format_age(age)} ago", remedy)
 
 
 @by_the_clock
 def mail() -> Finding:
-    """How long the email waits that has been due for the longest, and why if the server told."""
-    age, stoppage = queue_age(), Stoppage.objects.first()
-    state = State.FAULT if age > STUCK else State.WARNING if age > SLOW else State.OK
+    """Check that no due email has been waiting for long, and report the mail server's reason if there is one."""
+    age = queue_age()
+    stoppage = Stoppage.objects.first()
+    if age > EMAIL_DELAY_FAULT:
+        state = State.FAULT
+    elif age > EMAIL_DELAY_WARNING:
+        state = State.WARNING
+    else:
+        state = State.OK
     if stoppage and stoppage.is_sending_limit:
-        found = f"the provider's sending limit has held the emails for {spoken(age)}: {stoppage.answer}"
+        found = f"the provider's sending limit has held the emails for {format_age(age)}: {stoppage.answer}"
         remedy = "they go by themselves once it is lifted; if this recurs, lower MAIL_RATE or ask for a higher limit"
         return Finding(max(state, State.WARNING), found, remedy)
     if stoppage:
-        found = f"the mail server has taken nothing for {spoken(age)}: {stoppage.answer}"
+        found = f"the mail server has taken nothing for {format_age(age)}: {stoppage.answer}"
         return Finding(max(state, State.WARNING), found, "see “mail_server”; the emails wait and go by themselves")
-    found = f"an email has been due for {spoken(age)}" if state else "no email waits for long"
-    return Finding(state, found, "see “worker”, “beat” and MAIL_RATE")
+    remedy = "see “worker”, “beat” and MAIL_RATE"
+    if state == State.OK:
+        return fine("no email waits for long", remedy)
+    return Finding(state, f"an email has been due for {format_age(age)}", remedy)
 
 
 def backup() -> Finding:
-    """How old the last backup is that could be read back."""
+    """Check that a verified backup exists and is not overdue."""
     last = Backup.objects.order_by("made_at").last()
     remedy = "run “portal backup”; “journalctl -u portal-backup” says why the night has made none"
     if last is None:
         return warning("there is none", remedy)
-    return (fault if last.is_late else fine)(f"the last one is {spoken(timezone.now() - last.made_at)} old", remedy)
+    found = f"the last one is {format_age(timezone.now() - last.made_at)} old"
+    if last.is_late:
+        return fault(found, remedy)
+    return fine(found, remedy)
 
 
-def spoken(age: timedelta) -> str:
-    """An age as people say it."""
-    minutes = age // timedelta(minutes=1)
-    return f"{minutes} min" if minutes < 120 else f"{minutes // 60} h" if minutes < 2880 else f"{age.days} days"
+def format_age(age: timedelta) -> str:
+    """Format a duration in whole minutes, hours or days, for example "5 min", "3 h" or "4 days"."""
+    if age < timedelta(hours=2):
+        return f"{age // timedelta(minutes=1)} min"
+    if age < timedelta(days=2):
+        return f"{age // timedelta(hours=1)} h"
+    return f"{age.days} days"

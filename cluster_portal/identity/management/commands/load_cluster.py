@@ -1,4 +1,4 @@
-"""Lays a cluster out from its file."""
+"""The command that sets a cluster up from a TOML file."""
 
 from argparse import ArgumentParser
 from pathlib import Path
@@ -20,7 +20,7 @@ class Command(BaseCommand):
         parser.add_argument("file", type=Path)
 
     def handle(self, *args: Any, file: Path, **options: Any) -> None:
-        """Exit status 1 with the place of every fault; nothing is saved then."""
+        """Load the file. If it has errors, print each with its place, save nothing and exit with status 1."""
         with translation.override("en"):
             try:
                 counts = load(read_file(file))
@@ -28,9 +28,8 @@ class Command(BaseCommand):
                 for fault in refusal.faults:
                     self.stderr.write(str(fault))
                 raise CommandError(f"Nothing was saved: {len(refusal.faults)} fault(s) in {file}.") from refusal
-        made = ", ".join(f"{count} in [{table}]" for table, count in counts.items() if count)
-        self.stdout.write(
-            f"Saved: {made}."
-            if made
-            else "The cluster has been set up already; nothing was changed. Change it at the desk."
-        )
+        summary = ", ".join(f"{count} in [{table}]" for table, count in counts.items() if count)
+        if summary:
+            self.stdout.write(f"Saved: {summary}.")
+        else:
+            self.stdout.write("The cluster has been set up already; nothing was changed. Change it at the desk.")

@@ -1,4 +1,4 @@
-"""Loads the cluster whose file comes with the code."""
+"""The command that loads the cluster file included with the code."""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-"""Makes a backup."""
+"""The command that makes a backup."""
 
 from argparse import ArgumentParser
 from pathlib import Path
@@ -24,7 +24,8 @@ class Command(ServerCommand):
     def handle(self, *args: Any, folder: Path, **options: Any) -> None:
         with as_owner():
             backup, lost = making.make(folder.absolute(), settings.BACKUP_AGE_RECIPIENT)
-            drop_replaced()  # here, as it is done each night
+            # This clean-up is here because the backup runs every night, and as the role that owns the databases.
+            drop_replaced()
         for name in sorted(lost):
             self.stderr.write(f"A file is lost, though a record names it: {name}")
         self.stdout.write(f"{backup.path}: {backup.size / 1_000_000:.1f} MB, read back and whole.")

@@ -1,4 +1,4 @@
-"""Says how the portal is, one line a check."""
+"""The command that checks the portal's health and prints one line per check."""
 
 import json
 import sys
@@ -9,7 +9,7 @@ from django.core.management.base import BaseCommand
 
 from cluster_portal.operations.checks import CHECKS, OF_DATABASE, findings, worst
 from cluster_portal.operations.checks.finding import Finding, State
-from cluster_portal.operations.checks.record import compared
+from cluster_portal.operations.checks.record import find_seal
 
 
 class Command(BaseCommand):
@@ -22,20 +22,27 @@ class Command(BaseCommand):
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
-        """The lines come one by one: a server that does not answer takes some seconds."""
+        """Run all checks. Each result is printed at once, because an unreachable server takes seconds to time out."""
 
+        # The output names each check after its function.
         def seal() -> Finding:
-            return compared(options["seal"])
+            return find_seal(options["seal"])
 
+        checks = [*CHECKS, *OF_DATABASE]
+        if options["seal"]:
+            checks.append(seal)
         found = []
-        for finding in findings([*CHECKS, *OF_DATABASE, *[seal] * bool(options["seal"])]):
+        for finding in findings(checks):
             found.append(finding)
             if not options["json"]:
-                remedy = f" → {finding.remedy}" if finding.remedy else ""
-                self.stdout.write(f"{finding.state.name.lower():8}{finding.check}: {finding.found}{remedy}")
+                line = f"{finding.state.name.lower():8}{finding.check}: {finding.found}"
+                if finding.remedy:
+                    line += f" → {finding.remedy}"
+                self.stdout.write(line)
         state = worst(found)
         if options["json"]:
-            checks = [{"check": finding.check, **finding.as_json()} for finding in found]
-            self.stdout.write(json.dumps({"state": state.name.lower(), "checks": checks}, ensure_ascii=False, indent=2))
+            results = [{"check": finding.check, **finding.as_json()} for finding in found]
+            report = {"state": state.name.lower(), "checks": results}
+            self.stdout.write(json.dumps(report, ensure_ascii=False, indent=2))
         if state != State.OK:
             sys.exit(state)

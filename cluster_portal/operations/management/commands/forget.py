@@ -1,4 +1,4 @@
-"""Forgets an address that belongs to no account."""
+"""The command that erases the email address of a person who has no account."""
 
 from argparse import ArgumentParser
 from typing import Any

@@ -1,4 +1,4 @@
-"""Django's `migrate`, as the owner of the tables."""
+"""Django's `migrate` command, extended to run as the owner of the tables and to protect the history tables."""
 
 from pathlib import Path
 from typing import Any
@@ -13,7 +13,8 @@ from cluster_portal import operations
 from cluster_portal.base.database import as_owner
 
 SQL = Path(operations.__file__).parent / "sql"
-MUST_PAUSE = 3  # the exit status by which `portal upgrade` knows
+# This exit status makes `portal upgrade` pause the portal while it migrates.
+MUST_PAUSE = 3
 
 
 class Command(migrate.Command):
@@ -32,27 +33,35 @@ class Command(migrate.Command):
 
     @no_translations
     def handle(self, *args: Any, **options: Any) -> None:
-        """The guards come last: migrations bring new tables, and the packages' own versions of some functions."""
-        runtime = settings.DATABASES["default"]["USER"] if settings.DATABASE_OWNER_URL else ""
-        if settings.DATABASE_OWNER_URL and not runtime:
-            raise CommandError("DATABASE_URL names no role: write it before the @, as in postgres://portal@/portal")
+        """Migrate as the owner of the tables, and then install the guards.
+
+        The guards come last, because migrations add tables and reinstall the libraries' versions of some SQL functions.
+        """
+        runtime_role = ""
+        if settings.DATABASE_OWNER_URL:
+            runtime_role = settings.DATABASES["default"]["USER"]
+            if not runtime_role:
+                raise CommandError("DATABASE_URL names no role: write it before the @, as in postgres://portal@/portal")
         with as_owner():
             with connection.cursor() as cursor:
                 cursor.execute("SELECT current_user, has_schema_privilege('public', 'CREATE')")
-                role, may = cursor.fetchone()
-            if not may:
+                role, may_create_tables = cursor.fetchone()
+            if not may_create_tables:
                 raise CommandError(f"The role “{role}” may not make tables: set DATABASE_OWNER_URL to their owner.")
-            if options["while_serving"] and (breaking := breaking_migrations()):
-                raise CommandError(f"The old code cannot serve beside {', '.join(breaking)}.", returncode=MUST_PAUSE)
+            if options["while_serving"]:
+                breaking = ", ".join(breaking_migrations())
+                if breaking:
+                    raise CommandError(f"The old code cannot serve beside {breaking}.", returncode=MUST_PAUSE)
             super().handle(*args, **options)
             if not options["plan"]:
-                create_guards(runtime)
+                create_guards(runtime_role)
 
 
 @transaction.atomic
 def create_guards(runtime: str = "") -> None:
-    """Bring the guards that hold for all tables alike up to date; with `runtime`, give that role the rights that the
-    portal needs and no others.
+    """Install or update the SQL functions and triggers that protect the history tables (`sql/guards.sql`).
+
+    If `runtime` names a database role, also give it exactly the privileges that the portal needs (`sql/rights.sql`).
     """
     with connection.cursor() as cursor:
         cursor.execute((SQL / "guards.sql").read_text())
@@ -62,8 +71,9 @@ def create_guards(runtime: str = "") -> None:
 
 
 def breaking_migrations() -> list[str]:
-    """Which of the migrations that are still to be made do not declare that the code of the release before works on
-    their tables.
+    """Return the pending migrations that do not declare `old_code_works = True`.
+
+    The previous release cannot keep serving while these are applied.
     """
     executor = MigrationExecutor(connection)
     plan = executor.migration_plan(executor.loader.graph.leaf_nodes())

@@ -1,4 +1,4 @@
-"""Moves the uploaded files to another place."""
+"""The command that moves the uploaded files between the local disk and a bucket."""
 
 import re
 import sys
@@ -26,18 +26,31 @@ class Command(ServerCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         place = parser.add_mutually_exclusive_group(required=True)
-        places = "disk", "bucket"
+        places = ("disk", "bucket")
         place.add_argument("--to", choices=places, help="where the files are to be")
         place.add_argument("--from", choices=places, dest="old", help="where they were")
 
     def handle(self, *args: Any, to: str | None, old: str | None, **options: Any) -> None:
-        url = asked_url() if "bucket" in (to, old) else ""
+        # An empty STORAGE_URL means the local disk.
+        url = ""
+        if "bucket" in (to, old):
+            url = prompt_for_bucket_url()
         if url == settings.STORAGE_URL:
             raise CommandError("That is where the portal keeps its files now: name the other place.")
-        current, other = uploads(), uploads_at(url)
-        source, target = (current, other) if to else (other, current)
+        current = uploads()
+        other = uploads_at(url)
+        if to:
+            source = current
+            target = other
+        else:
+            source = other
+            target = current
         names = named_files()
-        if lost := [name for name in sorted(names) if not copied(name, source, target)]:
+        lost = []
+        for name in sorted(names):
+            if not copy_file(name, source, target):
+                lost.append(name)
+        if lost:
             raise CommandError(f"{len(lost)} files are in neither place, the first is {lost[0]}; nothing was deleted.")
         self.stdout.write(f"All {len(names)} files are there.")
         if to:
@@ -51,19 +64,20 @@ class Command(ServerCommand):
         self.stdout.write("The old place is empty.")
 
 
-def asked_url() -> str:
-    """The STORAGE_URL of a bucket, from whoever runs the command. Raises CommandError."""
+def prompt_for_bucket_url() -> str:
+    """Read a bucket's STORAGE_URL from standard input. Raise CommandError if it is malformed."""
     print("STORAGE_URL of the bucket: ", end="", flush=True)
     url = sys.stdin.readline().strip()
-    pattern, words = environment.WANTED["STORAGE_URL"]
+    pattern, expected_format = environment.WANTED["STORAGE_URL"]
     if not re.fullmatch(pattern, url):
-        raise CommandError(f"It must be {words}.")
+        raise CommandError(f"It must be {expected_format}.")
     return url
 
 
-def copied(name: str, source: Uploads, target: Uploads) -> bool:
-    """Have the file in the target; False where it is in neither place. What was uploaded since the change is only
-    there.
+def copy_file(name: str, source: Uploads, target: Uploads) -> bool:
+    """Copy a file from `source` to `target`, and return False if it exists in neither.
+
+    A file that was uploaded after STORAGE_URL changed exists only in the target, which is fine.
     """
     content = source.read(name)
     if content is None:
@@ -73,7 +87,7 @@ def copied(name: str, source: Uploads, target: Uploads) -> bool:
 
 
 def uploads_at(url: str) -> Uploads:
-    """The files of both folders at another place."""
+    """Return the public and private uploads in the bucket at `url`, or on the local disk if `url` is empty."""
     return Uploads(
         {
             folder: storages.create_storage(file_storage(url, Path(settings.DATA_DIR, folder)))

@@ -1,4 +1,4 @@
-"""Puts a backup in the place of the portal."""
+"""The command that restores a backup in place of the current portal."""
 
 import os
 from argparse import ArgumentParser
@@ -9,7 +9,7 @@ from django.conf import settings
 from django.core.management import CommandError
 
 from cluster_portal.base.database import as_owner
-from cluster_portal.operations.backup.restoring import KEPT, restore
+from cluster_portal.operations.backup.restoring import KEEP_REPLACED_FOR, restore
 from cluster_portal.operations.command import ServerCommand
 
 
@@ -34,29 +34,40 @@ class Command(ServerCommand):
         )
 
     def handle(self, *args: Any, file: Path, identity: Path | None, **options: Any) -> None:
-        for given in filter(None, (file, identity)):
-            refuse_closed(given)
-        key = str(identity.absolute()) if identity else ""
-        asked = {name: options[name] for name in ("replace", "drill", "stood_still")}
+        check_readable(file)
+        key_path = ""
+        if identity:
+            check_readable(identity)
+            key_path = str(identity.absolute())
         with as_owner():
-            kept = restore(file.absolute(), key, say=self.say, **asked)
-        self.say(
-            f"The portal is restored. What it had before is kept for {KEPT.days} days as the database “{kept}”; to"
-            f" delete that now: runuser -u portal-owner -- dropdb {kept}"
+            replaced_name = restore(
+                file.absolute(),
+                key_path,
+                replace=options["replace"],
+                drill=options["drill"],
+                stood_still=options["stood_still"],
+                report=self.report,
+            )
+        self.report(
+            f"The portal is restored. What it had before is kept for {KEEP_REPLACED_FOR.days} days as the database"
+            f" “{replaced_name}”; to delete that now: runuser -u portal-owner -- dropdb {replaced_name}"
         )
         if options["drill"]:
-            self.say("This copy is for a drill: it emails nobody and does nothing by the clock, for ever.")
+            self.report("This copy is for a drill: it emails nobody and does nothing by the clock, for ever.")
         elif not options["stood_still"]:
-            self.say("It emails nobody and does nothing by the clock yet. Look at it, then: portal resume")
+            self.report("It emails nobody and does nothing by the clock yet. Look at it, then: portal resume")
 
-    def say(self, words: str) -> None:
-        """At once, for it may take minutes."""
-        self.stdout.write(words)
+    def report(self, message: str) -> None:
+        """Print a progress message and flush it, because the next stage may take minutes."""
+        self.stdout.write(message)
         self.stdout.flush()
 
 
-def refuse_closed(file: Path) -> None:
-    """Raises CommandError where we may not read it: root has called, and the tables' owner restores."""
+def check_readable(file: Path) -> None:
+    """Raise CommandError with advice if this process may not read the file.
+
+    That happens easily, because root starts the restore but it runs as the system user who owns the tables.
+    """
     try:
         file.open("rb").close()
     except PermissionError as error:

@@ -1,4 +1,4 @@
-"""Ends the quiet of a restored portal."""
+"""The command that lets a restored portal send emails and run tasks again."""
 
 import sys
 from argparse import ArgumentParser
@@ -7,7 +7,7 @@ from typing import Any
 from django.core.management import CommandError
 
 from cluster_portal.base.restored import restored_copy
-from cluster_portal.operations.backup.resuming import outlook, resume
+from cluster_portal.operations.backup.resuming import describe_backlog, resume
 from cluster_portal.operations.command import ServerCommand
 
 
@@ -32,12 +32,12 @@ class Command(ServerCommand):
                 "This copy was restored for a drill and never resumes: restore the backup without --drill."
             )
         self.stdout.write("When the portal resumes, these go out or are done:")
-        for line in outlook(copy):
+        for line in describe_backlog(copy):
             self.stdout.write(f"  {line}")
         if not yes:
             print("Resume? [y/N] ", end="", flush=True)
             yes = sys.stdin.readline().strip().lower() in ("y", "yes")
         if not yes:
             raise CommandError("The portal stays quiet. To resume without being asked: --yes.")
-        resume(copy, discard_mail)
+        resume(copy, discard_backed_up_emails=discard_mail)
         self.stdout.write("The portal has resumed.")
