@@ -32,10 +32,8 @@ class PortalWorker(ThreadWorker):
             deferred.set_result(_DEFER)
             self.finish_request(conn, deferred)
             return
-        if HEALTH_CHECK.match(first_bytes(conn.sock)):
-            pool = self.health_check_pool
-        else:
-            pool = self.tpool
+        is_health_check = HEALTH_CHECK.match(first_bytes(conn.sock))
+        pool = self.health_check_pool if is_health_check else self.tpool
         future = pool.submit(self.handle, conn)
         future.add_done_callback(lambda done: self.method_queue.defer(self.finish_request, conn, done))
 

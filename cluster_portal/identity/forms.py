@@ -6,7 +6,7 @@ from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
-from django.core.files.uploadedfile import UploadedFile
+from django.core.files.base import File as DjangoFile
 from django.utils.text import Truncator, slugify
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -48,7 +48,7 @@ class MarkField(forms.FileField):
         kwargs.setdefault("widget", KeepsPicture)
         super().__init__(**kwargs)
 
-    def to_python(self, data: UploadedFile | None) -> Any:
+    def to_python(self, data: DjangoFile | None) -> Any:
         upload = super().to_python(data)
         if upload is None:
             return None

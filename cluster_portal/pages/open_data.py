@@ -77,7 +77,10 @@ def embed(request: HttpRequest) -> HttpResponse:
 @xframe_options_exempt
 @csp_replace({"frame-ancestors": ["*"]})
 def embed_wall(request: HttpRequest) -> HttpResponse:
-    """The wall of logos that other sites frame: the founders first, the newest members after them."""
+    """Show the wall of members' logos, with the founders first and then the newest members.
+
+    This is the only page that other sites may put in a frame.
+    """
     members = Member.objects.public()
     count = members.count()
     if request.GET.get("founders", "") not in ("", "0"):

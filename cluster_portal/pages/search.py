@@ -1,4 +1,4 @@
-"""One search over members and news."""
+"""The site-wide search over members and posts."""
 
 from django.contrib.auth.decorators import login_not_required
 from django.core.paginator import Paginator
@@ -17,36 +17,54 @@ FOUND_SHOWN = 9
 @login_not_required
 @require_safe
 def search(request: HttpRequest) -> HttpResponse:
-    """The members and the news that the words find, the best first; the directory has all the members, pages all the
-    news.
+    """Show the members and posts that match the query, best matches first, correcting misspelt words.
+
+    The posts are paginated. Only the first few members are shown, because the directory can list them all.
     """
     q, too_long = searched(request.GET.get("q", ""))
     typed = query_words(q)
-    members, posts = Member.objects.public(), Post.objects.visible_to(request.user)
-    for_members = members.corrected(typed) if typed else []
-    # Corrections know the public posts alone, and would change a word that only a post for members has.
-    is_known = not typed or (request.user.is_authenticated and posts.search_words(typed).exists())
-    for_posts = typed if is_known else posts.corrected(typed)
-    found_members = list(members.search_words(for_members).select_related("municipality")[:FOUND_SHOWN])
-    page = Paginator(posts.search_words(for_posts), FOUND_SHOWN).get_page(request.GET.get("page"))
+    members = Member.objects.public()
+    posts = Post.objects.visible_to(request.user)
+
+    member_words = []
+    post_words = typed
+    if typed:
+        member_words = members.corrected(typed)
+        # Spelling correction knows only the public posts. It would replace a word that only a members-only post has.
+        typed_words_match = request.user.is_authenticated and posts.search_words(typed).exists()
+        if not typed_words_match:
+            post_words = posts.corrected(typed)
+
+    found_members = list(members.search_words(member_words).select_related("municipality")[:FOUND_SHOWN])
+    page = Paginator(posts.search_words(post_words), FOUND_SHOWN).get_page(request.GET.get("page"))
     found_posts = list(page)
-    # A correction is told where it is all that was found: words that one side knows are right.
-    if found_members and for_members == typed:
-        found_posts = found_posts if for_posts == typed else []
-    elif found_posts and for_posts == typed:
+
+    # If the words as typed find members or posts, they are spelt correctly, so results for a correction are dropped.
+    if found_members and member_words == typed:
+        if post_words != typed:
+            found_posts = []
+    elif found_posts and post_words == typed:
         found_members = []
-    words = for_members if found_members else for_posts
+
+    words = member_words if found_members else post_words
+    did_you_mean = ""
+    if words != typed and (found_members or found_posts):
+        did_you_mean = " ".join(words)
+    # Later pages of posts do not repeat the members.
+    shown_members = found_members
+    if page.number != 1 and found_posts:
+        shown_members = []
     return render(
         request,
         "pages/search.html",
         {
             "q": q,
             "too_long": too_long,
-            "cards": cards(found_members if page.number == 1 or not found_posts else [], words),
+            "cards": cards(shown_members, words),
             "has_more": len(found_members) == FOUND_SHOWN,
             "posts": found_posts,
             "page_obj": page,
             "words": words,
-            "did_you_mean": " ".join(words) if words != typed and (found_members or found_posts) else "",
+            "did_you_mean": did_you_mean,
         },
     )

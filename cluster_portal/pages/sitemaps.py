@@ -1,4 +1,4 @@
-"""The map of the public pages for search engines, each page in both languages; addresses start with SITE_URL."""
+"""The sitemap for search engines. It lists every public page in both languages, with URLs based on SITE_URL."""
 
 from datetime import datetime
 from typing import Any
@@ -15,24 +15,32 @@ from cluster_portal.page_cache.pages import public_page
 from members.models import Member
 from news.models import Post
 
-STANDING = ("home", "about", "how-to-join", "open-data", "embed", "personal-data", "members:list", "news:list")
+FIXED_URL_NAMES = ("home", "about", "how-to-join", "open-data", "embed", "personal-data", "members:list", "news:list")
 
 
 class PublicPages(Sitemap):
-    """The standing pages by their names, every post and every public member."""
+    """The sitemap of the fixed pages (given by their URL names), the published posts and the public members."""
 
-    i18n = alternates = True
+    i18n = True
+    alternates = True
 
     def items(self) -> list[str | Post | Member]:
-        shown = Post.objects.published(), Member.objects.public()
-        events = ["events:list"] if Post.objects.published().events_and_calls().exists() else []
-        return [*STANDING, *events, *(record for records in shown for record in records.only("slug", "updated_at"))]
+        items: list[str | Post | Member] = list(FIXED_URL_NAMES)
+        if Post.objects.published().events_and_calls().exists():
+            items.append("events:list")
+        items.extend(Post.objects.published().only("slug", "updated_at"))
+        items.extend(Member.objects.public().only("slug", "updated_at"))
+        return items
 
     def location(self, item: str | Post | Member) -> str:
-        return address(item) if isinstance(item, str) else item.get_absolute_url()
+        if isinstance(item, str):
+            return address(item)
+        return item.get_absolute_url()
 
     def lastmod(self, item: str | Post | Member) -> datetime | None:
-        return None if isinstance(item, str) else item.updated_at
+        if isinstance(item, str):
+            return None
+        return item.updated_at
 
     def get_protocol(self, protocol: str | None = None) -> str:
         return urlsplit(settings.SITE_URL).scheme
@@ -45,7 +53,7 @@ class PublicPages(Sitemap):
 @require_safe
 @public_page()
 def sitemap(request: HttpRequest, number: int = 1) -> HttpResponse:
-    """/sitemap.xml, which is also the first and only one of its numbered files: one holds 50,000 addresses."""
+    """Serve /sitemap.xml, which is also /sitemap-1.xml. One file is enough, because it can list 50,000 URLs."""
     if number != 1:
         raise Http404
     return views.sitemap(request, {"pages": PublicPages})

@@ -1,4 +1,4 @@
-"""The pages that belong to no single app: home, about, how to join, personal data."""
+"""Views that belong to no single app: home, about, how to join, personal data, robots.txt and security.txt."""
 
 from datetime import UTC, datetime, time, timedelta
 from urllib.parse import quote
@@ -22,7 +22,8 @@ from members.directory.tags import shown_tags
 from members.models import Area, Member
 from news.models import Post
 
-MEMBERS_SHOWN = 24  # more of them fill the page: the newest stand for all
+# The home page shows all members up to this number. If there are more, it shows only the NEWEST_SHOWN newest.
+MEMBERS_SHOWN = 24
 NEWEST_SHOWN = 12
 POSTS_SHOWN = 3
 
@@ -30,28 +31,30 @@ POSTS_SHOWN = 3
 @login_not_required
 @public_page()
 def home(request: HttpRequest) -> HttpResponse:
-    """Who we are, what members offer, who they are (the newest where they are many), what is on, the news and the way
-    to join.
-    """
-    public, posts = Member.objects.public(), Post.objects.visible_to(request.user)
-    members = list(public[: MEMBERS_SHOWN + 1])
+    """Show the home page, with the members, their commonest offers, the latest news, an event and a call."""
+    public_members = Member.objects.public()
+    posts = Post.objects.visible_to(request.user)
+    members = list(public_members[: MEMBERS_SHOWN + 1])
     has_more = len(members) > MEMBERS_SHOWN
     if has_more:
-        members = list(public.order_by(F("joined_on").desc(nulls_last=True), "-number")[:NEWEST_SHOWN])
+        members = list(public_members.order_by(F("joined_on").desc(nulls_last=True), "-number")[:NEWEST_SHOWN])
+    offered, wanted = (public_members.values_list(side, flat=True) for side in SIDES)
     context = {
         "members": members,
         "has_more": has_more,
-        "offers": shown_tags(commonest(*(public.values_list(side, flat=True) for side in SIDES))[:OFFERS_SHOWN]),
+        "offers": shown_tags(commonest(offered, wanted)[:OFFERS_SHOWN]),
         "posts": posts.in_news()[:POSTS_SHOWN],
-        **{post.kind.name: post for post in posts.upcoming()[:1].union(posts.open_calls()[:1], all=True)},
     }
+    # One query fetches the next event and an open call. They become the template variables `event` and `call`.
+    for post in posts.upcoming()[:1].union(posts.open_calls()[:1], all=True):
+        context[post.kind.name] = post
     return render(request, "pages/home.html", context)
 
 
 @login_not_required
 @public_page()
 def about(request: HttpRequest) -> HttpResponse:
-    """What the cluster is for, who formed it, its areas, how it decides."""
+    """Show the page about the cluster: its purpose, founders, areas of activity and decision rule."""
     founders = list(Member.objects.founders())
     coordinator = next((founder for founder in founders if founder.is_coordinator), None)
     return render(
@@ -61,7 +64,7 @@ def about(request: HttpRequest) -> HttpResponse:
             "founders": founders,
             "coordinator": coordinator,
             "areas": Area.objects.all(),
-            **decision_rule(len(founders)),
+            **decision_rule_context(len(founders)),
         },
     )
 
@@ -69,18 +72,20 @@ def about(request: HttpRequest) -> HttpResponse:
 @login_not_required
 @public_page()
 def how_to_join(request: HttpRequest) -> HttpResponse:
-    """Who may join, what to prepare, the four steps, how founders decide."""
+    """Show the page that explains who may join, how to apply and how the founders decide."""
     coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
-    if address := identity().contact_email:
-        ask_url = f"mailto:{address}"
+    if contact_email := identity().contact_email:
+        ask_url = f"mailto:{contact_email}"
+    elif coordinator:
+        ask_url = reverse("members:write", args=[coordinator.slug])
     else:
-        ask_url = reverse("members:write", args=[coordinator.slug]) if coordinator else ""
-    context = {**decision_rule(Member.objects.founders().count()), "ask_url": ask_url}
+        ask_url = ""
+    context = {**decision_rule_context(Member.objects.founders().count()), "ask_url": ask_url}
     return render(request, "pages/how_to_join.html", context)
 
 
-def decision_rule(entitled: int) -> dict:
-    """The rule in force, and how many of the `entitled` founders must vote, for the pages that explain it."""
+def decision_rule_context(entitled: int) -> dict:
+    """Return template variables with the current decision rule, and how many of the `entitled` founders must vote."""
     rule = DecisionRule.objects.first() or DecisionRule()
     return {"rule": rule, "entitled": entitled, "needed": votes_needed(entitled, rule.quorum)}
 
@@ -89,12 +94,15 @@ def decision_rule(entitled: int) -> dict:
 @public_page()
 @require_safe
 def personal_data(request: HttpRequest) -> HttpResponse:
-    """Which data about people the portal keeps, and the coordinator who answers for them (GDPR, Articles 13 and 14)."""
-    kept = periods()
+    """Show the privacy notice: which personal data is stored, for how long, and who is responsible for it.
+
+    Articles 13 and 14 of the GDPR require this information.
+    """
+    days_by_rule = periods()
     context = {
         "coordinator": Member.objects.public().filter(is_coordinator=True).first(),
-        "keep_days": kept["email-texts"],
-        "periods": [(rule, kept[name]) for name, rule in RULES.items()],
+        "keep_days": days_by_rule["email-texts"],
+        "periods": [(rule, days_by_rule[name]) for name, rule in RULES.items()],
         "mail_address": identity().contact_email or identity().sender_email,
         "details_url": reverse("my-details"),
     }
@@ -103,23 +111,40 @@ def personal_data(request: HttpRequest) -> HttpResponse:
 
 @login_not_required
 def robots(request: HttpRequest) -> HttpResponse:
-    """What crawlers may read: all that is public."""
-    lines = ["User-agent: *", "Disallow: /admin/", "Disallow: /paskyra/", "Disallow: /en/account/", ""]
-    return HttpResponse("\n".join([*lines, f"Sitemap: {settings.SITE_URL}/sitemap.xml", ""]), content_type="text/plain")
+    """Serve robots.txt, which excludes the desk and the account pages and points to the sitemap."""
+    lines = [
+        "User-agent: *",
+        "Disallow: /admin/",
+        "Disallow: /paskyra/",
+        "Disallow: /en/account/",
+        "",
+        f"Sitemap: {settings.SITE_URL}/sitemap.xml",
+        "",
+    ]
+    return HttpResponse("\n".join(lines), content_type="text/plain")
 
 
-SECURITY_DAYS = 180  # RFC 9116 wants less than a year
+# RFC 9116 recommends an expiry date less than a year ahead.
+SECURITY_DAYS = 180
 
 
 @login_not_required
 @require_safe
 def security(request: HttpRequest) -> HttpResponse:
-    """To whom weaknesses of the portal are reported (RFC 9116). It never expires, and is the same all day."""
+    """Serve security.txt (RFC 9116), which says where to report vulnerabilities.
+
+    The expiry date moves forward once a day, so the file never expires.
+    """
     coordinator = Member.objects.public().filter(is_coordinator=True).exclude(email="").first()
-    address = identity().contact_email or (coordinator and coordinator.email) or identity().sender_email
-    expires = datetime.combine(datetime.now(UTC) + timedelta(SECURITY_DAYS), time(), UTC)
+    if identity().contact_email:
+        email = identity().contact_email
+    elif coordinator:
+        email = coordinator.email
+    else:
+        email = identity().sender_email
+    expires = datetime.combine(datetime.now(UTC) + timedelta(days=SECURITY_DAYS), time(), UTC)
     lines = [
-        f"Contact: mailto:{quote(ascii_address(address), safe='@+')}",
+        f"Contact: mailto:{quote(ascii_address(email), safe='@+')}",
         f"Expires: {expires:%Y-%m-%dT%H:%M:%SZ}",
         "Preferred-Languages: lt, en",
         f"Canonical: {settings.SITE_URL}{request.path}",

@@ -79,9 +79,6 @@ def report_page(site: CoordinatorSite, name: str, request: HttpRequest) -> HttpR
 def report_file(name: str, extension: str, request: HttpRequest, year: int | str) -> HttpResponse:
     """Send the named report as a download. `extension` is "pdf" or "xlsx"."""
     _year, title, tables = build_report(request, name, str(year))
-    if extension == "pdf":
-        content = pdf(title, tables)
-    else:
-        content = workbook(tables)
+    content = pdf(title, tables) if extension == "pdf" else workbook(tables)
     disposition = content_disposition_header(as_attachment=True, filename=f"{title}.{extension}")
     return HttpResponse(content, content_type=FILES[extension], headers={"Content-Disposition": disposition})
