@@ -89,6 +89,7 @@ class SteadyScheduler(PersistentScheduler):
     """
 
     def tick(self, *args: Any, **kwargs: Any) -> float:
+        """Record a heartbeat, correct last-run times that are in the future, and start the tasks that are due."""
         # Models cannot be imported yet when this module is loaded.
         from cluster_portal.operations import heartbeats
 

@@ -215,9 +215,11 @@ class IdentityTable(Table):
     fields = tuple(field.name for field in Identity._meta.concrete_fields if field.name not in ("id", "updated_at"))
 
     def entries(self, file: File) -> dict[str, dict[str, Any]]:
+        """Return the `[identity]` table as the only entry."""
         return {file["key"]: file.get("identity", {})}
 
     def place(self, key: str) -> str:
+        """Return the path for error messages, which is just "identity" because the table has one entry."""
         return self.name
 
 

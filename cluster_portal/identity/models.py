@@ -290,6 +290,7 @@ class Identity(models.Model):
         return points
 
     def get_licence(self) -> Licence:
+        """Return the licence of the cluster's open data as a `Licence` member."""
         return Licence(self.licence)
 
     @property

@@ -48,11 +48,11 @@ def public_page(*parameters: str) -> Callable[[View], View]:
     that the view reads. A request with any other parameter is not cached.
     """
 
-    def mark(view: View) -> View:
+    def decorator(view: View) -> View:
         vars(view)["public_parameters"] = frozenset(parameters)
         return view
 
-    return mark
+    return decorator
 
 
 class PageCacheMiddleware:

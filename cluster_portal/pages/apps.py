@@ -2,7 +2,7 @@ from django.apps import AppConfig
 
 
 class PagesConfig(AppConfig):
-    """The pages that belong to no one app."""
+    """The app with the pages that combine content from several apps, such as the home page and the search."""
 
     name = "cluster_portal.pages"
 

@@ -26,6 +26,7 @@ class Command(BaseCommand):
 
         # The output names each check after its function.
         def seal() -> Finding:
+            """Check the seal value that was given with --seal."""
             return find_seal(options["seal"])
 
         checks = [*CHECKS, *OF_DATABASE]
