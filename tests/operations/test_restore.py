@@ -29,6 +29,7 @@ from cluster_portal.operations import heartbeats
 from cluster_portal.operations.backup.restoring import create_beside
 from cluster_portal.operations.models import Heartbeat
 from tests import factories
+from tests.markup import markup
 from tests.operations.restorable import on_server, state
 from tests.processes import Inbox, Worker, eventually, smtp_server
 
@@ -182,7 +183,7 @@ def test_people_are_told_of_a_restored_portal(client, coordinator):
     """At the desk what to do; whoever wants to log in, that no code will come."""
     mark_as_copy(timezone.now(), is_drill=False)
     codes = reverse("account_request_login_code")
-    assert "ką tik atkurtas iš atsarginės kopijos. Prisijunkite slaptažodžiu" in client.get(codes).content.decode()
+    assert "ką tik atkurtas iš atsarginės kopijos. Prisijunkite slaptažodžiu" in markup(client.get(codes))
     client.force_login(coordinator)
     assert "komandą „portal resume“" in client.get("/admin/").content.decode()
     mark_as_copy(timezone.now(), is_drill=True)
