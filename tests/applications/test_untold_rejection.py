@@ -32,7 +32,7 @@ def pair(clock, coordinator, founders):
 
 
 def page(client, application, name: str, **posted: str) -> tuple[int, str, list[str]]:
-    """Return a page's status code, body and redirects, masking values that differ between any two applications."""
+    """Return a page's status code, redirect target and lines, masking what differs between any two applications."""
     client.force_login(application.applicant)
     key = [] if name == "list" else [application.pk]
     address = reverse(f"applications:{name}", args=[*key, "organisation"] if name == "section" else key)

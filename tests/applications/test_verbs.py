@@ -1,4 +1,4 @@
-"""What verbs and steps declare."""
+"""Tests of the declarations of verbs and steps."""
 
 from pathlib import Path
 
@@ -13,7 +13,7 @@ from tests import factories
 
 
 def table() -> str:
-    """The declarations as the table of `docs/architecture.md`, a row a verb."""
+    """Render the verbs' declarations as the Markdown table in `docs/architecture.md`."""
     rows = ["| Verb | Called by | From status | To status |", "| --- | --- | --- | --- |"]
     for name, declared in sorted(VERBS.items()):
         actor = declared.actor.value + (", the scheduled task" if declared.scheduled else "")
@@ -26,14 +26,12 @@ def test_the_documents_show_the_table_of_the_verbs():
 
 
 def test_the_coordinator_can_bring_every_application_to_an_end_whatever_the_founders_decide():
-    """Over the table alone, and without the applicant: no status is left in which a silent or mistaken one would stay
-    for ever.
-    """
+    """According to the declarations, no application gets stuck if its applicant is silent or mistaken."""
     ended = {Status.ADMITTED, Status.REJECTED, Status.WITHDRAWN, Status.CLOSED}
     steps = [declared for name, declared in VERBS.items() if name in STEPS and name != "withdraw_for_applicant"]
     for _status in Status:
         ended |= {source for one in steps if ended.issuperset(one.targets) for source in one.sources}
-    assert set(Status) - ended == {Status.DRAFT}  # which nobody has handed in; it is erased when it is old
+    assert set(Status) - ended == {Status.DRAFT}  # A draft was never submitted, and it is erased when it gets old.
 
 
 def test_every_verb_of_the_coordinator_has_its_step():

@@ -1,4 +1,4 @@
-"""Public pages asked with anything at all: answered readably and soon, never with a failure."""
+"""Tests that public pages answer arbitrary parameters quickly, readably and without a server error."""
 
 from time import monotonic
 
@@ -39,7 +39,8 @@ def test_any_parameters_are_answered(client, something, path):
     @tries(30)
     def is_answered(pairs):
         seconds: list[float] = []
-        while not seconds or (min(seconds) >= 5 and len(seconds) < 3):  # a busy machine may hold up one by itself
+        # Try a slow request up to three times, because a busy machine can delay any one of them.
+        while not seconds or (min(seconds) >= 5 and len(seconds) < 3):
             began = monotonic()
             response = client.get(f"{path}?{encoded(pairs)}")
             content = b"".join(response) if response.streaming else response.content

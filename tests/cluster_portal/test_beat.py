@@ -1,4 +1,4 @@
-"""Scheduled tasks go on when the clock is moved."""
+"""Tests of the beat schedule, including that tasks keep running when the system clock changes."""
 
 from datetime import timedelta
 
@@ -14,7 +14,7 @@ def test_a_clock_put_back_stops_no_task(tmp_path, monkeypatch):
     monkeypatch.setattr(SteadyScheduler, "apply_async", lambda self, entry, **kwargs: ran.append(entry.name))
     beat = SteadyScheduler(app, schedule_filename=str(tmp_path / "beat"), lazy=True)
     beat.setup_schedule()
-    assert set(beat.schedule) == set(settings.CELERY_BEAT_SCHEDULE)  # and none of Celery's own
+    assert set(beat.schedule) == set(settings.CELERY_BEAT_SCHEDULE)  # Celery's built-in tasks are not scheduled.
     beat.tick()
     now = app.now()
     monkeypatch.setattr(app, "now", lambda: now - timedelta(hours=2))
@@ -28,7 +28,7 @@ def test_a_clock_put_back_stops_no_task(tmp_path, monkeypatch):
 
 
 def test_every_task_has_its_time():
-    """One that the timetable does not name never runs."""
+    """A task that is missing from the schedule would never run."""
     app.loader.import_default_modules()
     tasks = {name for name in app.tasks if not name.startswith("celery.")}
     tasks.remove("members.tasks.take_up_uploads")  # Only version 1.0.0 queues it.

@@ -1,9 +1,7 @@
-"""The inputs of tests/cases by every way in: forms, the desk, the API's and the directory's parameters, accounts,
-emails.
+"""Send the awkward inputs from tests/cases through forms, the desk, query parameters, accounts and emails.
 
-Cells of CSV files are in tests/members/test_import.py, names of uploaded files in
-tests/applications/test_form_attachments.py, pictures in test_pictures.py; here is the same text wherever else people
-may put it.
+Other tests cover CSV cells (tests/members/test_import.py), names of uploads
+(tests/applications/test_form_attachments.py) and pictures (test_pictures.py).
 """
 
 import csv
@@ -39,7 +37,7 @@ def text(name: str) -> str:
 
 
 def column(name: str, heading: str) -> list[str]:
-    """One column of a case's file, as it stands there."""
+    """Return one column of a CSV file in tests/cases, unchanged."""
     return [row[heading] for row in csv.DictReader(text(name).splitlines(), delimiter=";")]
 
 
@@ -60,7 +58,7 @@ NO_ROWS = {
 def test_every_case_is_read_by_a_test():
     sources = "\n".join(path.read_text() for path in TESTS.rglob("test_*.py"))
     named = {path for path in CASES.iterdir() if path.name in sources}
-    by_pattern = set(CASES.glob("import-excel-*-refused.csv"))  # in test_import.py
+    by_pattern = set(CASES.glob("import-excel-*-refused.csv"))  # test_import.py finds these by a glob pattern.
     assert set(CASES.iterdir()) - named - by_pattern - {CASES / "README.md"} == set()
 
 
@@ -80,7 +78,7 @@ def rename(desk: Client, member: Member, name: str) -> Any:
 
 
 def at_the_desk(desk: Client, member: Member, **typed: str):
-    """What the desk answers to the member's form, sent as it was opened but for `typed`."""
+    """Submit the member's desk form, changing only the fields in `typed`, and return the response."""
     path = reverse("admin:members_member_change", args=[member.pk])
     form = desk.get(path).context["adminform"].form
     opened = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
@@ -88,19 +86,19 @@ def at_the_desk(desk: Client, member: Member, **typed: str):
 
 
 def section(applicant: User, part: str, **typed: str):
-    """The applicant's draft after a section was left, and what was answered."""
+    """Submit a section of the applicant's draft with "continue later", and return the draft and the response."""
     draft = applicant.applications.first() or factories.application(applicant)
     path = reverse("applications:section", args=[draft.pk, part])
     answer = logged_in(applicant).post(path, {"name": draft.name, "kind": "company", "later": "1", **typed})
     return Application.objects.get(pk=draft.pk), answer
 
 
-# A pasted email address is the mailbox of its visible letters
+# Invisible characters in a pasted email address are ignored.
 
 
 @pytest.mark.parametrize("address", ADDRESSES)
 class TestAPastedAddress:
-    """Signing up with one is in test_text.py."""
+    """Tests of pasted email addresses. Signing up with one is tested in test_text.py."""
 
     def test_logs_in(self, client, address):
         factories.person(clean_line(address))
@@ -144,7 +142,7 @@ class TestAPastedAddress:
         assert (member.email, draft.contact_email) == (clean_line(address), clean_line(address))
 
 
-# What is pasted is found
+# Searching for pasted text finds it.
 
 
 @pytest.mark.parametrize("code", CODES)
@@ -194,7 +192,7 @@ def test_a_name_with_two_blanks_is_kept_with_one(client, desk, applicant):
     assert client.get("/api/v1/members", {"q": DOUBLE_BLANK}).json()["count"] == 1
 
 
-# What cannot be is refused in words
+# Impossible values are refused with an error message.
 
 
 def test_an_email_address_is_no_website(desk, applicant):
@@ -219,7 +217,7 @@ def test_a_question_with_line_breaks_of_another_kind_reaches_the_applicant_line_
     path = reverse("admin:applications_application_request_information", args=[application.pk])
     OutgoingMail.objects.all().delete()
     inbox = Inbox()
-    with smtp_server(inbox) as url:  # it refuses a line of more than 998 octets
+    with smtp_server(inbox) as url:  # The server refuses lines longer than 998 octets.
         settings.EMAIL_URL, settings.EMAIL_HOST, settings.EMAIL_PORT = url, "127.0.0.1", int(url.rpartition(":")[2])
         assert desk.post(path, {"question": text("question-line-separators-u2028.txt")}).status_code == 302
         delivery.deliver_due()

@@ -1,6 +1,4 @@
-"""What the desk asks of a new portal: each thing until the data say that it is done, and not while the list
-is put off.
-"""
+"""Tests of a new portal's checklist: each item is shown until it is done, unless the list is snoozed."""
 
 from datetime import timedelta
 
@@ -25,14 +23,14 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def desk(client, coordinator):
-    """On a portal with a founder, of which no more than its name is known."""
+    """Return the coordinator's client, on a portal with one founder that has only a name."""
     factories.member("Alfa", is_founder=True, is_coordinator=True)
     client.force_login(coordinator)
     return client
 
 
 def undone(desk) -> list[str]:
-    """The addresses of what is left to do."""
+    """Return the URLs of the open checklist items."""
     return [item.address for item in desk.get("/admin/").context["checklist"]]
 
 
@@ -46,7 +44,7 @@ def adopt_the_rule(desk, coordinator) -> None:
 
 
 def back_up() -> None:
-    """One on the server's own disk does not count."""
+    """Record a local backup, check that it does not count, and then record one stored elsewhere."""
     for folder, is_apart in (("/var/backups", False), ("/mnt/nas", True)):
         assert "/admin/operations/backup/" in [item.address for item in checklist(User.objects.get())]
         Backup.objects.create(made_at=timezone.now(), path=f"{folder}/a.tar", size=2_000_000, is_apart=is_apart)
@@ -102,7 +100,7 @@ def test_the_list_can_be_put_off_until_a_day_and_shown_again(desk, coordinator):
         lambda: Snooze.objects.update(until=timezone.localdate()),
     ):
         desk.post(reverse("admin:snooze"), {"source": "checklist", "record": "all", "until": tomorrow})
-        forget_snoozed()  # the clock keeps it
+        forget_snoozed()  # The scheduled clean-up must not end the snooze early.
         assert undone(desk) == []
         come_back()
         assert undone(desk)

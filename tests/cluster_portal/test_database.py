@@ -1,4 +1,4 @@
-"""Behind a pooler such as PgBouncer, by which each transaction may be in another session."""
+"""Tests that the portal works behind a pooler like PgBouncer, where each transaction may get another session."""
 
 import pytest
 from django.db import connection
@@ -13,8 +13,9 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @pytest.fixture
 def pooled():
-    """As behind PgBouncer, which cannot be had on every machine: what is in no transaction meets a session that knows
-    nothing of what was before.
+    """Simulate PgBouncer by dropping cursors and prepared statements after each query outside a transaction.
+
+    The real program is not available on every machine.
     """
 
     def in_a_session_of_its_own(execute, sql, params, many, context):
@@ -36,7 +37,7 @@ def test_all_works_behind_a_pooler(client, coordinator):
         assert (path, answer.status_code) == (path, 404 if "pirma" in path else 200)
         if "export" in path:
             assert alfa.name in b"".join(answer).decode()
-            assert int(answer["Content-Length"]) > 100  # so that one that is cut short does not look whole
+            assert int(answer["Content-Length"]) > 100  # Content-Length lets a client detect a truncated download.
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     assert [len(download(client, what=what, ending="csv")) > 50 for what in ("members", "people")] == [True, True]
     end_sessions(coordinator)

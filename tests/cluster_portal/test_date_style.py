@@ -21,9 +21,9 @@ from members.models import Member, User
 from news.models import Post
 from tests.desk_pages import listed_pages
 
-# ISO, Django's American dates and its American times.
+# This matches ISO dates and Django's American dates and times.
 OTHER_STYLE = re.compile(r".{0,40}(?:\b\d{4}-\d\d-\d\d\b|\b[A-Z][a-z]+\.? \d{1,2}, \d{4}|\d [ap]\.m\.)")
-# Scripts, fields and the attributes of tags hold machine formats.
+# Scripts, fields and tag attributes may use machine formats.
 NOT_READ = re.compile(r"<(script|textarea)\b.*?</\1>|<[^>]*>", re.S)
 ATTRIBUTE = re.compile(r'\b(?:datetime|value|min|max)="[^>]*')
 

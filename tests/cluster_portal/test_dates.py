@@ -1,4 +1,4 @@
-"""Days that cannot be are refused wherever one is entered."""
+"""Tests that every date field refuses impossible dates."""
 
 import re
 from datetime import UTC, date, datetime, timedelta
@@ -31,8 +31,8 @@ DAYS_OF_STEPS = {
 }
 
 
-# An answer is expected, registration closes and a member leaves on a day to come, and the forms check it; what is due
-# the portal works out.
+# These fields must not be in the future. The excluded ones are future dates that their forms check, or due dates that
+# the portal calculates.
 PAST = [
     name
     for name in (*DAYS, *DAYS_OF_STEPS)

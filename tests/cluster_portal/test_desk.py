@@ -1,4 +1,4 @@
-"""The desk's site takes the portal's own pages, of whichever app, and no others; their records show their history."""
+"""Tests of the desk's admin site: only the portal's own pages are registered, and records show their history."""
 
 import json
 import re
@@ -27,20 +27,20 @@ def test_only_the_portals_own_pages_are_on_the_site():
 
 @pytest.mark.parametrize("name", ["members_member_export", "desk_task_done", "applications_application_close"])
 def test_the_page_of_a_view_is_known_however_the_view_is_wrapped(name):
-    """The right to the page is the right to all its addresses."""
+    """Permission for a page covers all its URLs, so each view must be traceable to its page."""
     address = reverse(f"admin:{name}", args=[] if name.endswith("export") else [1])
     page: Any = page_of_view(resolve(address).func)
     assert name.startswith(f"{page.opts.app_label}_{page.opts.model_name}")
 
 
-@pytest.mark.django_db(transaction=True)  # whoever did it is kept for each transaction
+@pytest.mark.django_db(transaction=True)  # The acting user is recorded once per transaction.
 def test_the_clusters_data_show_their_history(client, coordinator):
     client.force_login(coordinator)
     page = f"{reverse('admin:identity_identity_change', args=[1])}?part=joining"
     form = client.get(page).context["adminform"].form
     typed = {field.html_name: field.value() or "" for field in form}
     assert client.post(page, {**typed, "fee_lt": "120 eurų per metus"}).status_code == 302
-    Identity.objects.update(fee_lt="130 eurų per metus")  # as a command does, or psql
+    Identity.objects.update(fee_lt="130 eurų per metus")  # A command or psql would change it like this.
     assert client.get(reverse("admin:identity_identity_history", args=[1])).url.startswith("/admin/log/?of=identity")
     history = re.sub(r"\s+", " ", markup(client.get(page)).split('id="history"')[1])
     assert (
@@ -48,7 +48,7 @@ def test_the_clusters_data_show_their_history(client, coordinator):
         in history
     )
     assert "(ne per portalo puslapius)</small><ul><li>Mokestis (lietuviškai): 120 eurų per metus → 130" in history
-    assert history.count("→") == 2  # neither the moment of saving nor line ends are changes
+    assert history.count("→") == 2  # The save time and line endings do not count as changes.
 
 
 @pytest.mark.parametrize("name", ["area", "user"])
@@ -68,7 +68,7 @@ def test_whatever_the_database_keeps_the_history_of_shows_it(client, name, found
 
 
 def button_of_history(page: Any) -> list[str]:
-    """Where the page's button “History” leads."""
+    """Return the targets of the page's “History” links."""
     return re.findall('<a href="([^"]*)" class="historylink">', markup(page))
 
 
@@ -135,7 +135,7 @@ NO_KEYS = ["x", "", "9" * 30, "\0", "²"]
 
 
 def actions() -> list[tuple[str, str]]:
-    """(model, action) of every list of the desk that has actions."""
+    """Return (model label, action) for every action of the desk's lists."""
     return [(page.opts.label_lower, str(name)) for page in admin.site._registry.values() for name in page.actions or []]
 
 
@@ -202,7 +202,7 @@ def test_a_choice_not_made_is_named_in_words(client, coordinator, founders):
 
 
 def test_nonsense_in_an_address_is_no_failure(client, coordinator):
-    """Django took the first for a broken database, and looked for a field without a name for the second."""
+    """Django would report a broken database for the first URL and look up a nameless field for the second."""
     client.force_login(coordinator)
     members = reverse("admin:members_member_changelist")
     answer = client.get(f"{members}?e=1&is_founder__exact=nonsense")

@@ -1,4 +1,4 @@
-"""Whatever a form of the desk refuses, its page says."""
+"""Test that every desk page displays all errors of its forms."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -20,19 +20,19 @@ from tests.fuzzing.robot import Page
 from tests.fuzzing.test_pages import name_of
 from tests.savepoints import taken_back
 
-STAGES = {"admin:applications_application_change": 8}  # each has steps of its own; of other pages one will do
+# Visit an application in each stage, as the stages offer different steps. One record is enough for other pages.
+STAGES = {"admin:applications_application_change": 8}
 
 
 @pytest.fixture
 def refused(monkeypatch) -> list[str]:
-    """Has every form that is sent refuse each of its fields and itself, and each list of forms itself; what
-    they say.
-    """
+    """Add an error to every submitted field, form and formset, and return the list that collects the messages."""
     words: list[str] = []
 
     def refuse(form: Any, clean: Any = BaseForm.full_clean) -> None:
         clean(form)
-        if form.is_bound and not isinstance(form, ManagementForm | ActionForm):  # in which people write nothing
+        # Users type nothing into these two forms.
+        if form.is_bound and not isinstance(form, ManagementForm | ActionForm):
             for name in (None, *form.fields):
                 words.append(f"«{type(form).__name__} {form.add_prefix(name or '')}»")
                 form.add_error(name, words[-1])
@@ -49,7 +49,7 @@ def refused(monkeypatch) -> list[str]:
 
 
 def first_pages(person: User) -> Iterator[str]:
-    """The person's own account, a page of each kind of record, and those to which no link leads without a choice."""
+    """Yield the URLs to start from: the user's account, each model's forms, and pages that need a selection."""
     yield reverse("admin:members_user_change", args=[person.pk])
     for model in site._registry:
         page = f"admin:{model._meta.app_label}_{model._meta.model_name}"
@@ -81,7 +81,7 @@ def test_whatever_a_form_of_the_desk_refuses_its_page_says(db, client, refused):
         waiting += page.links
         for form in page.forms:
             if form.method == "post" and name_of(urlsplit(form.address).path).startswith("admin:"):
-                form.fields.pop("_preview", None)  # of the buttons a person presses one
+                form.fields.pop("_preview", None)  # A browser submits only one of the buttons.
                 refused.clear()
                 with taken_back():
                     said = client.post(form.address, form.fields, follow=True).content.decode()

@@ -1,4 +1,4 @@
-"""Links in emails that act: once opened, their tokens are in no address, page, log, history or error report."""
+"""Tests that an emailed link's token, once opened, appears in no URL, page, log, history or error report."""
 
 import json
 import logging
@@ -42,7 +42,7 @@ def application(applicant, coordinator, founders):
 
 
 def emailed(to: str) -> str:
-    """The link in the newest email to this person that acts."""
+    """Return the path of the action link in the newest email to `to`."""
     text = OutgoingMail.objects.filter(to=to).latest("pk").text
     return required(re.search(r"https?://[^/\s]+(/\S*(?:nuoroda|leave|prenumerata|confirm-email|key)/\S+)", text))[1]
 
@@ -88,7 +88,7 @@ def what_links_change() -> list[Any]:
 def test_a_link_acts_by_its_pages_button_alone_and_its_token_stays_nowhere(client, application, founders, caplog, ask):
     link, form = ask(client, founders)
     client.cookies.clear()
-    secret = required(re.search(r"([^/]{32})/$", link))[1]  # the signature, or the end of it
+    secret = required(re.search(r"([^/]{32})/$", link))[1]  # This is the signature, or its last 32 characters.
     before = what_links_change()
     caplog.clear()
     for _scan in range(2):
@@ -149,7 +149,7 @@ def test_who_took_too_long_or_refuses_cookies_is_told_what_to_do_and_gets_back_w
     link = emailed(founders[0].voter.email)
     address = client.get(link).url
     now = time.time()
-    for minutes in (50, 100):  # each look at the page gives another hour
+    for minutes in (50, 100):  # Each visit extends the time by another hour.
         monkeypatch.setattr("django.core.signing.time.time", lambda minutes=minutes: now + minutes * 60)
         assert client.get(address).status_code == 200
     monkeypatch.setattr("django.core.signing.time.time", lambda: now + 161 * 60)
@@ -171,11 +171,11 @@ def test_looking_at_the_link_of_another_account_logs_nobody_out(client, applican
     assert client.session["_auth_user_id"] == str(applicant.pk)
 
 
-# What is kept of requests
+# What is recorded about requests
 
 
 def addresses_with_tokens() -> list[str]:
-    """Every address of the portal that holds a secret, in each language."""
+    """Return an example path for every URL that contains a secret, in each language."""
     found = []
     for name, pattern, _path in addresses(get_resolver()):
         parts = pattern.pattern.regex.groupindex.keys() | getattr(pattern.pattern, "converters", {}).keys()
@@ -200,7 +200,7 @@ def test_every_address_with_a_token_is_masked():
 
 
 def test_every_link_leads_on_to_an_address_without_its_token(client):
-    """That for a new password is allauth's, which does so only where the token is right (see the first test)."""
+    """allauth's password reset link only redirects if its token is valid, so the first test covers it."""
     for address in addresses_with_tokens():
         if "/reset/key/" not in address:
             answer = client.get(address)
@@ -216,11 +216,11 @@ def test_the_history_of_a_vote_does_not_name_the_link_even_if_it_came_to_the_lin
 
 
 def test_the_look_at_all_logs_after_the_suite_finds_what_was_not_masked(application, founders, tmp_path):
-    """A link that the mask knows, and one of a kind that it does not."""
+    """The log has one link that the masking pattern recognises and one that it does not."""
     link, log = emailed(founders[0].voter.email), tmp_path / "web.log"
     log.write_text("\n".join([masked(link), link, link.replace("nuoroda", "nežinoma")]))
     found = list(logs.leaks([tmp_path], logs.emailed))
-    log.unlink()  # that look is still to come
+    log.unlink()  # The real check at the end of the test run must not find this file.
     assert [line.split(":")[1] for line in found] == ["2", "3"]
 
 

@@ -1,4 +1,4 @@
-"""The variables of the environment: a value that nobody can have meant is named."""
+"""Tests that an invalid value of an environment variable is reported with the variable's name."""
 
 import re
 

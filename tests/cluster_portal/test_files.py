@@ -1,4 +1,4 @@
-"""Files change exactly when their rows do."""
+"""Tests that stored files change only when their database rows do."""
 
 import logging
 from pathlib import Path
@@ -72,7 +72,7 @@ def test_saving_something_else_moves_no_file(member):
 
 
 def test_a_form_that_is_not_saved_changes_no_file(client, coordinator, member):
-    """The desk's form makes its record before the rows below it turn out to be wrong."""
+    """The desk's form builds its instance before the inline forms turn out to be invalid."""
     client.force_login(coordinator)
     page = f"/admin/members/member/{member.pk}/change/"
     form = client.get(page).context["adminform"].form

@@ -1,4 +1,4 @@
-"""What holds for every page and every account, whoever works on it: see `docs/threat-model.md`."""
+"""Tests of the security rules for every page and account (see `docs/threat-model.md`)."""
 
 import re
 
@@ -13,7 +13,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.accounts import forms
 from tests import factories
 
-SECRET = "tylus-ežeras-už-kalno-" * 3  # 66 characters
+SECRET = "tylus-ežeras-už-kalno-" * 3  # This password has 66 characters.
 
 
 @pytest.mark.django_db
@@ -61,7 +61,7 @@ def test_nothing_of_the_portals_folder_is_served_or_listed(path, client):
 def test_every_log_in_begins_a_session_with_a_key_of_its_own(client, applicant):
     applicant.set_password(SECRET)
     applicant.save()
-    keys = [client.session.session_key]  # a stranger's
+    keys = [client.session.session_key]  # The first key is that of the anonymous session.
     for _log_in in range(2):
         client.post(reverse("account_login"), {"login": applicant.email, "password": SECRET})
         keys.append(client.session.session_key)

@@ -1,4 +1,4 @@
-"""The desk's help."""
+"""Tests of the desk's help page."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""Limits that are counted in the database."""
+"""Tests of the rate limits that are counted in the database."""
 
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
@@ -15,7 +15,7 @@ from cluster_portal.base.tasks import forget_expired
 @pytest.mark.django_db
 def test_so_many_in_a_window_and_no_more():
     assert [count_and_allow("ask", "one@example.org", 2, 60) for _ in range(4)] == [True, True, False, False]
-    assert count_and_allow("ask", "other@example.org", 2, 60)  # each key, and each name, counts for itself
+    assert count_and_allow("ask", "other@example.org", 2, 60)  # Each key and each name is counted separately.
     assert count_and_allow("write", "one@example.org", 2, 60)
     assert not Limit.objects.filter(key__contains="example").exists()
 

@@ -1,8 +1,7 @@
-"""Every page and every form in Lithuanian: no text is shown that our own catalogue has no Lithuanian for, and no field
-cuts what is pasted into it.
+"""Tests that every page and form shows only texts from our Lithuanian catalogue, and truncates no pasted input.
 
-Django's and allauth's catalogues have gaps, and mistakes where they have none: what is shown of theirs is translated
-in ours (`tests/messages.py` keeps it there).
+The catalogues of Django and allauth have gaps and mistakes, so we translate their visible messages ourselves.
+`tests/messages.py` keeps those entries in our catalogue.
 """
 
 import re
@@ -42,21 +41,19 @@ from tests.savepoints import taken_back
 pytestmark = pytest.mark.django_db
 CUTTING = re.compile(r"<[^>]* maxlength=[^>]*>")
 BAD_VALUES = ["", "-9", "x" * 6000]
-CLOCKS_CHANGE = "2027-03-28T03:30"  # there is no such time in Lithuania
+CLOCKS_CHANGE = "2027-03-28T03:30"  # Daylight saving skips this time in Lithuania.
 
 
 @pytest.fixture(scope="module")
 def our_ids() -> set[str]:
-    """Our message ids, and our Lithuanian of them: the admin looks up the names of models once more."""
+    """Return our message ids and their translations, because the admin translates model names a second time."""
     entries = polib.pofile(str(settings.LOCALE_PATHS[0] / "lt" / "LC_MESSAGES" / "django.po"))
     ids = {f"{entry.msgctxt}\x04{entry.msgid}" if entry.msgctxt else entry.msgid for entry in entries}
     return ids | {entry.msgstr for entry in entries}
 
 
 class Visitor:
-    """A person's browser that writes down which texts it was shown from other catalogues than ours, and
-    cutting fields.
-    """
+    """A client that records texts from other catalogues than ours, and fields that would truncate input."""
 
     def __init__(self, client: Any, asked: set[str], filled: set[Any]) -> None:
         self.client, self.asked, self.filled = client, asked, filled
@@ -81,15 +78,16 @@ class Visitor:
         return response
 
     def post(self, path: str, data: Any = None) -> Any:
-        response = self.client.post(path, data or {})  # what it has to say stands on the next page that is opened
+        response = self.client.post(path, data or {})  # Any message from this request appears on the next page.
         if response.streaming:
             list(response.streaming_content)
         self.note(f"POST {path} {str(data or '')[:80]}")
         return response
 
     def fill_in(self, path: str) -> bool:
-        """Open the page and send its forms back, empty and with each of the bad values in every field; the same forms
-        only where they are met first. Every page finds the records as they were. Gives whether there are forms.
+        """Open the page and submit its forms with each bad value in every field. Return whether it has forms.
+
+        Forms that were already tried on another page are skipped. All changes to the database are rolled back.
         """
         response = self.get(path)
         if not (found := list(forms_of(response))):
@@ -126,7 +124,7 @@ class Visitor:
 
 
 def forms_of(response: Any) -> Iterator[BaseForm]:
-    """The forms on the page, those of formsets among them."""
+    """Yield the forms in the response's context, including those of formsets."""
     for layer in response.context or []:
         for name, value in list(layer.flatten().items()) if hasattr(layer, "flatten") else []:
             if isinstance(value, BaseForm):
@@ -147,7 +145,7 @@ def formset_forms(formset: BaseFormSet) -> Iterator[BaseForm]:
 
 
 def error_texts(form: BaseForm) -> Iterator[Any]:
-    """Whatever the form's fields can say of a value."""
+    """Yield every error message that the form's fields and their validators can produce."""
     for field in form.fields.values():
         yield from field.error_messages.values()
         yield from (validator.message for validator in field.validators if hasattr(validator, "message"))
@@ -155,9 +153,9 @@ def error_texts(form: BaseForm) -> Iterator[Any]:
 
 @pytest.fixture
 def visit(monkeypatch, our_ids, client):
-    """Gives a visitor for a person (or for a stranger); at the end nothing foreign may have been shown."""
+    """Provide a function that creates a `Visitor` for a user or a stranger, and track the translated messages."""
     asked: set[str] = set()
-    filled: set[Any] = set()  # forms, by anybody
+    filled: set[Any] = set()  # These are the forms that any visitor has already tried.
     catalogue = trans_real.translation("lt")
 
     def watch(name: str) -> None:
@@ -187,11 +185,11 @@ def visit(monkeypatch, our_ids, client):
 def demo(module_rows):
     with module_rows():
         call_command("seed_demo", stdout=StringIO(), stderr=StringIO())
-        connection.check_constraints()  # or a table could not be emptied afterwards
+        connection.check_constraints()  # Otherwise the tables could not be emptied afterwards.
 
 
 def add_what_the_demo_lacks() -> None:
-    """A record for each page of the desk that the demo leaves empty."""
+    """Create a record for each desk page that the demo leaves empty."""
     coordinator, member = User.objects.get(email="coordinator@example.org"), required(Member.objects.first())
     Note.objects.create(record=member, text="Skambinome.", author=coordinator)
     for record in (member, None):
@@ -200,13 +198,13 @@ def add_what_the_demo_lacks() -> None:
     new_mailing(Member.objects.all(), coordinator)
     BadAddress.objects.create(address="nera@example.org", answer="550 No such user", since=timezone.now())
     Transfer.objects.create(person=coordinator, what="members", file="nariai.csv", rows=1)
-    member.description_lt = "Ilgas aprašymas. " * 50  # of which the log shows the beginning
+    member.description_lt = "Ilgas aprašymas. " * 50  # The log shows only the start of a long text.
     member.save()
     LogEntry.objects.log_actions(coordinator.pk, [member], CHANGE, [{"changed": {}}], single_object=True)
 
 
 def desk_pages() -> Iterator[list[str]]:
-    """The addresses of every page of the desk: for records that are not there, then for some that are."""
+    """Yield a list of URLs for each desk page: first for missing records, then for some existing ones."""
     for model, model_admin in admin.site._registry.items():
         records = model_admin.model.objects.order_by("pk")[: 12 if model is Application else 2]
         keys = ["9999999", "x", *(str(row.pk) for row in records)]
@@ -229,14 +227,16 @@ def desk_pages() -> Iterator[list[str]]:
 
 
 def go_through_the_lists(desk: Visitor) -> None:
-    """Every list, and every action on it; that of the members also empty, filtered, wrongly asked and as a window to
-    choose from, for all say it in the same words.
+    """Visit every desk list and run every action on it.
+
+    Only the member list is also visited empty, filtered, with invalid parameters and as a pop-up, because all lists use
+    the same texts for these.
     """
     for model, model_admin in admin.site._registry.items():
         path = reverse(f"admin:{model._meta.app_label}_{model._meta.model_name}_changelist")
         page = desk.get(path)
         changelist = page.context.get("cl") if page.context else None
-        if changelist and changelist.formset:  # a list with fields to fill in
+        if changelist and changelist.formset:  # This list has editable fields.
             rows = [changelist.formset.management_form, *changelist.formset.forms]
             kept = {bound.html_name: bound.value() for form in rows for bound in form if bound.value() is not None}
             for value in BAD_VALUES:
@@ -262,12 +262,12 @@ def test_the_desk_is_in_our_words(visit, demo):
         desk.get(f"/admin/{path}")
     go_through_the_lists(desk)
     for addresses in desk_pages():
-        any(map(desk.fill_in, addresses))  # a page has the same forms for every record that it opens for
+        any(map(desk.fill_in, addresses))  # A page has the same forms for every record, so one that opens is enough.
     assert (desk.foreign, desk.cutting) == ({}, {})
 
 
 def portal_pages() -> dict[str, list[str]]:
-    """The pages with forms, by who may use them; "" is a stranger."""
+    """Return the pages with forms by the user who may open them. The key "" is an anonymous visitor."""
     accounts = ["account_login", "account_reset_password", "account_request_login_code"]
     personal = [
         "account_email",
@@ -341,7 +341,7 @@ def portal_pages() -> dict[str, list[str]]:
     }
 
 
-# What people do wrong with their accounts, one mistake each.
+# These are typical mistakes on the account pages, one per entry.
 MISTAKES = [
     ("account_login", {"login": "applicant@example.org", "password": "wrong-one"}),
     ("account_confirm_login_code", {"code": "ABCDEF"}),
@@ -389,7 +389,7 @@ def test_the_page_that_sets_a_portal_up_is_in_our_words(visit, bare):
     found: dict[str, str] = {}
     for email in ("", "root@example.org"):
         visitor = visit(email)
-        visitor.get(reverse("home"))  # not open yet
+        visitor.get(reverse("home"))  # The portal is not open yet.
         found |= visitor.foreign
     page = reverse("admin:identity_set_up")
     visitor.fill_in(page)

@@ -1,4 +1,4 @@
-"""The log of all that was done: who, when, with which record, before and after."""
+"""Tests of the desk's audit log: who changed which record, when, and the values before and after."""
 
 import re
 from datetime import timedelta
@@ -31,12 +31,12 @@ def pages() -> dict[Any, Any]:
 
 
 def text_of(client, address: str = LOG) -> str:
-    """What the log says, without its form."""
+    """Return the log page's text, without its filter form."""
     page = client.get(address).content.decode().split("</form>")[-1]
     return re.sub(r"\s+", " ", re.sub("<[^>]+>", " ", page))
 
 
-@pytest.mark.django_db(transaction=True)  # whoever did it is kept for each transaction
+@pytest.mark.django_db(transaction=True)  # The acting user is recorded once per transaction.
 def test_a_change_is_told_with_who_made_it_and_what_was_before(client, coordinator):
     client.force_login(coordinator)
     post = Post.objects.create(
@@ -51,14 +51,14 @@ def test_a_change_is_told_with_who_made_it_and_what_was_before(client, coordinat
     assert "Antraštė (lietuviškai): Sena → Nauja" in words
     assert re.search(r"Tekstas \(lietuviškai\): … [^→]{0,99}120 eurų[^→]+ → … [^→]{0,99}150 eurų", words)
     assert "coordinator@example.org" in words
-    assert words.count("→") == 2  # the admin's own log does not say it again
+    assert words.count("→") == 2  # The admin's LogEntry does not repeat the change.
     post.delete()
     assert "Pašalinta" in text_of(client)
     assert address not in client.get(LOG).content.decode()
 
 
 def everything(coordinator: User) -> Application:
-    """Something of every kind that the log tells."""
+    """Create an entry of every kind that the log shows, and return the application."""
     founders = factories.founders()
     application = factories.in_status("admitted", factories.person(), coordinator, founders)
     revoke(issue(founders[0], coordinator), coordinator)
@@ -80,7 +80,8 @@ def test_a_page_costs_the_same_however_much_there_is(client, coordinator, django
             {"about": f"{kind}-{record.pk}", "kind": "call", "day": "2026-01-01", "text": "Slapta"},
         )
     assert Note.objects.count() == 2
-    with django_assert_max_num_queries(2 * len(log.TRAILS) + 20):  # each table and what was before, and all else
+    # Each history table may take one query for its rows and one for the previous revisions.
+    with django_assert_max_num_queries(2 * len(log.TRAILS) + 20):
         page = client.get(LOG)
     words = page.content.decode()
     assert "Įrašyta pastaba" in words
@@ -90,7 +91,7 @@ def test_a_page_costs_the_same_however_much_there_is(client, coordinator, django
 
 
 def test_the_pages_of_the_log_hold_every_row_once(client, coordinator, monkeypatch):
-    """Though whole transactions have one moment."""
+    """Pagination must work although all rows of a transaction have the same timestamp."""
     client.force_login(coordinator)
     everything(coordinator)
     monkeypatch.setattr(log, "SHOWN", 10000)
@@ -137,7 +138,7 @@ def test_the_log_is_asked_by_person_record_and_day(client, coordinator):
 
 
 def test_the_form_names_nobody_and_nothing_that_the_person_may_not_see(client, applicant):
-    """Neither a person to who works on the news, nor a draft to anybody."""
+    """A news editor must not learn a user's name, and nobody may learn a draft's name."""
     applicant.first_name = "Ona"
     applicant.save()
     draft = factories.application(applicant, name="Slaptas juodraštis")
@@ -160,7 +161,7 @@ def test_who_was_erased_is_not_named(client, coordinator):
 
 
 def test_an_application_is_called_by_its_name(client, coordinator):
-    """The history of its status does not keep the name."""
+    """The status history does not store the name, so the log has to look it up."""
     application = factories.in_status("admitted", factories.person(), coordinator, factories.founders())
     client.force_login(coordinator)
     words = text_of(client, f"{LOG}?of=applications.application:{application.pk}")
@@ -177,7 +178,7 @@ def test_a_new_rule_is_told_against_the_one_before(client, coordinator):
 
 
 def test_a_database_of_before_the_log_knows_what_tags_were_called(client, coordinator):
-    """The first row of a history that began later is nobody's doing, and stands before the first change."""
+    """A history that started later has a baseline row, which supplies the old value but is not shown as an action."""
     client.force_login(coordinator)
     tag = Tag.objects.create(name_lt="lazeriai")
     with connection.cursor() as cursor:

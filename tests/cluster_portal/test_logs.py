@@ -1,4 +1,4 @@
-"""What a line of the log looks like, and whose it is."""
+"""Tests of the format of log lines and of the request that they are attributed to."""
 
 import logging
 import re
@@ -16,7 +16,7 @@ from tests.processes import Worker, eventually
 
 
 def line_of(*message: Any, form: str = "line", **more: Any) -> str:
-    """The line that the settings' formatter makes of a message."""
+    """Format a message with the formatter named `form` in the LOGGING setting."""
     formatters: Any = settings.LOGGING["formatters"]
     given = dict(formatters[form])
     formatter = import_string(given.pop("()"))(given.pop("format", None), **given)
@@ -24,7 +24,8 @@ def line_of(*message: Any, form: str = "line", **more: Any) -> str:
 
 
 def test_a_line_names_its_moment_in_utc():
-    line = Context().run(line_of, "refused", exc_info=None)  # of no request, whatever tests ran before
+    # A fresh context has no request left over from an earlier test.
+    line = Context().run(line_of, "refused", exc_info=None)
     assert re.fullmatch(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}\+00:00 WARNING mail - refused", line)
 
 

@@ -1,4 +1,4 @@
-"""Whoever works at the desk reads what its pages show, and can ask for nothing else by an address."""
+"""Tests that desk users cannot use URL parameters to query data that the pages do not show."""
 
 from collections.abc import Iterator
 
@@ -15,7 +15,7 @@ LISTS = sorted(admin.site._registry.items(), key=lambda entry: entry[0]._meta.la
 
 
 def paths(model: type[models.Model], depth: int = 3, seen: tuple[type[models.Model], ...] = ()) -> Iterator[str]:
-    """Every field of the model, and of what it refers to and is referred to by, to that depth."""
+    """Yield the lookup path of every field of the model and its related models, down to `depth`."""
     for field in model._meta.get_fields():
         yield field.name
         target = field.related_model
@@ -25,7 +25,7 @@ def paths(model: type[models.Model], depth: int = 3, seen: tuple[type[models.Mod
 
 @pytest.mark.parametrize(("model", "desk_list"), LISTS, ids=[model._meta.label for model, _list in LISTS])
 def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, superuser):
-    """Fields as a password's hash can be read letter by letter where they may be asked for."""
+    """If filtering by any field were allowed, a password hash could be read one character at a time."""
     request = RequestFactory().get("/")
     request.user = superuser
     page = desk_list.get_changelist_instance(request)
@@ -34,8 +34,8 @@ def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, super
     asked = {f"{path}{how}" for path in paths(model) for how in ("", "__exact", "__startswith", "__regex", "__gt")}
     assert len(asked) >= 20
     allowed = {lookup for lookup in asked if desk_list.lookup_allowed(lookup, "a", request)}
-    # The desk's own links: to emails, to tags without an English name, to members that left in a year, to what is in
-    # English; and people's language in saved filters
+    # The desk's own links use these lookups: for emails by topic, tags without an English name, members that left in a
+    # year, and texts in English. Saved filters use a person's language.
     assert allowed - offered <= {
         "topic",
         "language__exact",
@@ -63,7 +63,7 @@ def test_the_link_that_clears_the_filters_of_a_year_leads_to_the_year(address, c
         "members/member/?representatives__user__password__startswith=md5",
         "members/member/export/?representatives__user__password__startswith=md5",
         "applications/application/?applicant__password__startswith=md5",
-        "mail/outgoingmail/?content__text__contains=a",  # log-in codes, links that vote
+        "mail/outgoingmail/?content__text__contains=a",  # Emails contain log-in codes and vote links.
         "members/user/?_to_field=password",
         "members/user/?_popup=1&_to_field=email",
     ],
@@ -83,7 +83,7 @@ def test_a_list_is_ordered_by_the_columns_that_it_shows(coordinator):
 
 
 def test_the_boxes_that_search_as_one_types_give_names_of_what_the_lists_show(client, coordinator, applicant):
-    """Whatever field of whatever table they are asked for."""
+    """This applies whichever field of whichever model the autocomplete request names."""
     draft = factories.application(applicant, name="Juodraštis")
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     answered = set()

@@ -1,4 +1,4 @@
-"""Notes of the staff on the pages of members, people and applications."""
+"""Tests of staff notes on the pages of members, people and applications."""
 
 from typing import Any
 
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.django_db
 
 
 def about(page: str) -> str:
-    """What the forms of a record's page say it is about."""
+    """Return the value of the page's `about` field, which identifies the record."""
     return page.split('name="about" value="')[1].split('"')[0]
 
 
@@ -95,7 +95,7 @@ def test_notes_and_tasks_are_of_those_who_work_on_what_they_are_about(client, co
     assert "tokių įrašų netvarko" in refused.content.decode()
     client.post(reverse("admin:desk_task_add"), {**task, "assignee": coordinator.pk})
     kept = Task.objects.get()
-    Task.objects.filter(pk=kept.pk).update(assignee=writer)  # who worked on applications until today
+    Task.objects.filter(pk=kept.pk).update(assignee=writer)  # The assignee has lost access to applications.
     assert not tasks_of(writer).exists()
     client.force_login(writer)
     assert "Paskambinti" not in client.get(f"/admin/log/?of=desk.task:{kept.pk}").content.decode()

@@ -1,6 +1,4 @@
-"""What the portal needs is away, full or silent: people get a page or a sentence, and all goes on by itself
-afterwards.
-"""
+"""Tests that users get a clear response when a service is down, full or hanging, and that the portal recovers."""
 
 from concurrent.futures import ThreadPoolExecutor
 
@@ -18,7 +16,7 @@ from tests.mail.broker import REFUSALS, Broker
 from tests.processes import as_the_portal, broker_at, database_url, eventually, web_server
 from tests.relay import SOCKET, Relay
 
-KEPT, MADE = "/", "/nariai/?q=metalas"  # pages that strangers get without the database, and never without it
+KEPT, MADE = "/", "/nariai/?q=metalas"  # KEPT is served from the page cache. MADE always needs the database.
 
 
 @pytest.mark.django_db(transaction=True)
@@ -32,7 +30,7 @@ def test_a_silent_or_overfull_database_is_told_at_once_and_kept_pages_are_shown(
     ):
 
         def all_visit(path: str) -> set[int]:
-            """As many at once as the server has threads, and some more."""
+            """Send more concurrent requests than the server has threads, and return the status codes."""
             return {status for status, _page in visitors.map(visit, [path] * 12)}
 
         assert all_visit(KEPT) == all_visit(MADE) == {200}
@@ -60,7 +58,7 @@ def test_a_silent_or_overfull_database_is_told_at_once_and_kept_pages_are_shown(
 
 @pytest.fixture
 def quick_to_ask(monkeypatch):
-    """After a tenth of a second without a word PostgreSQL is asked whether it is there."""
+    """Check whether PostgreSQL is alive after only a tenth of a second without a response."""
     monkeypatch.setattr("cluster_portal.base.requests.timeouts.SILENCE", 0.1)
 
 
@@ -82,7 +80,7 @@ def test_a_connection_that_was_lost_without_a_word_is_given_up(tmp_path, quick_t
 def test_a_slow_statement_is_cancelled_and_its_connection_stays(quick_to_ask):
     try:
         with connection.cursor() as cursor:
-            set_wait_callback(Timeouts(seconds=0))  # never
+            set_wait_callback(Timeouts(seconds=0))  # Zero means no time-out.
             cursor.execute("SELECT pg_sleep(0.5)")
             set_wait_callback(Timeouts(seconds=0.2))
             with pytest.raises(OperationalError, match="canceling statement"), transaction.atomic():

@@ -1,4 +1,4 @@
-"""Addresses that the portal gives are those of SITE_URL, and no path of a request leads to another site."""
+"""Tests that the portal's absolute URLs use SITE_URL, and that no request path redirects to another site."""
 
 import re
 from urllib.parse import unquote
@@ -14,13 +14,13 @@ SITE = "https://klasteris.example"
 
 @pytest.fixture
 def other_host(db, settings):
-    """A client that asks by another of the portal's names than people use."""
+    """Return a client that uses an allowed host name other than that of SITE_URL."""
     settings.SITE_URL, settings.ALLOWED_HOSTS = SITE, ["kitas.lt"]
     return Client(headers={"host": "kitas.lt:8443"})
 
 
 def addresses(text: str) -> set[str]:
-    """The sites of all addresses in a text."""
+    """Return the origins (scheme, host and port) of all URLs in the text."""
     return set(re.findall(r"https?://[\w.:-]+", text))
 
 

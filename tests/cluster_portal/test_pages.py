@@ -1,4 +1,4 @@
-"""The pages that belong to no single app, and what every public page keeps to."""
+"""Tests of the pages that belong to no single app, and of the rules for all public pages."""
 
 import re
 from datetime import datetime, time, timedelta
@@ -46,7 +46,7 @@ def site(settings):
 
 @pytest.fixture
 def lived_in(founders):
-    """A cluster with founders, members in two counties and news."""
+    """Create a cluster with founders, members in two counties, and news."""
     for name, code in (("Alfa", "LT-25"), ("Beta", "LT-25"), ("Gama", "LT-15")):
         factories.member(name, municipality=Municipality.objects.get(code=code), summary_lt=f"{name} gamina.")
     for number in range(4):
@@ -54,7 +54,7 @@ def lived_in(founders):
 
 
 def words(response) -> str:
-    """The page's text, tags dropped, white space folded."""
+    """Return the page's text without tags and with white space collapsed."""
     return " ".join(re.sub(r"<[^>]+>", " ", markup(response)).split())
 
 
@@ -188,7 +188,7 @@ def test_where_members_are_many_the_home_page_shows_the_newest(client, db):
 
 @pytest.mark.parametrize("path", ["/", "/en/"])
 def test_the_home_page_is_said_in_few_words(client, db, path):
-    """Of the cluster's own data with ten more members, without the title and what only programs read."""
+    """This uses the cluster's data plus ten members. The title and machine-readable data are not counted."""
     call_command("seed_cluster", verbosity=0)
     for number in range(10):
         factories.member(
@@ -210,7 +210,7 @@ def test_who_represents_a_member_is_led_to_it_and_not_asked_to_join(client, foun
     assert led() == {join}
     client.force_login(founders[0].voter)
     assert led() == {theirs}
-    assert client.get(theirs).url == founders[0].get_absolute_url()  # who votes edits nothing
+    assert client.get(theirs).url == founders[0].get_absolute_url()  # A voter may not edit the member's page.
     Representative.objects.create(member=founders[1], user=founders[0].voter, role="editor")
     assert client.get(theirs).url == f"{theirs}{founders[1].slug}/"
 
@@ -266,7 +266,7 @@ def test_robots_keep_out_of_the_desk_and_the_accounts(client):
 
 
 def test_who_finds_a_weakness_is_told_whom_to_write_to(client, db):
-    """RFC 9116."""
+    """The format of security.txt is defined in RFC 9116."""
 
     def fields() -> dict[str, str]:
         answer = client.get("/.well-known/security.txt")
@@ -279,7 +279,7 @@ def test_who_finds_a_weakness_is_told_whom_to_write_to(client, db):
     found = fields()
     expires = datetime.fromisoformat(found.pop("Expires"))
     assert timedelta(days=90) < expires - timezone.now() < timedelta(days=365)
-    assert expires.time() == time()  # so that it is the same all day
+    assert expires.time() == time()  # Expiring at midnight keeps the file the same all day.
     assert found == {
         "Contact": "mailto:saugumas+a@xn--algiris-cxb.lt",
         "Preferred-Languages": "lt, en",
@@ -294,13 +294,13 @@ def test_who_finds_a_weakness_is_told_whom_to_write_to(client, db):
 
 @pytest.fixture(autouse=True)
 def seen_before(monkeypatch):
-    """The process has seen the identity, as any has that answered one page."""
+    """Put an identity in the process's cache, as after any earlier request."""
     monkeypatch.setattr("cluster_portal.identity.current._last", [Identity.unnamed()])
 
 
 @pytest.fixture
 def anonymous(rf):
-    """A stranger's request in Lithuanian that has met no view yet."""
+    """Provide an anonymous request, with Lithuanian active, that no view has handled."""
     request = rf.get("/")
     request.user = AnonymousUser()
     with translation.override("lt"):

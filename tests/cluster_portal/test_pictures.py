@@ -1,4 +1,4 @@
-"""An uploaded picture comes out as it went in to the eye, whatever mode it is in."""
+"""Tests that an uploaded picture looks the same after re-encoding, whatever its colour mode."""
 
 import io
 import struct
@@ -48,7 +48,7 @@ RED, CLEAR = (200, 10, 20, 255), (30, 40, 50, 0)
 
 
 def grey_png(depth: int, *values: int, transparent: int) -> bytes:
-    """One row of grey with few bits a point, which Pillow reads but does not write."""
+    """Return a one-row greyscale PNG with `depth` bits per pixel, which Pillow can read but not write."""
     bits = "".join(f"{value:0{depth}b}" for value in values).ljust(8, "0")
     header = struct.pack(">IIBBBBB", len(values), 1, depth, 0, 0, 0, 0)
     return png_of(IHDR=header, tRNS=struct.pack(">H", transparent), IDAT=zlib.compress(bytes([0, int(bits, 2)])))
@@ -109,7 +109,7 @@ def test_colours_of_print_look_as_browsers_show_them():
 
 
 def wide_profile() -> bytes:
-    """sRGB with its green and blue exchanged: a profile that changes what is seen beyond doubt."""
+    """Return an sRGB profile with green and blue swapped, so that applying it has an obvious effect."""
     content = bytearray(ImageCms.ImageCmsProfile(SRGB).tobytes())
     count = struct.unpack(">I", content[128:132])[0]
     tags = {bytes(content[132 + 12 * n : 136 + 12 * n]): 132 + 12 * n for n in range(count)}
@@ -177,7 +177,7 @@ def test_the_refusal_names_the_largest_size_of_that_shape():
 
 
 def test_the_largest_pictures_that_are_taken_fit_into_the_memory_of_their_reader():
-    """In whatever mode: a photo of 64 megapixels comes in half its width and height, a logo is made small."""
+    """This applies to every mode. A 64-megapixel photo is decoded at half size, and a logo is scaled down."""
     profile = wide_profile()
     largest = Image.new("RGBA", (4000, 4000), (10, 250, 20, 100))
     for content, side, size in (
@@ -188,9 +188,9 @@ def test_the_largest_pictures_that_are_taken_fit_into_the_memory_of_their_reader
 
 
 def test_a_photo_of_200_megapixels_comes_in_a_quarter_of_its_width_and_height(monkeypatch):
-    monkeypatch.setattr(Image, "MAX_IMAGE_PIXELS", None)  # as where files are read
+    monkeypatch.setattr(Image, "MAX_IMAGE_PIXELS", None)  # The process that reads uploads turns this limit off too.
     small = encoded(Image.new("L", (8, 8)), "JPEG")
-    size = small.index(b"\xff\xc0") + 5  # of the frame, height first
+    size = small.index(b"\xff\xc0") + 5  # This is the offset of the frame's height and width.
     content = small[:size] + struct.pack(">HH", 12288, 16384) + small[size + 4 :]
     assert opened(content, 0)[0].size == (4096, 3072)
 
@@ -219,7 +219,7 @@ def test_a_picture_that_grows_as_it_is_encoded_again_is_made_to_fit():
 
 
 def test_files_are_read_one_at_a_time_and_one_more_may_wait():
-    """So many at once took all memory and every thread of the web server."""
+    """Reading many at once would use up all memory and every thread of the web server."""
     content = encoded(PALETTE)
     with ThreadPoolExecutor() as others:
         with confined.READERS.slot():
@@ -230,7 +230,7 @@ def test_files_are_read_one_at_a_time_and_one_more_may_wait():
 
 
 def test_what_reads_a_file_has_neither_much_memory_nor_the_portals_secrets_and_writes_no_file(tmp_path):
-    """Whatever a file makes of its decoder."""
+    """These limits must apply even if a malicious file takes over the decoder."""
     program = tmp_path / "hijacked.py"
     for attack in (
         "bytearray(1024**3)",

@@ -1,4 +1,4 @@
-"""Error messages name the thing: every form of the portal sent empty or with nonsense, in both languages."""
+"""Tests that forms sent empty or with invalid values give specific error messages in both languages."""
 
 import importlib
 import pkgutil
@@ -28,7 +28,7 @@ WEBSITE = (
     "Įrašykite svetainės adresą, pavyzdžiui, https://example.org.",
     "Enter the address of the website, for example, https://example.org.",
 )
-# Who sends what to which address, and what the form answers: (role, name, data, {field: (Lithuanian, English)}).
+# Each entry is (role, URL name, POST data, {field: (Lithuanian error, English error)}).
 PAGES = [
     (
         "applicant",
@@ -180,7 +180,7 @@ PAGES = [
 
 @pytest.fixture
 def people(applicant, client):
-    """The address of each page, and a client for each role."""
+    """Set up the URL of each page and a client for each role."""
     member = factories.member("Alfa")
     owner = factories.person()
     member.representatives.create(user=owner, role="owner")
@@ -236,7 +236,7 @@ PROMPTS = {
 @pytest.mark.parametrize("verb", PROMPTS)
 def test_a_step_at_the_desk_says_what_to_enter(client, verb, applicant, coordinator, founders, language):
     application = factories.in_status(steps.STEPS[verb].verb.sources[0], applicant, coordinator, founders)
-    coordinator.language = language  # the desk speaks its user's
+    coordinator.language = language  # The desk uses its user's language.
     coordinator.save()
     client.force_login(coordinator)
     path = reverse(f"admin:applications_application_{verb}", args=[application.pk])
@@ -249,7 +249,7 @@ def test_a_step_at_the_desk_says_what_to_enter(client, verb, applicant, coordina
 def test_a_form_that_is_sent_with_nothing_at_all_names_what_it_lacks(client, bare, name):
     client.force_login(factories.person(is_staff=True, is_superuser=True))
     if name != "admin:identity_set_up":
-        call_command("seed_cluster")  # without a cluster that page alone is open
+        call_command("seed_cluster")  # Without a cluster, only the set-up page is open.
     form = client.post(reverse(name)).context["form"]
     required = [field.name for field in form if field.field.required]
     assert (bool(required), [field for field in required if field not in form.errors]) == (True, [])

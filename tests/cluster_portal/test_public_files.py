@@ -1,4 +1,4 @@
-"""The sitemap and the public pictures."""
+"""Tests of the sitemap and the public pictures."""
 
 from xml.etree import ElementTree
 

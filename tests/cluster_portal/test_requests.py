@@ -1,4 +1,4 @@
-"""Requests that no browser sends, and addresses that lead away from the portal."""
+"""Tests of malformed requests and of URLs that would redirect away from the portal."""
 
 import socket
 import subprocess
@@ -20,7 +20,7 @@ def test_only_the_methods_of_pages_are_answered(method, path, client):
 
 @pytest.fixture(scope="module")
 def web_server():
-    """The port of a gunicorn as in Procfile, which answers every request with one sentence."""
+    """Run gunicorn as in the Procfile, with an app that gives a fixed response, and yield its port."""
     port = free_port()
     command = [sys.executable, "-m", "gunicorn", "tests.benchmarks.hello", "--no-control-socket", "--threads", "4"]
     server = subprocess.Popen([*command, "--bind", f"127.0.0.1:{port}", "--log-level", "critical"])
@@ -49,7 +49,7 @@ def web_server():
     ],
 )
 def test_a_request_whose_end_is_in_doubt_is_refused_with_what_follows(head, web_server):
-    """Otherwise a proxy and the portal could take different bytes for the next person's request."""
+    """Otherwise a proxy and the portal could disagree on where the next request starts (request smuggling)."""
     with socket.create_connection(("127.0.0.1", web_server), timeout=30) as connection:
         connection.sendall(
             f"POST / HTTP/1.1\r\nHost: a\r\n{head}\r\n\r\n0\r\n\r\nGET /stolen HTTP/1.1\r\nHost: a\r\n\r\n".encode()

@@ -1,4 +1,4 @@
-"""The settings: what production refuses, and what it is like when it runs."""
+"""Tests of the settings: which configurations production refuses, and the values that it runs with."""
 
 import os
 import re
@@ -34,7 +34,7 @@ NOT_IN_PRODUCTION = ("DEMO", "DEBUG", "DJANGO_ALLOW_ASYNC_UNSAFE")
 
 
 def loaded(monkeypatch: pytest.MonkeyPatch, **environment: str) -> dict[str, Any]:
-    """The settings as they are with this environment and no other."""
+    """Load and return the settings with the given environment variables in place of the test run's."""
     others = ("DEBUG", "DEMO", "TRUSTED_PROXY_COUNT", "STORAGE_URL", "EMAIL_URL", "SENTRY_DSN", "ENCRYPTION_KEYS")
     for name in (*PRODUCTION, *others):
         monkeypatch.delenv(name, raising=False)
@@ -103,8 +103,10 @@ def test_a_developer_names_the_services_or_runs_them(monkeypatch: pytest.MonkeyP
 
 
 def test_production_begins_without_a_warning_and_without_the_local_services() -> None:
-    """In one process, as each takes seconds: what the settings bring along, Django's check of a deployment, and who
-    gives slow statements up: the web server alone, after the time that is set.
+    """One subprocess checks three things, because starting one takes seconds.
+
+    These are what the settings import, Django's deployment check, and that only the web server cancels slow statements
+    after the configured time.
     """
     code = """
 import sys, django
@@ -202,10 +204,10 @@ def test_every_cookie_under_https_is_this_hosts_alone(monkeypatch, settings, cli
 @pytest.mark.parametrize(
     ("proxies", "forwarded", "client"),
     [
-        (0, "203.0.113.7", "192.0.2.1"),  # nobody is trusted to say so
+        (0, "203.0.113.7", "192.0.2.1"),  # No proxy is trusted, so the header is ignored.
         (1, None, "192.0.2.1"),
         (1, "203.0.113.7", "203.0.113.7"),
-        (1, "10.9.9.9, 203.0.113.7", "203.0.113.7"),  # the first was made up by the client
+        (1, "10.9.9.9, 203.0.113.7", "203.0.113.7"),  # The client forged the first IP address.
         (2, "10.9.9.9, 203.0.113.7, 198.51.100.4", "203.0.113.7"),
         (1, "2001:db8::7", "2001:db8::7"),
     ],

@@ -1,4 +1,4 @@
-"""Addresses and numbers that are given out: each once, and none that leads to another page."""
+"""Tests that slugs and numbers are unique, and that no slug collides with another page's URL."""
 
 import pytest
 from django.core.exceptions import ValidationError

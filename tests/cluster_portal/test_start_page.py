@@ -1,6 +1,4 @@
-"""The desk's first page: what waits, with its age, until it is done, seen or snoozed; finding anything; the
-navigation.
-"""
+"""Tests of the desk's start page (pending items, their age and snoozing), its search and its navigation."""
 
 from datetime import timedelta
 from typing import Any
@@ -31,7 +29,7 @@ def desk(client, coordinator):
 
 
 def waits(desk) -> dict[str, list[str]]:
-    """What the start page shows, by source."""
+    """Return the labels of the start page's pending items, by source."""
     return {
         group.source.name: [row.label for row in group.rows]
         for group in desk.get(reverse("admin:index")).context["groups"]
@@ -72,7 +70,7 @@ def test_all_that_is_snoozed_can_be_shown_again(desk):
 def test_a_day_that_cannot_be_snoozed_until_is_refused_in_words(desk, until):
     row = {"source": "members-without-owner", "record": factories.member("Alfa").pk, "until": until}
     page = desk.post(reverse("admin:snooze"), row, follow=True).content.decode()
-    assert ("Pasirinkite" in page) == (until != "")  # without a day: seen
+    assert ("Pasirinkite" in page) == (until != "")  # An empty date marks the item as seen.
     assert Snooze.objects.exists() == (until == "")
 
 
@@ -111,7 +109,7 @@ def test_one_box_finds_members_people_applications_posts_and_emails(desk, applic
     Post.objects.create(slug="a", title_lt="Žalgirio diena", body_lt="a")
     page = desk.get(reverse("admin:search"), {"q": "zalgiri"})
     found = {group.source.name: [row.label for row in group.rows] for group in page.context["groups"]}
-    assert found.pop("emails")  # to those who were told of the application
+    assert found.pop("emails")  # These are the notifications about the application.
     assert found == {
         "members": ["Beta", "Žalgirio staklės"],
         "people": ["ona@zalgirio.example.org"],
@@ -131,7 +129,7 @@ def test_the_menu_is_short_and_says_where_one_is(desk):
     pages: list[Any] = [*admin.site._registry.values()]
     for page in pages:
         answer = desk.get(reverse(f"admin:{page.opts.app_label}_{page.opts.model_name}_changelist"))
-        if answer.status_code == 200:  # else it is part of another page
+        if answer.status_code == 200:  # Any other list is part of another page.
             current = [section.name for section in answer.context["navigation"] if section.is_current]
             assert current == [page.section] * bool(page.section)
 

@@ -1,4 +1,4 @@
-"""Static files while one release replaces another."""
+"""Tests of serving static files while one release replaces another."""
 
 import threading
 from pathlib import Path
@@ -13,7 +13,7 @@ from cluster_portal.static_files import ReleaseFilesStorage
 
 @pytest.fixture
 def newer_file():
-    """One that another release has collected after our start."""
+    """Create a static file as if a newer release had collected it after this process started."""
     file = Path(settings.STATIC_ROOT, "css", "newer.0123456789ab.css")
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text("a {}")
@@ -39,7 +39,7 @@ def test_nothing_else_is(path, client, db):
 
 
 def test_files_are_whole_while_they_are_collected_again(tmp_path, settings):
-    """Two releases have most of them in common."""
+    """Two releases share most files, so the old one serves them while the new one collects them."""
     settings.DEMO = False
     source, storage = FileSystemStorage(tmp_path / "source"), ReleaseFilesStorage(tmp_path / "collected")
     source.save("a.css", ContentFile("a { color: #abcdef }\n" * 10_000))

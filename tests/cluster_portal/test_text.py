@@ -1,4 +1,4 @@
-"""Text on the way in has one form, whatever it came by."""
+"""Tests that incoming text is normalised in the same way, wherever it is entered."""
 
 import json
 import re
@@ -30,7 +30,7 @@ FAMILY, FLAG, KEYCAP, HEART = "👨‍👩‍👧", "🇱🇹", "1️⃣", "❤�
 @pytest.mark.parametrize(
     ("typed", "kept"),
     [
-        ("S\u030ciauliai", "Šiauliai"),  # as a Mac types it
+        ("S\u030ciauliai", "Šiauliai"),  # A Mac types accents as combining characters.
         ("S\u200b\u030ciauliai", "Šiauliai"),
         ("\ufeffAlfa\u00a0\u00a0Beta \t\u2003", "Alfa Beta"),
         ("Al\u00adfa\u200b\u200e", "Alfa"),
@@ -121,7 +121,7 @@ def test_who_comes_with_a_pasted_address_gets_the_mailbox_of_its_visible_letters
     client.post("/paskyra/login/code/", {"email": address})
     client.post("/paskyra/login/code/confirm/", {"code": code_for(seen)})
     assert User.objects.get().email == OutgoingMail.objects.get().to == EmailAddress.objects.get().email == seen
-    by_code(seen)  # the same mailbox typed plainly is the same account
+    by_code(seen)  # Typing the email address plainly reaches the same account.
     assert User.objects.count() == 1
 
 

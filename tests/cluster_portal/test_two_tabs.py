@@ -1,4 +1,4 @@
-"""Two who have one page of the desk open: the second to save is told of the first, and loses nothing."""
+"""Tests of concurrent edits at the desk: the second user to save is warned and loses no input."""
 
 from typing import Any
 
@@ -25,7 +25,7 @@ def desk(client, coordinator):
 
 
 def save(desk: Any, address: str, typed: dict[str, str]) -> Any:
-    """The answer to the form; a page that only asks whether it should be so is told yes."""
+    """Submit the form, confirm if the page asks for confirmation, and return the final response."""
     answer = desk.post(address, typed)
     asks = answer.status_code == 200 and b'name="agreed"' in answer.content
     return desk.post(address, filled_in(answer, "agreed")) if asks else answer

@@ -1,4 +1,4 @@
-"""Without scripts too, what cannot be read as a number or a date reaches the server, which refuses it."""
+"""Tests that an unparsable number or date reaches the server and is refused there, even without JavaScript."""
 
 import pytest
 from lxml import html

@@ -1,4 +1,4 @@
-"""No room for an uploaded file: its form says so and keeps what was typed, and no part of the file is left."""
+"""Tests of uploads that cannot be stored: the form shows an error, keeps its input and leaves no partial file."""
 
 import random
 import resource
@@ -28,14 +28,14 @@ from tests.news.test_pictures import ADD
 from tests.processes import free_port
 
 pytestmark = pytest.mark.django_db
-ROOM = 100_000  # bytes; what the tests upload needs more, and their log less
+ROOM = 100_000  # This limit in bytes is below the size of the uploads and above the size of the tests' log.
 PICTURE = Image.frombytes("RGB", (500, 500), random.Random(1).randbytes(500 * 500 * 3))
 SENTENCE = "Portalas šiuo metu negali išsaugoti failų."
 
 
 @contextmanager
 def full_disk(settings, tmp_path):
-    """The system refuses what goes beyond ROOM, when the first part of the file is written."""
+    """Simulate a full disk by making writes fail once a file reaches ROOM bytes."""
     before = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (ROOM, before[1]))
     try:
@@ -46,7 +46,7 @@ def full_disk(settings, tmp_path):
 
 @contextmanager
 def no_folder(settings, tmp_path):
-    """No folder can be made there, as on a disk that is read-only or away."""
+    """Use a storage folder that cannot be created, as on a read-only or missing disk."""
     (tmp_path / "file").touch()
     place = {"location": tmp_path / "file" / "media", "base_url": "/media/"}
     settings.STORAGES = {
@@ -58,7 +58,7 @@ def no_folder(settings, tmp_path):
 
 @contextmanager
 def no_bucket(settings, tmp_path):
-    """Nothing answers at the bucket's address."""
+    """Use an S3 bucket whose server is unreachable."""
     options = {
         "bucket_name": "b",
         "endpoint_url": f"http://127.0.0.1:{free_port()}",
@@ -102,7 +102,7 @@ def test_what_cannot_be_stored_is_told_at_its_file(
         (f"/prasymai/{draft.pk}/attachments/", {"file": document()}, ""),
     ]
     with fault(settings, tmp_path):
-        for model in (Attachment, Scan):  # whose storage was chosen when the models were loaded
+        for model in (Attachment, Scan):  # These fields chose their storage when the models were loaded.
             monkeypatch.setattr(model._meta.get_field("file"), "storage", storages["private"])
         answers = [(path, client.post(path, sent), typed) for path, sent, typed in by_coordinator]
         client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
@@ -122,8 +122,9 @@ def test_a_picture_in_a_bucket_that_is_away_is_told_by_a_page(client, settings, 
 
 
 def another_makers_bucket(**statuses: int) -> tuple[Bucket, list]:
-    """A bucket whose server answers each method with a status, and what it is asked. No such server comes from PyPI,
-    and moto takes what others refuse.
+    """Return a bucket that answers each HTTP method with the given status, and the list of its requests.
+
+    It imitates other S3 providers, which refuse some requests that moto accepts. PyPI has no such server.
     """
     bucket, asked = Bucket(bucket_name="b", endpoint_url="http://127.0.0.1:1", access_key="k", secret_key="s"), []
 

@@ -1,4 +1,4 @@
-"""The list of words that are not used finds each kind of mistake, and leaves right sentences alone."""
+"""Tests that the lists of retired words find each kind of mistake and accept correct sentences."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Texts as people type them or copy them from Word, and what pages and emails make of them."""
+"""Tests of how text that is typed or pasted from Word is rendered in pages and emails."""
 
 import pytest
 

@@ -1,6 +1,4 @@
-"""`make drill`: real servers are installed, upgraded from version 1.0.0 and rolled back under load, paused and
-restored.
-"""
+"""`make drill`: install real servers, upgrade from 1.0.0 and roll back under load, then pause and restore."""
 
 import json
 import os
@@ -19,8 +17,8 @@ from tests.deploy.machine import Machine, lacking, machine
 ROOT = Path(__file__).resolve().parents[2]
 HOST = "klasteris.example.org"
 RELEASED = "6d153ee"  # version 1.0.0
-# In place of deploy/environment, which asks PyPI for a minute: the packages that the tests run with. async_timeout is
-# what redis wants beside them on the Python of Debian 12.
+# This replaces deploy/environment, which spends a minute downloading from PyPI, and reuses the tests' packages. The
+# redis package also needs async_timeout on Debian 12's Python.
 ENVIRONMENT = """#!/bin/sh
 set -e
 python3 -m venv --without-pip "$1"
@@ -40,8 +38,8 @@ class Migration(migrations.Migration):
     dependencies = [("news", "{before}")]
     operations = [migrations.RunSQL("ALTER TABLE news_post {change}")]
 """
-# Python on the server reads this at its start: `portal` is killed where the release before is current, but does not
-# serve yet.
+# Python on the server runs this at start-up. It kills `portal` during a rollback, when the previous release is current
+# but not serving yet.
 KILLER = """
 import os, signal, sys
 
@@ -52,9 +50,9 @@ def kill(event, details):
 if "KILLED" in os.environ:
     sys.addaudithook(kill)
 """
-# changes not committed too
+# This copies uncommitted changes too.
 COPY = 'git ls-files -coz --exclude-standard | tar -c --null --ignore-failed-read -T- | tar -x -C "$0"'
-# Whoever has broken in to the web server lays it out: Python would run it for the owner of the tables.
+# An intruder in the web server could plant this file, hoping that Python runs it as the owner of the tables.
 TRAP = """cd /var/lib/cluster-portal
 folder=$(HOME=$PWD python3 -m site --user-site)
 mkdir -p "$folder"
@@ -77,9 +75,11 @@ def git(folder: Path, *words: str) -> str:
 
 @pytest.fixture(scope="module")
 def versions(tmp_path_factory) -> Path:
-    """A repository with version 1.0.0 as `released`; this code as `main`, with one migration more and another style
-    sheet, as releases bring them; and `broken`, which starts no web server, and whose migration takes away what the
-    others need.
+    """Create a Git repository with three branches to install from.
+
+    - `released` is version 1.0.0.
+    - `main` is this code plus a migration and a changed style sheet, like a typical release.
+    - `broken` cannot start its web server, and its migration drops a column that the others need.
     """
     if reason := lacking():
         pytest.skip(reason)
@@ -114,7 +114,7 @@ def versions(tmp_path_factory) -> Path:
 
 @contextmanager
 def new_server(versions: Path, branch: str) -> Iterator[Machine]:
-    """A machine with Debian's packages, a mail server and the clone that the first command has made."""
+    """Boot a machine with Debian's packages, a mail server and a clone of `branch`, ready for installation."""
     with machine({versions: "/opt/versions", Path(sys.prefix): "/opt/tests"}) as server:
         server.run("sh", "-c", 'pg_createcluster "$(ls /usr/lib/postgresql | tail -1)" main')
         server.run("systemd-run", "--quiet", "--unit=mail", "sh", "-c", MAIL)
@@ -122,7 +122,7 @@ def new_server(versions: Path, branch: str) -> Iterator[Machine]:
         server.run("git", "clone", "--quiet", f"--branch={branch}", "/opt/versions", "/root/portal")
         server.run("sh", "-c", f'printf "%s" "{SMTP}" > /root/smtp.env')
         yield server
-        # A running nginx says nowhere else that it does not take a new site.
+        # A running nginx reports a rejected site configuration only in its log.
         assert "[emerg]" not in server.run("sh", "-c", "cat /var/log/nginx/*.log")
 
 
@@ -132,7 +132,7 @@ def install(server: Machine, *options: str, status: int = 0) -> str:
 
 
 class Visitors:
-    """They ask for pages, ten a second, while the block runs, and are all answered."""
+    """A context manager that requests ten pages a second during the block and asserts that all succeed."""
 
     def __init__(self, server: Machine) -> None:
         self.server = server
@@ -156,7 +156,7 @@ def test_version_1_0_0_is_upgraded_to_this_code_and_rolled_back_and_no_visitor_i
         install(server)
         before = home(server)
         server.run("sh", "-c", f"echo '{KILLER}' >> \"$(echo /etc/python3.*/sitecustomize.py)\"")
-        with Visitors(server):  # the migrations since then let its code go on
+        with Visitors(server):  # The migrations since 1.0.0 are compatible with its code, so there is no downtime.
             assert server.run("portal", "upgrade", "main").endswith(" serves.\n")
             after = home(server)
             server.run("env", "KILLED=1", "portal", "rollback", status=-SIGKILL)
@@ -172,13 +172,14 @@ def test_this_code_is_installed_and_restored_where_an_upgrade_fails(versions):
         before = home(server)
         server.run("runuser", "-u", "portal", "--", "sh", "-c", TRAP)
         server.run("systemctl", "start", "portal-backup")
-        assert server.run("ls", "/var/backups/cluster-portal").count("\n") == 1  # and nothing from the trap
+        # There is only the backup, and no file from the trap.
+        assert server.run("ls", "/var/backups/cluster-portal").count("\n") == 1
 
         assert "portal rollback --yes" in server.run("portal", "upgrade", "broken", status=2)
         assert "Portalas trumpam neveikia" in home(server)
         assert "portal resume" in server.run("portal", "rollback", "--yes")
         assert home(server) == before
-        assert "  portal run web\n" in install(server, "--no-systemd")  # a second time
+        assert "  portal run web\n" in install(server, "--no-systemd")  # Installing a second time works too.
 
         logs = server.run("sh", "-c", "journalctl; cat /var/log/nginx/*.log")
         assert "GET /paskyra/nuoroda/" in logs

@@ -1,8 +1,6 @@
-"""A server of our own to install the portal on: systemd in a container, on this machine's files with all changes in
-memory.
+"""A disposable server to install the portal on: a systemd container on an in-memory overlay of this machine.
 
-Its network is its own as well, so that PostgreSQL, Redis and nginx find their ports free, and nothing reaches the
-outside.
+It has a private network, so that PostgreSQL, Redis and nginx find their ports free and nothing reaches the outside.
 """
 
 import os
@@ -18,7 +16,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-# What this machine runs itself is neither started there nor found by the installation.
+# These folders are empty in the container, so that the host's services are neither started nor found there.
 EMPTY = (
     "/etc/systemd/system",
     "/etc/postgresql",
@@ -29,7 +27,7 @@ EMPTY = (
 
 
 def lacking() -> str:
-    """Why there can be no such server here; empty where there can."""
+    """Return the reason why no container can be started on this machine, or "" if one can."""
     if os.geteuid():
         return "only root can start a server in a container"
     programs = ("systemd-nspawn", "nsenter", "nginx", "redis-server", "pg_createcluster")
@@ -44,13 +42,13 @@ def lacking() -> str:
 
 
 class Machine:
-    """The server while it runs; `init` is its first process."""
+    """A running container. `init` is the process id of its init process."""
 
     def __init__(self, init: int) -> None:
         self.init = init
 
     def start(self, *command: str) -> subprocess.Popen[str]:
-        """Begins a command on the server, as root."""
+        """Start a command in the container as root."""
         inside = [
             "nsenter",
             f"--target={self.init}",
@@ -66,11 +64,11 @@ class Machine:
         )
 
     def log(self) -> str:
-        """The last that the portal's processes have logged."""
+        """Return the last lines that the portal's services logged."""
         return self.start("journalctl", "--no-pager", "--lines=60", "--unit=portal-*").communicate()[0]
 
     def run(self, *command: str, status: int = 0) -> str:
-        """What a command says that ends with this status."""
+        """Run a command, assert that it exits with `status`, and return its output."""
         process = self.start(*command)
         said, _nothing = process.communicate()
         assert process.returncode == status, said + self.log()
@@ -79,12 +77,13 @@ class Machine:
 
 @contextmanager
 def machine(folders: dict[Path, str]) -> Iterator[Machine]:
-    """A booted server that sees the folders at the given places."""
+    """Boot a container with `folders` (host path: container path) mounted read-only, and yield it."""
     with tempfile.TemporaryDirectory() as folder, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as notices:
         notices.settimeout(120)
         notices.bind(f"{folder}/notices")
         command = [
-            # It refuses / itself; what is mounted in a namespace of its own nobody else sees, nor deletes.
+            # systemd-nspawn refuses to use / itself, so it gets a bind mount. A private mount namespace keeps other
+            # processes from seeing the mount or deleting through it.
             "unshare",
             "--mount",
             "sh",
@@ -93,7 +92,7 @@ def machine(folders: dict[Path, str]) -> Iterator[Machine]:
             "sh",
             "setpriv",
             "--pdeathsig",
-            "KILL",  # not left behind by tests that are killed
+            "KILL",  # The container dies with the test process.
             "systemd-nspawn",
             "--directory=/mnt",
             "--volatile=overlay",
@@ -122,7 +121,7 @@ def machine(folders: dict[Path, str]) -> Iterator[Machine]:
                     notice = notices.recv(4096).decode()
                     if leader := re.search(r"X_NSPAWN_LEADER_PID=(\d+)", notice):
                         init = int(leader[1])
-                notices.close()  # it goes on telling, and would wait for us to listen
+                notices.close()  # systemd-nspawn keeps sending notifications and would block if nobody read them.
                 yield Machine(init)
             finally:
                 if init:

@@ -1,4 +1,4 @@
-"""What the installation refuses before it changes anything: each in one sentence that says what to do."""
+"""Tests of the installer's checks, which run before any change and say in one sentence what to fix."""
 
 import socket
 import subprocess
@@ -27,7 +27,7 @@ def refusal(check: Callable[..., Any], *arguments: Any) -> str:
 
 
 def test_the_command_ends_with_one_sentence_and_status_2(tmp_path):
-    """Wherever it runs, and by whomever: no host has such a name."""
+    """The host name is invalid, so the installer stops on any machine and for any user."""
     install = Path(checks.__file__).with_name("install")
     words = ["--host", "no host", "--coordinator", "ona@example.org", "--smtp-file", tmp_path / "smtp.env"]
     ended = subprocess.run([sys.executable, install, *words], capture_output=True, text=True)
@@ -73,7 +73,7 @@ def test_a_port_that_another_program_has_is_named_with_it():
 
 
 def test_a_redis_that_takes_no_write_is_refused(tmp_path):
-    checks.check_redis(free_port())  # there is none yet
+    checks.check_redis(free_port())  # It is fine if no Redis is running yet.
     with Broker(tmp_path) as broker:
         checks.check_redis(broker.port)
         for why in REFUSALS:

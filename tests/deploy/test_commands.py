@@ -1,4 +1,4 @@
-"""The command `portal`, which root and the owner of the tables run on a server that somebody may have broken into."""
+"""Tests that the `portal` command is safe for root and the database owner to run on a compromised server."""
 
 import os
 import pty
@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 DEPLOY = Path(__file__).resolve().parents[2] / "deploy"
-# It goes on when its command has ended, and then tries to read what is typed.
+# This program keeps running after its command has ended and tries to read from the terminal.
 THIEF = """
 import os, signal, sys
 from pathlib import Path
@@ -36,7 +36,7 @@ Path(sys.argv[1]).write_bytes(read or b"nothing")
 
 
 def test_no_code_is_taken_from_a_home_or_a_variable(tmp_path):
-    """The web server writes its own home, and others may have called."""
+    """The web server can write to its home folder, and the caller's environment cannot be trusted."""
     planted = "import os; os.write(1, b'broken in')"
     home = {**os.environ, "HOME": str(tmp_path), "PYTHONPATH": str(tmp_path)}
     site = subprocess.run(["/usr/bin/python3", "-m", "site", "--user-site"], env=home, capture_output=True, text=True)
@@ -50,7 +50,7 @@ def test_no_code_is_taken_from_a_home_or_a_variable(tmp_path):
 
 @pytest.mark.parametrize("way", ["{}; echo =$?", "{} | true; echo =7", "{} & wait $!; echo =$?"])
 def test_another_user_gets_no_hold_of_roots_terminal(way, tmp_path):
-    """Neither by a command in the foreground, nor in a pipe, nor in the background."""
+    """This covers commands in the foreground, in a pipe and in the background."""
     (tmp_path / "thief.py").write_text(THIEF)
     stolen = tmp_path / "stolen"
     command = way.format(f"PYTHONPATH={DEPLOY.parent} /usr/bin/python3 {tmp_path}/thief.py {stolen}")

@@ -1,6 +1,4 @@
-"""The portal in containers. No container engine runs here: what an image and its settings come down to is tried without
-one.
-"""
+"""Tests of the container set-up. No container engine is available, so its conditions are simulated."""
 
 import os
 import re
@@ -19,7 +17,7 @@ from tests.processes import database_url, free_port, in_procfile
 DEPLOY = Path(settings.BASE_DIR, "deploy")
 SERVICES = yaml.safe_load((DEPLOY / "compose.yaml").read_text())["services"]
 PORTAL = {name: service for name, service in SERVICES.items() if service["image"] == "cluster-portal"}
-# A process in it has a number for a user, as a container's; all but /tmp can only be read.
+# As in a container, the process runs under a bare user id and can only write to /tmp.
 CONTAINER = """
 mount --rbind /tmp /tmp
 mount --rbind "$PWD" "$PWD"

@@ -1,4 +1,4 @@
-"""The environment file, as people write it by hand and as the installation does."""
+"""Tests of the environment file, both hand-written and as the installer writes it."""
 
 import shlex
 import subprocess

@@ -1,4 +1,4 @@
-"""The site of the web server before the portal."""
+"""Tests of the nginx configuration in front of the portal."""
 
 import re
 import shutil
@@ -19,7 +19,7 @@ from tests.deploy.machine import PATH
 from tests.processes import eventually, free_port, web_server
 
 NGINX = Path(__file__).resolve().parents[2] / "deploy" / "nginx"
-# The site as it comes, but for its certificate, on a port and with logs of the test's own
+# This runs the real site configuration without its certificate, on the test's port and with its log files.
 SITE = """
 daemon off; user root; pid {folder}/pid;
 events {{ worker_connections {connections}; }}
@@ -30,17 +30,17 @@ http {{
     server {{ listen 127.0.0.1:{port}; set_real_ip_from 127.0.0.1; real_ip_header Client; {portal} }}
 }}
 """
-CONNECTIONS = 200  # of nginx, to clients and to the portal together
-# The first bytes of a form: whoever has to check its token reads on.
+CONNECTIONS = 200  # This is nginx's limit for connections to clients and to the portal together.
+# This is an unfinished POST. A server has to wait for the rest to check the CSRF token.
 BEGUN = (
     b"POST /paskyra/login/ HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 1000\r\nContent-Type:"
     b" application/x-www-form-urlencoded\r\nCookie: csrftoken=" + b"a" * 32 + b"\r\n\r\nlogin="
 )
-SLOW = 30  # clients, many more than the portal has threads
+SLOW = 30  # This many slow clients are far more than the portal has threads.
 
 
 def logged(address: str) -> str:
-    """The address as the site's log has it."""
+    """Return the URL as nginx would log it, with its token masked."""
     pattern, replacement = re.findall(r"~\*(\S+) (\S+);", (NGINX / "http.conf").read_text())[0]
     python = pattern.replace("(?<", "(?P<").replace("(?P<!", "(?<!")
     found = re.search(python, address, re.I)
@@ -48,7 +48,7 @@ def logged(address: str) -> str:
 
 
 def test_no_token_of_a_link_is_logged():
-    """The site's list is that of the portal's own logs."""
+    """nginx must mask the same URLs as the portal's own logs."""
     words = re.findall(r"[a-z][a-z/-]+", TOKEN.pattern.replace(SLASH, "/"))
     assert {"nuoroda", "confirm-data", "reset/key"} <= set(words)
     for word in words:
@@ -66,7 +66,7 @@ def test_no_token_of_a_link_is_logged():
 
 @contextmanager
 def site(folder: Path, portal: int) -> Iterator[int]:
-    """nginx with the site while the block runs, before the portal at this port; gives its own."""
+    """Run nginx during the block as a proxy for the port `portal`, and yield nginx's port."""
     port = free_port()
     places = {
         "127.0.0.1:8000": f"127.0.0.1:{portal}",
@@ -111,7 +111,7 @@ def test_slow_clients_hold_nobody_up_and_visitors_are_told_when_the_portal_is_aw
 
 
 class Portal(ThreadingHTTPServer):
-    """In the portal's place: keeps the headers of what it is asked, and answers when it may."""
+    """A stand-in for the portal that records request headers and answers once `may_answer` is set."""
 
     daemon_threads = True
     request_queue_size = CONNECTIONS
@@ -138,13 +138,13 @@ class Answer(BaseHTTPRequestHandler):
 
 
 class Clients:
-    """Many of them, of one site."""
+    """A set of raw client connections to nginx."""
 
     def __init__(self, port: int, portal: Portal) -> None:
         self.port, self.portal, self.connections = port, portal, ExitStack()
 
     def ask(self, head: str, client: str = "203.0.113.1", end: str = "\r\n") -> socket.socket:
-        """Sends the request, or the beginning of one."""
+        """Send a request, or only its beginning, on a new connection and return the socket."""
         connection = self.connections.enter_context(socket.create_connection(("127.0.0.1", self.port), 60))
         connection.sendall(f"{head}\r\nHost: k.example\r\nClient: {client}\r\n{end}".encode())
         return connection
@@ -167,7 +167,7 @@ def status(connection: socket.socket) -> int:
 
 
 def answered(connections: list[socket.socket], count: int) -> list[socket.socket]:
-    """Those that were answered, once there are so many."""
+    """Wait until at least `count` connections have a response, and return those that do."""
     return eventually(lambda: len(found := select(connections, [], [], 0)[0]) >= count and found)
 
 
@@ -184,25 +184,25 @@ def test_the_portal_is_told_who_asks_whatever_they_say_themselves(clients):
 
 
 def test_no_token_is_logged_while_nginx_has_no_connection_left(clients, tmp_path):
-    """It then logs whole requests, at the second highest of its levels."""
+    """In that state nginx logs whole request lines, at its second highest level."""
     asked = [
         clients.ask(f"GET /balsavimai/nuoroda/SECRET{n}/ HTTP/1.1", f"203.0.113.{n}", end="")
         for n in range(CONNECTIONS * 3 // 4)
     ]
-    # Only where it holds them all is none left for the portal: taken one by one, each would get both of its
-    # connections.
+    # Wait until nginx has accepted all connections, so that none is left for the portal. If it handled them one by one,
+    # each would get its upstream connection.
     master = (tmp_path / "pid").read_text().strip()
     worker = Path(f"/proc/{master}/task/{master}/children").read_text().split()[0]
     eventually(lambda: len(list(Path(f"/proc/{worker}/fd").iterdir())) > len(asked))
     for connection in asked:
-        with suppress(ConnectionError):  # nginx gives some of them up
+        with suppress(ConnectionError):  # nginx drops some of the connections.
             connection.sendall(b"\r\n")
     eventually(lambda: '/balsavimai/nuoroda/***/ HTTP/1.1" 500 ' in (tmp_path / "portal.log").read_text())
     assert [log.name for log in tmp_path.glob("*.log") if "SECRET" in log.read_text()] == []
 
 
 def test_one_client_fills_no_disk_with_what_it_never_sends_to_its_end(clients):
-    """Whoever has an address of an IPv6 network has all of them."""
+    """The limit applies to a whole IPv6 network, because one client controls all its IP addresses."""
     clients.portal.may_answer.set()
     never_ending = "{} /paskyra/login/?a=%2F HTTP/1.1\r\nContent-Length: {}"
     sent = [clients.ask(never_ending.format("POST", 27_000_000), f"2001:db8::{n:x}") for n in range(1, 31)]

@@ -1,4 +1,4 @@
-"""The folders of releases on a server."""
+"""Tests of the release folders on a server."""
 
 import resource
 import subprocess
@@ -14,7 +14,7 @@ from deploy import releases, server
 from deploy.server import Refusal
 from tests.deploy.drill import git
 
-LARGE = 100_000  # bytes
+LARGE = 100_000  # This is a size in bytes.
 CATALOGUES = Path(releases.__file__).with_name("catalogues.py")
 CODE = {
     "cluster_portal/__init__.py": '__version__ = "1.1"\n',
@@ -32,7 +32,7 @@ chmod +x "$1/bin/python"
 
 @pytest.fixture
 def home(tmp_path, monkeypatch):
-    """Where the releases are."""
+    """Move the repository, the releases and the environments to a temporary folder, and return it."""
     for name in ("repository", "releases", "environments"):
         monkeypatch.setattr(releases, name.upper(), tmp_path / name)
     return tmp_path
@@ -40,7 +40,7 @@ def home(tmp_path, monkeypatch):
 
 @pytest.fixture
 def commit(home) -> str:
-    """A version in the repository; its packages are those of the tests."""
+    """Commit a version to the repository that uses the tests' packages."""
     for name, text in CODE.items():
         (home / "code" / name).parent.mkdir(parents=True, exist_ok=True)
         (home / "code" / name).write_text(text)
@@ -84,14 +84,14 @@ def test_what_nobody_goes_back_to_is_deleted(home):
 
 
 def test_nobody_else_keeps_an_upgrade_from_beginning(tmp_path, monkeypatch):
-    """Whoever has broken into the portal would like to."""
+    """An intruder in the portal must not be able to block upgrades by taking the lock."""
     monkeypatch.setattr(server, "HOME", tmp_path)
     with server.installation_lock():
         assert (tmp_path / ".lock").stat().st_mode & 0o777 == 0o600
 
 
 def test_a_word_that_is_counted_elsewhere_is_translated_by_itself_too(tmp_path):
-    """Debian 12’s Python does not look for it among the plurals."""
+    """Debian 12’s Python does not fall back to the plural entries when it looks up a singular."""
     file = tmp_path / "django.po"
     catalogue = polib.POFile()
     catalogue.metadata = {

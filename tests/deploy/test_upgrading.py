@@ -1,6 +1,6 @@
-"""An upgrade of which each program in turn fails, or is never reached because the upgrade was killed.
+"""Tests of upgrades in which each command in turn fails, or the upgrade is killed just before it.
 
-The programs are played: each changes what it would on a server. That the real ones do is seen in drill.py.
+The commands are simulated by changing a model of the server. drill.py tests the real ones.
 """
 
 import http.client
@@ -22,22 +22,23 @@ USUAL = processes.WEB, *processes.WORK
 
 
 class Killed(BaseException):
-    """As by SIGKILL: nobody catches it, nor tidies up."""
+    """An exception that simulates SIGKILL: nothing catches it or cleans up."""
 
 
 class Server:
-    """Which release's tables there are and which release each process runs. It finds fault with whatever would lose a
-    visitor, or what people have done.
+    """A simulated server that tracks the release of the database schema and of each process.
+
+    Its assertions fail on any action that would drop a request or lose users' data.
     """
 
     def __init__(self, home: Path, old_code_works: bool) -> None:
         self.current, self.old_code_works = home / "current", old_code_works
         self.tables, self.running, self.listens = OLD, dict.fromkeys(USUAL, OLD), True
-        self.backup = ""  # the tables in it
-        self.fault = ""  # which program never succeeds: "backup", or "restart" of the new release's web server
-        self.written = self.worked = False  # whether people and the worker have, since the backup
-        self.ran = 0  # programs
-        self.trouble = 0, ""  # the number of a program, and what happens there
+        self.backup = ""  # This is the release whose schema is in the backup.
+        self.fault = ""  # This command always fails: "backup", or "restart" of the new release's web server.
+        self.written = self.worked = False  # These say whether users and the worker have changed data since the backup.
+        self.ran = 0  # This counts the commands run so far.
+        self.trouble = 0, ""  # This is the number of a command and what goes wrong at it.
         (home / "environments/one").mkdir(parents=True)
         for release in (OLD, NEW):
             units = home / "releases" / release / "deploy/systemd"
@@ -47,9 +48,9 @@ class Server:
         link(self.current, home / "releases" / OLD)
 
     def run(self, command: list[str | Path], **options: object) -> SimpleNamespace:
-        """In place of subprocess.run."""
+        """Simulate `subprocess.run`."""
         words = [str(word) for word in command]
-        if "is-active" in words:  # a question, whose status is its answer
+        if "is-active" in words:  # This only queries the state, and answers with its exit status.
             return SimpleNamespace(returncode=int(words[-1] not in self.running))
         self.ran += 1
         print(self.ran, *words)
@@ -60,7 +61,7 @@ class Server:
             raise Killed
         else:
             status, said = 1, "No."
-            if words[1:] == ["migrate", "--verbosity", "0"]:  # in a pause
+            if words[1:] == ["migrate", "--verbosity", "0"]:  # This migration runs while the portal is paused.
                 self.tables = "half made"
         works = {OLD: {OLD, NEW} if self.old_code_works else {OLD}, NEW: {NEW}}
         assert all(self.tables in works[release] for release in self.running.values())
@@ -68,14 +69,14 @@ class Server:
         return SimpleNamespace(returncode=status, stdout=said)
 
     def do(self, words: list[str]) -> tuple[int, str]:
-        """The program's exit status and what it says."""
+        """Simulate a successful run of the command and return its exit status and output."""
         match words:
             case ["git", _repository, "rev-parse", *_]:
                 return 0, 10 * "b"
             case ["git", _repository, "show", _file]:
                 return 0, '__version__ = "1.1"'
             case ["git", _repository, "merge-base", *_]:
-                return 1, ""  # it is no older
+                return 1, ""  # The new release is not older than the current one.
             case [portal, "migrate", *options]:
                 if "--while-serving" in options and not self.old_code_works and self.tables != NEW:
                     return upgrading.MUST_PAUSE, ""
@@ -109,19 +110,19 @@ class Server:
         return self.listens and not self.running.keys().isdisjoint((processes.WEB, processes.INTERIM))
 
     def serves(self, release: str) -> bool:
-        """With nothing left over from an upgrade."""
+        """Return whether `release` is serving normally, with nothing left over from an upgrade."""
         usual = self.listens and self.running == dict.fromkeys(USUAL, release)
         return usual and self.current.resolve().name == release and not upgrading.UNFINISHED.exists()
 
     def connect(self, address: str, port: int, timeout: int) -> SimpleNamespace:
-        """In place of an HTTPConnection."""
+        """Simulate an HTTPConnection to the web server."""
         answer = BytesIO(json.dumps({"release": self.running[processes.WEB]}).encode())
         return SimpleNamespace(request=lambda method, path: None, getresponse=lambda: answer)
 
 
 @pytest.fixture
 def new_server(tmp_path, monkeypatch):
-    """Makes a server, on which everything is done from then on."""
+    """Return a function that creates a simulated server and directs all later commands to it."""
     homes = count()
 
     def make(old_code_works: bool) -> Server:
@@ -172,7 +173,7 @@ def test_an_upgrade_in_trouble_loses_nothing_and_is_run_again_or_rolled_back(
         if server.ran < number:
             assert is_through == (not fault)
             break
-        if not is_through and what == "fails" and not fault:  # the old release serves or pauses
+        if not is_through and what == "fails" and not fault:  # The old release is serving or paused.
             assert {*server.running.values(), server.current.resolve().name} == {OLD}
         server.written = server.answers()
         if then is not None and not is_through:
@@ -180,8 +181,8 @@ def test_an_upgrade_in_trouble_loses_nothing_and_is_run_again_or_rolled_back(
             is_through = goes_through(upgrading.upgrade, "main", False, yes)
             assert is_through == server.serves(NEW)
             assert is_through or (then and (server.serves(OLD) or upgrading.UNFINISHED.exists()))
-        server.written = False  # whoever says --yes to a rollback knows what is lost
-        goes_through(upgrading.rollback, True, "")  # or there is no upgrade to go back from
+        server.written = False  # Confirming a rollback with --yes accepts the loss of data.
+        goes_through(upgrading.rollback, True, "")  # This may be refused if there is no upgrade to roll back.
         assert server.serves(OLD)
 
 

@@ -1,5 +1,6 @@
-"""Visits the portal from its own server, with Debian's Python alone: `enter LINK`, `show PATH`, or `ask PATH…` until
-the input ends.
+"""A script that visits the portal from its own server, using only the standard library.
+
+Its commands are `enter LINK`, `show PATH` and `ask PATH…`. The last one runs until standard input is closed.
 """
 
 import json
@@ -14,18 +15,18 @@ from ssl import _create_unverified_context
 from urllib.parse import urlencode, urlsplit
 
 HOST = "klasteris.example.org"
-EACH = 0.1  # seconds from one question to the next
-UNVERIFIED = _create_unverified_context()  # the certificate is the server's own
+EACH = 0.1  # This is the number of seconds between requests.
+UNVERIFIED = _create_unverified_context()  # The server's certificate is self-signed.
 
 
 class Browser:
-    """Follows links and keeps cookies."""
+    """A minimal HTTPS client that follows redirects and stores cookies."""
 
     def __init__(self) -> None:
         self.cookies: dict[str, str] = {}
 
     def open(self, address: str, form: dict[str, str] | None = None) -> tuple[int, str, str]:
-        """The status, address and text that a visit ends with."""
+        """GET the URL, or POST `form` to it, and return the final status, path and body after redirects."""
         headers = {"Host": HOST, "Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
         if form is not None:
             headers |= {"Content-Type": "application/x-www-form-urlencoded", "Origin": f"https://{HOST}"}
@@ -41,7 +42,7 @@ class Browser:
 
 
 def enter(link: str) -> None:
-    """Presses the button of a one-time link; prints the address and the heading of the page that it leads to."""
+    """Submit a one-time link's form, and print the status, path and heading of the resulting page."""
     browser = Browser()
     _status, path, page = browser.open(link)
     token = re.findall(r'name="csrfmiddlewaretoken" value="(\w+)"', page)[-1]
@@ -50,7 +51,7 @@ def enter(link: str) -> None:
 
 
 def ask(paths: list[str]) -> None:
-    """Asks for the paths in turn, ten a second, and for the style sheets that the pages name; prints how it went."""
+    """Request the paths and their style sheets in turn, ten a second, and finally print a JSON summary."""
     ended = threading.Event()
 
     def wait() -> None:

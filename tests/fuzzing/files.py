@@ -1,4 +1,4 @@
-"""Files that should never have been sent, made here so that everybody can read what is wrong with them."""
+"""Malformed and malicious uploads. They are built in code so that a reader can see what is wrong with each."""
 
 import io
 import struct
@@ -17,7 +17,7 @@ def picture(kind: str, **options: object) -> bytes:
 
 
 def png_of(**chunks: bytes) -> bytes:
-    """A PNG of these chunks, whatever they are."""
+    """Return a PNG made of the given chunks, without validating them."""
     packed = [(kind.encode(), data) for kind, data in {**chunks, "IEND": b""}.items()]
     return b"\x89PNG\r\n\x1a\n" + b"".join(
         struct.pack(">I", len(data)) + kind + data + struct.pack(">I", zlib.crc32(kind + data)) for kind, data in packed
@@ -25,13 +25,13 @@ def png_of(**chunks: bytes) -> bytes:
 
 
 def png(width: int, height: int, **chunks: bytes) -> bytes:
-    """A PNG that says it is as large as this, with these chunks and little else."""
+    """Return a PNG that claims the given size and has the given chunks, but almost no pixel data."""
     header = struct.pack(">IIBBBBB", width, height, 8, 2, 0, 0, 0)
     return png_of(IHDR=header, **chunks, IDAT=zlib.compress(bytes(99)))
 
 
 def webp(width: int, height: int) -> bytes:
-    """A lossless WebP that says it is as large as this."""
+    """Return a lossless WebP that claims the given size."""
     bits = (width - 1) | (height - 1) << 14
     data = b"VP8L" + struct.pack("<I", 10) + b"\x2f" + struct.pack("<I", bits) + bytes(5)
     return b"RIFF" + struct.pack("<I", len(data) + 4) + b"WEBP" + data

@@ -1,4 +1,4 @@
-"""A visitor that reads pages as a browser does: where they lead, and what their forms would send."""
+"""An HTML parser that extracts a page's links and the data that its forms would submit."""
 
 from dataclasses import dataclass, field
 from html.parser import HTMLParser
@@ -6,7 +6,7 @@ from urllib.parse import urljoin
 
 from django.conf import settings
 
-# What an empty field is filled in with, by its type; any other gets the robot's own text.
+# Empty fields get these values by input type. Other types get the `text` given to `Page`.
 PLAUSIBLE = {
     "checkbox": "on",
     "date": "2026-12-01",
@@ -20,25 +20,25 @@ PLAUSIBLE = {
 
 @dataclass
 class Form:
-    """A form of a page: where it goes, and what it sends, every box ticked and every field filled in."""
+    """A form's URL, method and data, with every box ticked and every field filled in."""
 
     address: str
     method: str
     fields: dict[str, str] = field(default_factory=dict)
-    choices: set[str] = field(default_factory=set)  # the fields in which one chooses
-    files: list[str] = field(default_factory=list)  # the fields that take one
+    choices: set[str] = field(default_factory=set)  # These are the names of selects and radio buttons.
+    files: list[str] = field(default_factory=list)  # These are the names of file inputs.
 
 
 class Page(HTMLParser):
-    """The addresses in a page, whatever names them (links, pictures, frames, what scripts load), and its forms."""
+    """A parsed page with its forms and all internal URLs in any attribute (links, pictures, frames, scripts)."""
 
     def __init__(self, address: str, html: str, text: str) -> None:
-        """`text` is what the robot types where a text is asked for."""
+        """Parse `html`. `text` is the value to enter in empty text fields."""
         super().__init__()
         self.address, self.text = address, text
         self.links: list[str] = []
         self.forms: list[Form] = []
-        self.area = self.select = ""  # the names of the open <textarea> and <select>
+        self.area = self.select = ""  # These are the names of the open <textarea> and <select>.
         self.feed(html)
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
@@ -79,6 +79,6 @@ class Page(HTMLParser):
             self.forms[-1].choices.add(name)
 
     def fill_in(self, name: str, value: str) -> None:
-        """A field of the last form, unless it is filled in."""
+        """Set a field of the current form, unless it already has a value."""
         if self.forms:
             self.forms[-1].fields.setdefault(name, value)

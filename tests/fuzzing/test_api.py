@@ -1,4 +1,4 @@
-"""The API keeps what its description promises, whatever it is asked (schemathesis, some examples an address)."""
+"""Fuzz each API operation with schemathesis, and check the responses against the OpenAPI schema."""
 
 import schemathesis
 from hypothesis import given
@@ -23,7 +23,7 @@ HEADERS = [
     "Range",
     "Referer",
 ]
-# What a client can send in one
+# These are the header values that a client is able to send.
 HEADER = st.text(st.characters(min_codepoint=32, max_codepoint=255, exclude_characters="\x7f"), max_size=40).map(
     str.strip
 )
@@ -45,8 +45,8 @@ def test_every_answer_is_as_described(live_server, settings):
             @given(case=operation.ok().as_strategy(generation_mode=mode), headers=headers)
             @tries(12)
             def keeps_its_word(case, headers):
-                # A place or area is known to the directory, not to the description: it may refuse what is well formed.
-                # And names of parameters that it does not know it passes over, as the pages do.
+                # The schema does not list the valid places and areas, so the API may refuse well-formed input. It also
+                # ignores unknown parameters, as the pages do.
                 excluded = [positive_data_acceptance, negative_data_rejection]
                 case.call_and_validate(headers=headers, excluded_checks=excluded)
 

@@ -1,6 +1,7 @@
-"""Every page and form of the portal, found by following links, is asked and sent anything at all.
+"""Crawl the portal and fuzz every page and form that is found.
 
-The visitors are those of the demo, which has something at every stage; all that people can write there holds markup.
+The tests use the demo data, which has records in every stage. Markup is inserted into every text that users can write,
+to detect missing escaping.
 """
 
 import logging
@@ -38,7 +39,7 @@ from tests.fuzzing.values import ANYTHING, MARK, encoded, tries
 from tests.savepoints import taken_back
 from tests.test_permissions import addresses
 
-# Who looks around, and from where.
+# These are the crawling users and their start pages. "" is an anonymous visitor.
 VISITORS = {
     "": "/",
     "applicant": "/paskyra/email/",
@@ -47,12 +48,12 @@ VISITORS = {
     "root": "/admin/",
     **{f"example{number}": "/prasymai/" for number in range(1, 9)},
 }
-EACH = 1  # how many pages of one name are looked at, but of an application one at each stage
+EACH = 1  # Visit this many pages per URL name. STAGES allows more, to cover each stage of an application.
 STAGES = {"applications:detail": 8, "ballots:detail": 8, "admin:applications_application_change": 8}
-# What pages ask for themselves is read from their links and forms. These are Django's own, and nobody's.
+# A page's own parameters are read from its links and forms. These generic and unknown ones are tried everywhere.
 PARAMETERS = {"q", "p", "o", "e", "all", "page", "next", "lang", "_popup", "_to_field", "_changelist_filters", "x[]"}
 URLENCODED = "application/x-www-form-urlencoded"
-# Where uploaded files are handed out, and as what
+# These URL names serve uploaded files, which must have one of the HARMLESS content types.
 HANDED_OUT = {"media", "news:file", "applications:attachment"}
 HARMLESS = {"application/pdf", "image/png", "image/jpeg", "image/webp", *OFFICE_KINDS.values()}
 SAID = 'invalid-feedback|errorlist|role="status">[^<]'
@@ -70,7 +71,7 @@ def demo(module_rows):
 
 
 def write_markup_everywhere() -> None:
-    """Put MARK before every text that a person may have written, as far as the tables' constraints let it stand."""
+    """Prepend MARK to every user-written text field, unless the database refuses the change."""
     for model in apps.get_models():
         for field in model._meta.local_concrete_fields:
             if isinstance(field, LineField | LongTextField):
@@ -83,7 +84,7 @@ def write_markup_everywhere() -> None:
 
 
 class Visitor:
-    """Follows links, and tries every page, form and upload on the way, unless another visitor has."""
+    """A crawler for one user that fuzzes each page, form and upload that no other visitor has tried."""
 
     def __init__(self, who: str, seen: Counter[str], tried: set[Any]) -> None:
         self.who, self.seen, self.tried = who, seen, tried
@@ -94,7 +95,7 @@ class Visitor:
             self.client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
 
     def look_around(self, home: str, waiting: list[str]) -> None:
-        """From these addresses on."""
+        """Crawl from `home` and the URLs in `waiting`, fuzzing each new page."""
         been: set[str] = set()
         self.seen[name_of(home)] = 0
         waiting = [home, *waiting]
@@ -117,7 +118,7 @@ class Visitor:
                         self.send(form)
 
     def ask(self, name: str, path: str, page: Page) -> None:
-        """The page, with any parameters."""
+        """Request the page with fuzzed query parameters."""
         if self.is_new("get", name):
             names = {name for link in page.links for name, _value in parse_qsl(urlsplit(link).query, True)}
             names |= {name for form in page.forms if form.method == "get" for name in form.fields} | PARAMETERS
@@ -125,7 +126,7 @@ class Visitor:
             self.attempt(path, 1, pairs, lambda pairs: self.client.get(f"{path}?{encoded(pairs)}"))
 
     def send(self, form: Form) -> None:
-        """The form, with anything in some of its fields, and its files."""
+        """Submit the form with fuzzed values, with invalid choices and with malformed files."""
         if form.method != "post" or not self.is_new(name_of(form.address), *form.fields):
             return
         filled_in = [(name, value.encode()) for name, value in form.fields.items()]
@@ -138,18 +139,22 @@ class Visitor:
 
         self.attempt(form.address, 2, changes, answer)
         for name in sorted(form.choices):
-            for values in ([], [b""], [b"x"]):  # nothing is chosen, or what nobody offers
+            for values in ([], [b""], [b"x"]):  # Try no choice, an empty one and one that is not offered.
                 with self.faults_noted(form.address, name, values), taken_back():
                     checked(answer({name: values}))
         for name in form.files:
             for file, content in FILES if self.is_new("upload", name) else FILES[:1]:
                 with self.faults_noted(form.address, file, content[:60]), taken_back():
                     upload = SimpleUploadedFile("a", content)
-                    upload.name = file  # Django's own class would tidy it up
+                    # Django's constructor would sanitise the name.
+                    upload.name = file
                     self.upload(form, name, upload)
 
     def upload(self, form: Form, name: str, file: SimpleUploadedFile) -> None:
-        """The file is refused in words, or harmless as it is handed out; a picture of a post leaves its page open."""
+        """Upload the file, and assert that it is either refused with a message or served harmlessly.
+
+        Uploading a post's picture does not redirect, so a status message also counts as a response.
+        """
         answer = self.client.post(form.address, {**form.fields, name: file}, follow=True)
         page = Page(form.address, checked(answer), MARK)
         assert answer.redirect_chain or re.search(SAID, answer.content.decode())
@@ -162,13 +167,13 @@ class Visitor:
                 assert b"<script" not in b"".join(served) or served["Content-Type"] == "application/pdf"
 
     def is_new(self, *what: str) -> bool:
-        """Whether nobody has tried it before."""
+        """Record `what` as tried, and return whether this is the first time."""
         before = len(self.tried)
         self.tried.add(what)
         return len(self.tried) > before
 
     def attempt(self, address: str, times: int, values: st.SearchStrategy, answer: Callable[[Any], Any]) -> None:
-        """So many of the values; whatever they wrote is taken back."""
+        """Call `answer` with `times` generated values, checking each response and rolling back its writes."""
         sent: list[Any] = []
         cookies = self.client.cookies
 
@@ -176,7 +181,7 @@ class Visitor:
         @tries(times)
         def is_answered(values: Any) -> None:
             sent[:] = [values]
-            self.client.cookies = copy(cookies)  # it may have been logged out
+            self.client.cookies = copy(cookies)  # The previous attempt may have logged the client out.
             with taken_back():
                 checked(answer(values))
 
@@ -186,7 +191,7 @@ class Visitor:
 
     @contextmanager
     def faults_noted(self, address: str, *sent: Any) -> Iterator[None]:
-        """Go on after a failure: the test tells them all."""
+        """Record an exception and continue, so that the test can report all failures at once."""
         try:
             yield
         except Exception as error:
@@ -198,7 +203,7 @@ class Visitor:
 
 
 def checked(answer: Any) -> str:
-    """The text of an answer that is no failure and has nothing in it that would run."""
+    """Assert that the response is not a server error and has no injected markup, and return its HTML or XML."""
     assert answer.status_code < 500
     content = b"".join(answer) if answer.streaming else answer.content
     if not re.search("html|[/+]xml", answer.get("Content-Type", "")):
@@ -210,7 +215,7 @@ def checked(answer: Any) -> str:
 
 
 def name_of(path: str) -> str:
-    """The name of an address in the configuration; empty where it has none."""
+    """Return the URL name that the path resolves to, or "" if it does not resolve."""
     try:
         return resolve(path).view_name
     except Resolver404:
@@ -219,7 +224,7 @@ def name_of(path: str) -> str:
 
 @pytest.fixture
 def no_log():
-    """Refusals are what is asked for here: without their many lines."""
+    """Turn logging off, because the many expected refusals would flood the log."""
     logging.disable()
     yield
     logging.disable(logging.NOTSET)
@@ -229,7 +234,7 @@ def test_nothing_asked_or_sent_fails_or_comes_back_as_markup(demo, db, no_log):
     emailed = "\n".join(mail.text for mail in OutgoingMail.objects.all())
     start = re.findall(r"https?://[^/\s]+(/\S*)", emailed)
     for name, _pattern, _path in addresses(get_resolver()):
-        with suppress(NoReverseMatch):  # it has parameters: links lead there
+        with suppress(NoReverseMatch):  # URLs with arguments are reached through links instead.
             start.append(reverse(name))
     seen: Counter[str] = Counter()
     tried: set[Any] = set()
@@ -239,11 +244,11 @@ def test_nothing_asked_or_sent_fails_or_comes_back_as_markup(demo, db, no_log):
         visitor.look_around(home, start if who in ("", "root") else [])
         faults += visitor.faults
     assert "\n".join(faults) == ""
-    # Everybody got in where they work.
+    # Check that each user reached their main pages.
     assert {"account_email", "edit-organisation", "ballots:detail", "applications:section", "admin:index"} <= set(seen)
 
 
-# A record that does not exist, by the type of the address's parameter
+# These URL arguments match no record. They are grouped by path converter.
 NO_RECORDS: dict[str, list[Any]] = {
     "int": [0, 9**19, 9**30],
     "slug": ["-", "x" * 300, "0"],

@@ -1,4 +1,4 @@
-"""What no form and no address asks for, and how much of it is tried."""
+"""Hostile input values for fuzzing, and the settings for how many to try."""
 
 import os
 from urllib.parse import quote_from_bytes
@@ -6,12 +6,12 @@ from urllib.parse import quote_from_bytes
 from hypothesis import HealthCheck, Phase, settings
 from hypothesis import strategies as st
 
-# FUZZ=50 tries fifty times as much, and something else each time; without it every run tries the same.
+# FUZZ=50 tries fifty times as many examples, and different ones in each run. Without it, every run is the same.
 MORE = int(os.environ.get("FUZZ", "1"))
 
-# Were it to come back as it is, out of an attribute or a text, a browser would make an element of it.
+# If this is output unescaped in an attribute or in text, a browser parses it as an element.
 MARK = "\"'><q-fuzz>"
-# Of what breaks something: NUL, halves of a character, huge numbers, the languages of SQL, tsquery, LIKE and HTML.
+# These values often break things: NUL, invalid UTF-8, huge numbers, and the syntax of SQL, tsquery, LIKE and HTML.
 NASTY = [
     b"",
     b"\0",
@@ -56,7 +56,7 @@ ANYTHING = st.one_of(
 
 
 def tries(number: int) -> settings:
-    """Settings for so many examples; a failure shows the first one, and with FUZZ the simplest."""
+    """Return Hypothesis settings for `number` examples. Failures are only shrunk when FUZZ is above 1."""
     phases = [Phase.explicit, Phase.generate, *([Phase.shrink] if MORE > 1 else [])]
     return settings(
         max_examples=number * MORE,
@@ -69,5 +69,5 @@ def tries(number: int) -> settings:
 
 
 def encoded(pairs: list[tuple[str, bytes]]) -> str:
-    """Names and values as an address or a form's body has them."""
+    """URL-encode the (name, value) pairs for a query string or a form body."""
     return "&".join(f"{quote_from_bytes(name.encode())}={quote_from_bytes(value, safe='')}" for name, value in pairs)

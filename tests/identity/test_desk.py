@@ -1,6 +1,4 @@
-"""The cluster's data at the desk: four pages that overwrite nobody, refuse what cannot be read, and show it before it
-is saved.
-"""
+"""Tests of the desk's four pages for the cluster's identity: concurrent edits, validation and previews."""
 
 import re
 from base64 import b64encode
@@ -38,7 +36,7 @@ def desk(client, coordinator) -> Client:
 
 
 def filled_in(response: Any) -> dict[str, Any]:
-    """What the page's form would send, as it stands there; of an upload what was kept."""
+    """Return the POST data for the page's unchanged form, including any upload that the form has retained."""
     form = response.context["adminform"].form
     values = {name: form[name].value() for name in form.fields if name != "mark"}
     if "mark" in form.fields:
@@ -51,7 +49,7 @@ def page(part: str) -> str:
 
 
 def save(desk: Client, part: str, **changed: Any) -> Any:
-    """The answer to the form of a page as it is now, with something changed in it."""
+    """Open the page `part`, submit its form with the `changed` fields, and return the response."""
     return desk.post(page(part), {**filled_in(desk.get(page(part))), **changed})
 
 
@@ -136,7 +134,7 @@ def test_only_a_superuser_says_who_needs_a_second_factor(desk, coordinator):
     assert stored("second_factor") == ("offered",)
 
 
-# ---------- two at once ----------
+# ---------- concurrent edits ----------
 
 
 def test_a_stale_page_is_refused_once_and_nothing_of_either_is_lost(desk, coordinator):
@@ -144,7 +142,8 @@ def test_a_stale_page_is_refused_once_and_nothing_of_either_is_lost(desk, coordi
     colleague = factories.person("kolega@example.org", is_staff=True, first_name="Ona", last_name="Onaitė")
     other = Client()
     other.force_login(colleague, backend=BACKEND)
-    assert save(other, "texts", headline_lt="Jos antraštė").status_code == 302  # of another page: nothing to tell
+    # A change on another page causes no conflict.
+    assert save(other, "texts", headline_lt="Jos antraštė").status_code == 302
     assert save(other, "joining", welcome_lt="Jos kvietimas", duties_lt="dalytis").status_code == 302
 
     refused = desk.post(page("joining"), mine)
@@ -167,7 +166,7 @@ def test_a_stale_page_is_refused_once_and_nothing_of_either_is_lost(desk, coordi
     )
 
 
-# ---------- the mark ----------
+# ---------- the logo ----------
 
 
 def test_a_drawing_is_cleaned_and_shown_in_the_colours_of_its_place(desk):
@@ -177,7 +176,7 @@ def test_a_drawing_is_cleaned_and_shown_in_the_colours_of_its_place(desk):
     stranger = Client()
     for path in ("/", "/en/members/", "/paskyra/login/", "/nera/"):
         shown = markup(stranger.get(path))
-        assert shown.count('<circle cx="5" cy="5" r="4"/>') == 2  # in the head and at the foot
+        assert shown.count('<circle cx="5" cy="5" r="4"/>') == 2  # It appears in the header and in the footer.
         assert "alert(1)" not in shown
     light, dark = (markup(stranger.get(f"/mark/{mode}.svg")) for mode in ("light", "dark"))
     assert 'fill="#14532d"' in light
@@ -198,7 +197,7 @@ SHADED = CIRCLE.replace(
     ' fill="url(#a)"',
 )
 
-# As our own drawing around a picture, but for the empty space beside it
+# This resembles the SVG that the portal wraps around a picture, but has empty space beside the picture.
 LIKE_OURS = (
     '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 900 300"><image width="900" height="300" '
     f'href="data:image/png;base64,{b64encode(png(300, 300)).decode()}"/></svg>'
@@ -215,9 +214,9 @@ def test_any_other_picture_is_a_logo_on_pages_in_documents_and_as_an_icon(pictur
     logo = f'<img class="brand-mark" src="/mark/light.svg" width="{size[0]}" height="{size[1]}" alt="">'
     assert logo in markup(stranger.get("/"))
     icon = Image.open(BytesIO(stranger.get("/favicon.ico").content)).convert("RGB")
-    assert icon.getpixel((24, 24))[1] < 100  # neither white nor empty
+    assert icon.getpixel((24, 24))[1] < 100  # The icon is neither white nor empty.
     assert documents.record("Įrašas", "", "", []).startswith(b"%PDF")
-    assert save(desk, "looks", sender_name="Klasteris").status_code == 302  # the logo stays
+    assert save(desk, "looks", sender_name="Klasteris").status_code == 302  # Saving again keeps the logo.
     assert logo in markup(stranger.get("/"))
 
 
@@ -258,7 +257,7 @@ def test_a_new_logo_outlives_a_mistake_elsewhere_in_the_form(desk):
             "tik 1,5:1; turi būti bent 4,5:1",
             "only 1.5:1; it must be at least 4.5:1",
         ),
-        ({"primary_colour": "#3c7278"}, "primary_colour", "tik 4,4:1", "only 4.4:1"),  # it is 4.4996
+        ({"primary_colour": "#3c7278"}, "primary_colour", "tik 4,4:1", "only 4.4:1"),  # The exact ratio is 4.4996.
         ({"primary_colour": "red"}, "primary_colour", "pavyzdžiui, #1d3f72", "such as #1d3f72"),
     ],
 )
@@ -330,7 +329,8 @@ def test_what_cannot_be_saved_cannot_be_previewed_either(desk):
 def test_every_change_is_seen_whoever_made_it():
     before = identity()
     with suppress(ZeroDivisionError), transaction.atomic():
-        Identity.objects.update(name_lt="Upės klasteris")  # neither a signal nor `updated_at` tells of it
+        # `update()` sends no signal and leaves `updated_at` unchanged.
+        Identity.objects.update(name_lt="Upės klasteris")
         assert identity().name_lt == "Upės klasteris"
         raise ZeroDivisionError
     assert identity().name_lt == before.name_lt

@@ -1,4 +1,4 @@
-"""A text of the cluster that is there in one language only is marked as being in it, on the pages of the other."""
+"""Tests that a cluster text that exists in only one language gets a `lang` attribute on the other's pages."""
 
 from html.parser import HTMLParser
 
@@ -10,7 +10,7 @@ from cluster_portal.identity.models import Identity
 pytestmark = pytest.mark.django_db
 
 TEXTS = {name for name, attribute in vars(Identity).items() if isinstance(attribute, Bilingual)}
-# The name is there in both languages; where these two are shown no language can be marked (meta, titles).
+# The name exists in both languages. The other two appear only in titles and meta tags, which cannot be marked.
 NOT_IN_A_PAGE = {"name", "short_name", "description"}
 PAGES = {
     "lt": ["/", "/apie/", "/kaip-prisijungti/"],
@@ -20,7 +20,7 @@ VOID = {"meta", "link", "img", "br", "hr", "input", "source", "path", "circle", 
 
 
 class LanguageReader(HTMLParser):
-    """Notes the language of each text that begins with `word-of-`, as the elements around it say."""
+    """A parser that records the inherited `lang` of each text that begins with `word-of-`."""
 
     def __init__(self) -> None:
         super().__init__()

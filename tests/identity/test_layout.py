@@ -1,4 +1,4 @@
-"""Every fault of a cluster's file is named at once; what is new in a file is made, and all else stays."""
+"""Tests that loading a cluster file reports all errors at once, adds new entries and changes nothing else."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -20,7 +20,7 @@ Rows = list[dict[str, Any]]
 
 
 def rows() -> dict[str, Rows]:
-    """Every field of every row that the file can make, with its history, and which entries are rows already."""
+    """Return a snapshot of the tables that a cluster file fills, their histories, and the loaded entries."""
     tables: dict[str, type[models.Model]] = {
         "identity": Identity,
         "areas": Area,
@@ -115,7 +115,7 @@ published_on = 2020-04-27
 
 
 def refusal(file: Path, capsys: pytest.CaptureFixture[str]) -> Iterator[str]:
-    """The places that the command names when it refuses a file."""
+    """Load the file, assert that it is refused, and yield the keys that the errors name."""
     with pytest.raises(CommandError) as refused:
         call_command("load_cluster", file)
     assert refused.value.returncode == 1
@@ -142,7 +142,7 @@ def test_a_broken_file_is_refused_as_a_whole_with_the_place_of_each_fault(bare, 
     }
     assert rows() == before
 
-    # What hid behind the misspelt names shows when these are right.
+    # Fixing the misspelt names reveals the errors that they hid.
     file.write_text(BROKEN.replace('motto = "Pirmyn"', "").replace(', "akmuo"', "").replace('member = "niekas"', ""))
     assert {"identity.primary_colour", "founders.alfa.email"} <= set(refusal(file, capsys))
     assert rows() == before
@@ -172,7 +172,7 @@ SOUND: dict[str, dict[str, str]] = {
 
 
 def toml(place: str = "", value: str | None = None) -> str:
-    """The sound file, with another value at one place; a value at the place of a table stands for the whole of it."""
+    """Return the valid file with `value` at the dotted key `place`, which may replace a whole table."""
     tables = {table: dict(said) for table, said in SOUND.items()}
     if value is not None:
         for table in [table for table in tables if table and f"{table}.".startswith(f"{place}.")]:

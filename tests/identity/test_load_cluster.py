@@ -1,6 +1,4 @@
-"""Laying a cluster out from its file: once, whatever people do to it afterwards; and not at all where it
-has a fault.
-"""
+"""Tests that a cluster file is loaded only once, whatever users change later, and not at all if invalid."""
 
 import re
 import subprocess
@@ -23,7 +21,7 @@ FIRST = r"Gamybos inovacij|Production Innovation Valley|Pažangios inovacijos|Pr
 
 
 def rows() -> dict[str, list]:
-    """Every row of the portal's own tables."""
+    """Return every row of the identity, members, news and applications apps, by model."""
     ours = ("identity", "members", "news", "applications")
     models = [model for label in ours for model in apps.get_app_config(label).get_models()]
     return {model._meta.label: list(model._base_manager.order_by("pk").values()) for model in models}
@@ -94,7 +92,7 @@ def test_the_guide_names_every_field_that_a_file_may_have():
         names = sorted(stem + ending for stem, both in stems for ending in (("_lt", "_en") if both else ("",)))
         named |= dict.fromkeys(re.findall(r"\[(\w+)", tables), names)
     fields = {name: sorted({*table.fields, *table.notes}) for name, table in cluster_file.TABLES.items()}
-    fields["members"] = fields["founders"]  # one table of the guide tells of both
+    fields["members"] = fields["founders"]  # The guide describes both in one table.
     assert named == fields
 
 

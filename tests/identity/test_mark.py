@@ -1,6 +1,4 @@
-"""A cluster's mark keeps its shapes and nothing else, whatever the file holds; what cannot be kept is
-refused in words.
-"""
+"""Tests that cleaning a cluster's SVG logo keeps only its shapes, and refuses unusable files with a message."""
 
 import re
 
@@ -13,7 +11,7 @@ from cluster_portal.identity.models import PLAIN_MARK
 
 HEAD = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 10 10" fill="currentColor">'
 DOT = '<circle cx="5" cy="5" r="4"/>'
-# What a cleaned mark may consist of: groups and shapes, with plain attributes.
+# A cleaned logo may contain only groups and shapes with plain attributes.
 KEPT = re.compile(
     r'<svg xmlns="http://www\.w3\.org/2000/svg"(?: [a-zA-Z-]+="[^"<>&:]*")*>'
     r'(?:<(?:g|path|circle|ellipse|rect|line|polyline|polygon)(?: [a-zA-Z0-9-]+="[^"<>&:;]*")*/?>|</g>)+</svg>'

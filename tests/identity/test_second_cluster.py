@@ -1,5 +1,6 @@
-"""Another cluster's portal: set up from its own file, played from application to announcement, and nothing of ours in
-it.
+"""Tests that a portal set up for another cluster contains nothing that is specific to ours.
+
+The portal is loaded from the other cluster's file, and an application is taken through to its announcement.
 """
 
 import io
@@ -37,7 +38,7 @@ FORBIDDEN = re.compile(
 
 @pytest.fixture(scope="module")
 def second(module_rows):
-    """The second cluster's demo, with one organisation admitted after its founders' votes; nothing here changes it."""
+    """Create the second cluster's demo with one admitted organisation. The tests only read it."""
     with module_rows():
         return create_records()
 
@@ -56,14 +57,14 @@ def create_records() -> Member:
 
 
 def shown(client, path: str) -> str:
-    """What a path answers, whole; a picture or a PDF is taken for its name only."""
+    """Return the whole response body for `path`. Bytes that are not UTF-8, as in pictures, are dropped."""
     response = client.get(path, follow=True)
     body = b"".join(response.streaming_content) if response.streaming else response.content
     return body.decode(errors="ignore")
 
 
 def ours(texts: dict[str, str]) -> dict[str, str]:
-    """Where something of the first cluster is found, and what."""
+    """Return the first forbidden word in each text that has one, by the text's key."""
     return {place: hit[0] for place, text in texts.items() if (hit := FORBIDDEN.search(text))}
 
 
@@ -76,7 +77,7 @@ def test_its_pages_speak_of_it(client, second):
 
 
 SOURCES = "applications", "members", "news", "cluster_portal", "templates", "static"
-# The first cluster's own file, and words that the names of many organisations have
+# These are exempt: our cluster's own file, and a list of words that are common in organisations' names.
 ITS_OWN = ROOT / "cluster_portal/identity/data", ROOT / "cluster_portal/country/lt/names.py"
 
 
@@ -93,12 +94,12 @@ def test_no_source_does():
 
 
 def test_no_row_of_the_database_does(second):
-    """Pages and emails are made of sources and rows."""
+    """Pages and emails are built from the sources and the database, so checking both covers them."""
     texts = {}
     with connection.cursor() as cursor:
         for table in connection.introspection.table_names():
             cursor.execute(f"SELECT rows::text FROM {connection.ops.quote_name(table)} rows")
-            # Of a PDF the figures may say anything.
+            # Drop binary columns, because the hex digits of a PDF can match by chance.
             texts[table] = "\n".join(re.sub(r"\\+x[0-9a-f]+", "", row) for (row,) in cursor)
     assert "Baltijos medienos klasteris" in texts["identity_identity"]
     assert ours(texts) == {}

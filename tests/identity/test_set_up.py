@@ -1,4 +1,4 @@
-"""The page on which the first superuser says whose portal this is, and what everyone meets before that."""
+"""Tests of the page on which the first superuser sets up the cluster, and of the portal before that."""
 
 import json
 import re
@@ -95,7 +95,7 @@ def test_the_superuser_is_led_to_the_page_and_what_it_says_opens_the_portal(desk
         ({"areas": "Pjovimas | Sawing\npjovimas | Cutting"}, "Sritis įrašyta du kartus."),
         ({"primary_colour": "green"}, "Spalva rašoma ženklu #"),
         ({"primary_colour": "#ffff00"}, "jos kontrastas yra tik 1,0:1; turi būti bent 4,5:1"),
-        ({"primary_colour": "#3c7278"}, "jos kontrastas yra tik 4,4:1"),  # it is 4.4996
+        ({"primary_colour": "#3c7278"}, "jos kontrastas yra tik 4,4:1"),  # The exact ratio is 4.4996.
     ],
 )
 def test_a_mistake_is_told_at_its_field_and_all_that_was_typed_is_kept(wrong, words, desk):
@@ -108,7 +108,7 @@ def test_a_mistake_is_told_at_its_field_and_all_that_was_typed_is_kept(wrong, wo
     assert escape(words.replace("„", "").split()[0]) in page
     assert "Portalas dar neveikia" in page
     kept = {field: answer.context["form"][field].value().strip() for field in typed}
-    # As text comes in everywhere: without blanks at its ends and characters that nobody sees.
+    # Like all input, the text is stripped of outer spaces and invisible characters.
     assert kept == {field: value.replace("\u200b", "").strip() for field, value in typed.items()}
     assert nothing_is_created()
     assert desk.get("/").status_code == 503
@@ -153,7 +153,7 @@ def test_once_the_portal_is_set_up_the_page_is_gone(desk):
 
 @pytest.mark.django_db(transaction=True)
 def test_of_two_who_set_the_portal_up_at_once_the_second_is_told_that_it_is_set_up(client, superuser):
-    """The second has read that there is no cluster yet, and waits for the first's commit."""
+    """The second request has already seen that there is no cluster, and waits for the first to commit."""
     clients = [client, Client()]
     for browser in clients:
         browser.force_login(superuser, backend=BACKEND)
@@ -195,7 +195,7 @@ def test_no_founder_and_no_area_is_lost_whatever_their_names_have_in_common(name
             transaction.set_rollback(True)
 
 
-# ---------- before that, for everyone ----------
+# ---------- before the set-up, for all visitors ----------
 
 CLOSED = [
     "/",
@@ -253,7 +253,7 @@ def test_a_form_that_is_sent_meanwhile_is_not_taken(client):
 
 @pytest.mark.parametrize("path", ["/paskyra/login/", "/en/account/login/code/", "/nera/"])
 def test_pages_that_are_open_already_lead_to_none_that_is_not(path, client):
-    client.get("/")  # the process has seen that there is no cluster
+    client.get("/")  # This lets the process see that there is no cluster.
     page = markup(client.get(path))
     assert not re.findall(r'<a [^>]*href="(?:/en)?/(?:nariai|members|naujienos|news|apie|about)/', page)
     assert 'role="search"' not in page
@@ -290,5 +290,6 @@ def test_everyone_may_log_in_and_the_superuser_comes_to_the_page(client, superus
     log_in, _status = client.get("/admin/", follow=True).redirect_chain[-1]
     logged_in = client.post(log_in, {"login": superuser.email, "password": factories.PASSWORD}, follow=True)
     assert logged_in.redirect_chain[-1] == (ADDRESS, 302)
-    assert client.post(reverse("account_logout"), follow=True).status_code == 503  # it leads to the home page
+    # Logging out redirects to the closed home page.
+    assert client.post(reverse("account_logout"), follow=True).status_code == 503
     assert "_auth_user_id" not in client.session

@@ -1,6 +1,4 @@
-"""The identity among the kept pages: whoever has saved it sees it, and so does everyone else; nothing is kept before
-it.
-"""
+"""Tests that cached pages show a changed identity to everybody, and that nothing is cached before set-up."""
 
 import pytest
 from django.test import Client
@@ -15,7 +13,7 @@ PATHS = ("/", "/en/about/", "/itraukti/siena/", "/naujienos/atom.xml", "/en/news
 
 
 def seen(name: str) -> list[bool]:
-    """On which of the pages a stranger reads the name."""
+    """Return, for each of PATHS, whether an anonymous visitor sees `name` there."""
     return [name in Client().get(path).content.decode() for path in PATHS]
 
 

@@ -1,4 +1,4 @@
-"""The licence, the wall of logos that other sites frame, and what machines read of the news."""
+"""Tests of the data licence, the logo wall that other sites embed, and the machine-readable news."""
 
 import json
 import re
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db
 
 
 def linked(client, path: str) -> dict[str, dict]:
-    """The page's JSON-LD, by type."""
+    """Return the page's JSON-LD objects by type."""
     text = required(re.search(r'<script type="application/ld\+json">(.*?)</script>', markup(client.get(path))))[1]
     return {each["@type"]: each for each in json.loads(text)["@graph"]}
 

@@ -1,10 +1,10 @@
-"""Adds what is new to `surface.txt`, at a release: `python -m tests.released`."""
+"""Add the new entries to `surface.txt`. Run `python -m tests.released` at each release."""
 
 import os
 
 import django
 
-NOWHERE = "127.0.0.1:1/0"  # nothing is asked of it
+NOWHERE = "127.0.0.1:1/0"  # The settings need URLs, but no connection is made.
 os.environ.update(
     DJANGO_SETTINGS_MODULE="cluster_portal.settings",
     SECRET_KEY="of-nothing",

@@ -1,4 +1,4 @@
-"""The public Python interface, as lines of the surface: an import path, or a path and the name of one argument."""
+"""List the public Python interface for `surface.txt`: import paths, alone or followed by an argument name."""
 
 from collections.abc import Iterator
 from functools import partialmethod
@@ -15,7 +15,7 @@ from cluster_portal.celery import app as celery
 from cluster_portal.mail.kinds import KINDS
 
 OURS = ("applications", "cluster_portal", "members", "news")
-# The public functions and classes that are neither models nor verbs. Add whatever docs/ tell a programmer to use.
+# These are the public functions and classes other than models and verbs. Add any that docs/ recommends.
 FUNCTIONS = {
     "applications.desk.steps": ["ApplicationStep"],
     "applications.workflow.transitions": ["verb"],
@@ -44,8 +44,9 @@ def is_ours(module: str) -> bool:
 
 
 def is_importable(name: str) -> bool:
-    """Whether the path can be imported and takes the argument, if one follows it. A wrapper of what has
-    moved counts.
+    """Return whether a "path" or "path argument" entry can be imported and accepts that argument.
+
+    A compatibility wrapper for something that has moved counts too.
     """
     path, _space, argument = name.partition(" ")
     try:

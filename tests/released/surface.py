@@ -1,5 +1,6 @@
-"""What users and programs rely on, a line for each address, flag, column …; `surface.txt` has all that was released of
-it.
+"""List the portal's public surface: one line for each URL, flag, column and so on that others rely on.
+
+`surface.txt` has the lines of all releases.
 """
 
 import re
@@ -28,12 +29,12 @@ from tests.released.python_interface import OURS, is_ours
 
 ROOT = Path(__file__).resolve().parents[2]
 FILE = Path(__file__).with_name("surface.txt")
-# What stands for an argument of an address where “1” is none that it takes
+# These are example values for URL arguments that do not accept "1".
 ARGUMENTS = {"app_label": "members", "version": 8 * "0", "primary": 6 * "0", "signal": 6 * "0"}
 
 
 def surface() -> set[str]:
-    """All that there is now."""
+    """Return the surface of the current code."""
     return {f"{kind} {name}" for kind, names in KINDS.items() for name in names()}
 
 
@@ -42,13 +43,13 @@ def released() -> list[str]:
 
 
 def gone() -> list[str]:
-    """What was released and is there no more."""
+    """Return the released lines that the current code does not support."""
     there = surface()
     return [line for line in released() if line not in there and not _has_moved(line)]
 
 
 def _has_moved(line: str) -> bool:
-    """Whether the old name still works, as a redirect or a wrapper."""
+    """Return whether the old name still works as a redirect or a wrapper."""
     kind, _space, name = line.partition(" ")
     if kind == "address":
         return leads_on(name)
@@ -56,7 +57,10 @@ def _has_moved(line: str) -> bool:
 
 
 def leads_on(address: str) -> bool:
-    """Whether something answers there, a redirect to another page too, and takes none of its words for an argument."""
+    """Return whether the URL pattern still resolves, possibly to a redirect.
+
+    It does not count if one of its fixed segments is captured as an argument of another pattern.
+    """
     given = {name: ARGUMENTS.get(name, "1") for name in re.findall(r"<(\w+)>", address)}
     path = re.sub(r"<(\w+)>", lambda argument: given[argument[1]], address)
     try:
@@ -68,17 +72,17 @@ def leads_on(address: str) -> bool:
 
 
 def paths() -> Iterator[str]:
-    """In each language."""
+    """Yield every URL pattern in each language, with its arguments written as <name>."""
     for language, _name in settings.LANGUAGES:
         with translation.override(language):
             for route in routes(get_resolver()):
                 path = re.sub(r"\(\?P<(\w+)>[^)]*\)|<\w+:(\w+)>", r"<\1\2>", route).replace("\\", "")
-                if path != "/admin/<url>":  # Django's last resort: there is no such page
+                if path != "/admin/<url>":  # This is the admin's catch-all pattern, not a page.
                     yield path
 
 
 def routes(resolver: URLResolver, before: str = "/") -> Iterator[str]:
-    """All below it, with their arguments as Django writes them."""
+    """Yield all routes under `resolver`, with their arguments in Django's syntax."""
     for entry in resolver.url_patterns:
         route = before + str(entry.pattern).removeprefix("^").removesuffix("$")
         yield from routes(entry, route) if isinstance(entry, URLResolver) else (route,)
@@ -95,7 +99,7 @@ def of_api() -> Iterator[str]:
 
 
 def form_fields() -> Iterator[str]:
-    """What an applicant and a founder fill in."""
+    """Yield the visible fields of the application form and the ballot form."""
     forms: dict[str, Any] = {"application": (*SECTION_FORMS.values(), ConsentForm), "ballot": (BallotForm,)}
     for name, parts in forms.items():
         for part in parts:
@@ -109,7 +113,7 @@ def cluster_file() -> Iterator[str]:
 
 
 def commands() -> Iterator[str]:
-    """Of `manage.py` and of a server, with their flags and arguments."""
+    """Yield the management commands and the deployment commands, with their flags and arguments."""
     said = {}
     for name, app in get_commands().items():
         if is_ours(app):
@@ -123,12 +127,15 @@ def commands() -> Iterator[str]:
 
 
 def options(said: str) -> set[str]:
-    """The flags and arguments in what a command says for --help."""
+    """Return the flags and arguments listed in a command's --help output."""
     return set(re.findall(r"^  (?:-\w, )?(--[\w-]+|\w+)(?=[ \n])", said, re.M))
 
 
 def migrations() -> Iterator[str]:
-    """With the SQL that they read, and not what is written after each `migrate`."""
+    """Yield the path and checksum of each migration and of the SQL files that migrations read.
+
+    The guards and rights files are left out, because they are applied again after each `migrate`.
+    """
     for folder in OURS:
         for path in (ROOT / folder).rglob("*"):
             if path.match("migrations/0*.py") or (path.match("*.sql") and path.stem not in ("guards", "rights")):

@@ -1,6 +1,4 @@
-"""The portal of an earlier version goes on with this one: its backup is restored here, and nothing that was in it is
-missing.
-"""
+"""Test that a backup from each earlier release can be restored into this version without losing anything."""
 
 import json
 import lzma
@@ -35,7 +33,7 @@ from news.models import Post
 from tests.operations.restorable import restorable
 
 ARCHIVES = sorted(Path(__file__).parent.glob("*.tar.xz"))
-# The tables that nobody fills, and why
+# These tables may be empty in the archives, for the given reasons.
 EMPTY = {
     "account_emailconfirmation": "allauth signs its links instead",
     **dict.fromkeys(
@@ -45,7 +43,7 @@ EMPTY = {
     "base_restoredcopy": "only a restored portal has a row",
     "mail_stoppage": "only while the mail server takes nothing",
 }
-# Who reads what at which URL. These pages show the texts on any day, also after an event or a call has ended.
+# These are the texts expected by user and URL. They appear on any date, even after an event or a call has ended.
 PAGES_1_0_0 = {
     "nobody": {
         "/": ["Žaliosios dangos (pavyzdys)", "Klasterio diena gamykloje"],
@@ -92,7 +90,7 @@ PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0}
 
 
 def contents() -> dict[str, list[dict]]:
-    """The rows of each table, without what triggers lay out from the other columns."""
+    """Return the rows of each table, without the search vectors that triggers derive."""
     found = {}
     with connection.cursor() as cursor:
         for table in connection.introspection.table_names(cursor):
@@ -102,7 +100,7 @@ def contents() -> dict[str, list[dict]]:
 
 
 def lost(before: list[dict], now: list[dict]) -> list[dict]:
-    """The rows that are no longer as they were, in the columns that they had."""
+    """Return the rows of `before` that are missing from `now`, comparing only the old columns."""
     there = [{name: row.get(name) for name in before[0]} for row in now if before]
     return [row for row in before if row not in there]
 
@@ -115,7 +113,7 @@ def _client_of(person: str) -> Client:
 
 
 def lacking(version: str) -> Iterator[str]:
-    """What people no longer read."""
+    """Yield the texts from `PAGES[version]` that the pages do not show."""
     for person, pages in PAGES[version].items():
         client = _client_of(person)
         for path, words in pages.items():
@@ -124,8 +122,9 @@ def lacking(version: str) -> Iterator[str]:
 
 
 def refused_links() -> Iterator[str]:
-    """Of each kind of emailed link that is a key, one that no longer is. They were signed with the tests'
-    SECRET_KEY.
+    """Try one signed link of each kind from the stored emails, and yield the paths of those that are refused.
+
+    The links were signed with the tests' SECRET_KEY.
     """
     texts = "\n".join(Content.objects.values_list("text", flat=True))
     links = dict(re.findall(r"^http://[\d.:]+(/\S+/)([\w:-]{40,}/)$", texts, re.M))
@@ -138,7 +137,7 @@ def refused_links() -> Iterator[str]:
 
 
 def _check_what_came_with_1_1_0() -> None:
-    """The waiting list keeps its order, members' files stay theirs, and the emails are found by their event or call."""
+    """Check the waiting list's order, that members-only files stay private, and the emails of events and calls."""
     event = Post.objects.get(slug="suvirinimo-mokymai")
     assert [row.name for row in event.registrations.coming()] == ["Rūta Žilė", "Ona Liepaitė"]
     assert [row.name for row in event.registrations.waiting()] == ["Mary Smith", "Petras Klevas"]
@@ -176,7 +175,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             pytest.skip(f"the backup is of PostgreSQL {manifest.postgres}")
         with restorable(tmp_path, archive) as _portal:
             now = contents()
-            # Restoring sets the first to the present, a migration that writes changes the second.
+            # Restoring updates the heartbeat, and any migration that writes data changes `public_mark`.
             del before["operations_heartbeat"], before["public_mark"]
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             files = {name: sha256(uploads().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP}
@@ -186,8 +185,8 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
                 _check_what_came_with_1_1_0()
             assert all(
                 words_of(minutes, "lt") for minutes in Minutes.objects.all()
-            )  # as an admission writes them again
+            )  # An admission renders the minutes again, so old ones must still render.
             second_factors = Authenticator.objects.filter(type=Authenticator.Type.TOTP)
             assert [SecondFactorAdapter().decrypt(app.data["secret"]) for app in second_factors] != []
-            checks = {*CHECKS, *OF_DATABASE} - {work.backup}  # the last one is as old as the archive
+            checks = {*CHECKS, *OF_DATABASE} - {work.backup}  # The last backup is as old as the archive.
             assert [found for found in findings(checks) if found.state == State.FAULT] == []

@@ -1,4 +1,4 @@
-"""What users and programs rely on is still there."""
+"""Tests that everything users and programs rely on from earlier releases still exists."""
 
 import pytest
 from django.urls import re_path

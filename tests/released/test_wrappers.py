@@ -1,4 +1,4 @@
-"""Names of version 1.0.0 that the portal itself no longer needs still do what they did then."""
+"""Tests that the compatibility wrappers for names from version 1.0.0 behave as they did in that version."""
 
 from datetime import timedelta
 

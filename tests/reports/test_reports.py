@@ -1,6 +1,4 @@
-"""The reports on the year and on readiness: the right numbers, each leading to its records, as page, PDF
-and workbook.
-"""
+"""Tests of the annual and readiness reports: their figures, links to records, and PDF and workbook exports."""
 
 from datetime import date, timedelta
 from io import BytesIO
@@ -30,7 +28,7 @@ def desk(client, coordinator):
 
 
 def numbers(tables, year: int) -> dict[str, dict[str, list]]:
-    """The values of each table's rows."""
+    """Return the values of each row, by table name and row label."""
     return {filled.table.name: {row.label: list(row.values) for row in filled.rows} for filled in fill(tables, year)}
 
 
@@ -54,7 +52,7 @@ def test_what_was_undone_or_came_later_changes_no_figure_of_a_year():
     take_step(member, "end", day=date(last, 7, 1), reason="Per klaidą.")
     take_step(member, "readmit", day=date(last, 7, 1))
     factories.member("Alfa UAB", joined_on=date(last - 1, 6, 1), status="merged", merged_into=member)
-    # Of another record of it, which was ended before the two were merged
+    # This step comes from the duplicate record, whose membership ended before the merge.
     MembershipStep.objects.create(member=member, kind="end", day=date(last, 3, 1), joined_on=date(last, 2, 1))
     back = factories.member("Beta", joined_on=date(last - 1, 1, 1))
     for kind, day in (("end", date(last, 12, 31)), ("readmit", timezone.localdate())):
@@ -79,7 +77,7 @@ def test_founders_are_told_by_their_part(applicant, coordinator, founders):
 def test_a_founder_that_votes_and_then_recuses_itself_took_part_once(applicant, coordinator, founders):
     application = factories.voting(applicant, coordinator)
     for founder in founders:
-        if founder != founders[-1]:  # whose vote would decide
+        if founder != founders[-1]:  # The last founder's vote would decide the ballot.
             voting.cast_vote(application, founder.voter, "for")
         voting.recuse(application, founder.voter, "competitor")
     found = numbers(YEAR, timezone.localdate().year)
@@ -126,7 +124,7 @@ def test_each_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(name, 
     for filled in page.context["tables"]:
         for row in filled.rows:
             if row.address.startswith("/admin/"):
-                assert desk.get(row.address).status_code == 200, row  # no filter that the list would refuse
+                assert desk.get(row.address).status_code == 200, row  # The list must accept the link's filter.
     document = desk.get(reverse(f"admin:report-{name}-pdf", args=[year])).content
     assert [standard for standard in (b"pdfaid:part", b"pdfuaid:part") if standard not in document] == []
     text = "".join(sheet.extract_text() for sheet in PdfReader(BytesIO(document)).pages)

@@ -1,4 +1,4 @@
-"""PostgreSQL and Valkey as real processes: what is started, what is refused, and that nothing is left behind."""
+"""Tests of starting PostgreSQL and Valkey as real processes, and of leaving none of them behind."""
 
 import contextlib
 import fcntl
@@ -35,7 +35,7 @@ as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can take this 
 
 
 def one(url: str, query: str) -> object:
-    """The one value that a query answers."""
+    """Run a query and return its single value."""
     with contextlib.closing(psycopg2.connect(url)) as connection, connection.cursor() as cursor:
         cursor.execute(query)
         return cursor.fetchone()[0]
@@ -94,7 +94,7 @@ def test_as_root_the_server_is_nobody_and_other_users_cannot_reach_it(data_dir: 
 
 @as_root
 def test_the_server_of_root_finds_its_programs_in_a_folder_of_root_alone(tmp_path: Path) -> None:
-    # As in a clone under /root: PostgreSQL asks access() whether it can execute its own programs
+    # This mimics a clone under /root. PostgreSQL checks with access() whether it may execute its own programs.
     private = tmp_path / "private"
     private.mkdir(0o700)
     (private / "program").touch(0o755)
@@ -143,7 +143,7 @@ def test_a_socket_folder_of_somebody_else_is_refused(data_dir: Path, tmp_path: P
 def test_a_pid_file_left_by_a_power_cut_does_not_stop_the_next_start(data_dir: Path) -> None:
     with BackingServices(data_dir, redis_url="redis://given") as services:
         stale = (data_dir / "postgres" / "postmaster.pid").read_text()
-    # The number belongs by now to a living process of no relation
+    # The process id now belongs to an unrelated running process.
     lines = [str(os.getppid()), *stale.splitlines()[1:]]
     (data_dir / "postgres" / "postmaster.pid").write_text("\n".join(lines) + "\n")
     socket_dir(data_dir).mkdir(0o700)
@@ -166,7 +166,7 @@ def test_a_killed_holder_leaves_no_process_and_the_next_start_works(data_dir: Pa
     assert len(processes(data_dir)) > 3
     holder.kill()
     holder.communicate()
-    # At once: the orphans may still be stopping
+    # Start again immediately, while the orphaned processes may still be stopping.
     with BackingServices(data_dir) as services:
         assert one(services.database_url, "SELECT 1") == 1
     assert left_after(data_dir, limit()) == []
@@ -192,7 +192,7 @@ def test_a_start_waits_for_what_a_killed_server_still_writes(data_dir: Path) -> 
     has_waited = []
 
     def end_writing() -> None:
-        has_waited.append(not again.children)  # the next server has not been started
+        has_waited.append(not again.children)  # The next server must not have been started yet.
         os.kill(writer, signal.SIGCONT)
 
     threading.Timer(2, end_writing).start()

@@ -1,4 +1,4 @@
-"""The supervisor of `make run`: what it refuses, what it starts, and that it leaves nothing behind."""
+"""Tests of the supervisor behind `make run`: what it refuses, what it starts, and that it cleans up."""
 
 import errno
 import os
@@ -65,7 +65,7 @@ def test_a_port_that_is_no_port_is_refused(data_dir: Path, port: str) -> None:
 def test_a_given_service_that_does_not_answer_is_named_in_one_sentence(
     data_dir: Path, addresses: dict[str, str], sentence: str
 ) -> None:
-    """The other service is the tests' own."""
+    """The other service is the test suite's, so only one of the two fails."""
     given = {name: os.environ[name] for name in ("DATABASE_URL", "REDIS_URL")}
     output = refusal("run", **environment(data_dir, PORT=str(free_port()), **{**given, **addresses}))
     assert output.splitlines()[-1].startswith(sentence)
@@ -106,7 +106,7 @@ def test_manage_py_says_what_to_do_when_nothing_runs(data_dir: Path) -> None:
 
 
 def test_check_and_reset_need_no_package(data_dir: Path) -> None:
-    # As the Makefile calls them on a fresh machine; -S: without the folder of the installed packages
+    # The Makefile runs these on a fresh machine. The -S flag hides the installed packages.
     for command, said in (("check", ""), ("reset", f"The local data in {data_dir} is gone.\n")):
         process = supervisor("-S", "-m", "cluster_portal.local_services", command, **environment(data_dir))
         assert (process.communicate(timeout=TIMEOUT)[0], process.returncode) == (said, 0)
@@ -139,7 +139,7 @@ def test_manage_py_takes_what_is_missing_from_the_portal_that_runs(
     monkeypatch.setenv("DATA_DIR", str(data_dir))
     with BackingServices(data_dir, database_url="postgres://ours", redis_url="redis://ours"):
         with pytest.raises(LocalServiceError, match="database is not running"):
-            added()  # it is still being prepared
+            added()  # The database is still being prepared.
         keep_state(data_dir, environment=kept)
         assert added() == added(DEBUG="1") == added(DATABASE_URL="", DEMO="") == kept
         assert added(DATABASE_URL="postgres://other", DEBUG="1") == nothing | {
@@ -153,7 +153,7 @@ def test_manage_py_takes_what_is_missing_from_the_portal_that_runs(
 
 
 def test_where_a_part_dies_the_others_are_stopped(data_dir: Path) -> None:
-    """With quick programs in the place of web, beat and worker."""
+    """Quick stand-in programs replace the web server, the beat and the worker."""
     code = """
 from cluster_portal.local_services import portal
 from cluster_portal.local_services.__main__ import main

@@ -1,4 +1,4 @@
-"""Data of another version of the portal: told from ours, and refused before anything is changed."""
+"""Tests that data from another version of the portal is recognised and refused before anything changes."""
 
 from pathlib import Path
 
@@ -28,7 +28,7 @@ def test_a_migration_of_a_package_is_the_packages_affair(db) -> None:
 
 
 def test_a_run_on_data_of_another_version_is_refused_and_changes_nothing(data_dir: Path) -> None:
-    """On a given database, and on the data folder's own."""
+    """This applies both to a database given by URL and to the one in the data folder."""
     misfit = "its migration members.0007_of_old is unknown here"
     with BackingServices(data_dir, redis_url="redis://given", durable=False) as services:
         execute(services.database_url, OLD_DATA)
@@ -47,7 +47,7 @@ def test_a_run_on_data_of_another_version_is_refused_and_changes_nothing(data_di
 
 
 def execute(url: str, statements: str) -> object:
-    """The one value that the last statement answers, if any."""
+    """Run the SQL statements and return the last one's single value, if it has one."""
     database = psycopg2.connect(url)
     try:
         with database, database.cursor() as cursor:
