@@ -160,7 +160,8 @@ def test_a_pasted_company_code_finds_its_member(client, desk, code):
 
 @pytest.mark.parametrize("name", NAMES)
 def test_a_name_of_a_mac_is_kept_and_found_as_any_other(client, desk, applicant, name):
-    typed, composed = unicodedata.normalize("NFD", name), unicodedata.normalize("NFC", name)
+    typed = unicodedata.normalize("NFD", name)
+    composed = unicodedata.normalize("NFC", name)
     member = factories.member("Alfa")
     assert rename(desk, member, typed).status_code == 302
     draft, _answer = section(applicant, "organisation", name=typed)
@@ -218,7 +219,9 @@ def test_a_question_with_line_breaks_of_another_kind_reaches_the_applicant_line_
     OutgoingMail.objects.all().delete()
     inbox = Inbox()
     with smtp_server(inbox) as url:  # The server refuses lines longer than 998 octets.
-        settings.EMAIL_URL, settings.EMAIL_HOST, settings.EMAIL_PORT = url, "127.0.0.1", int(url.rpartition(":")[2])
+        settings.EMAIL_URL = url
+        settings.EMAIL_HOST = "127.0.0.1"
+        settings.EMAIL_PORT = int(url.rpartition(":")[2])
         assert desk.post(path, {"question": text("question-line-separators-u2028.txt")}).status_code == 302
         delivery.deliver_due()
     [message] = inbox.to(applicant.email)

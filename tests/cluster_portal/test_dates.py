@@ -42,7 +42,8 @@ PAST = [
 
 @pytest.mark.parametrize("name", PAST)
 def test_a_day_is_one_from_the_year_1900_to_today(name):
-    field, today = (DAYS | DAYS_OF_STEPS)[name], timezone.localdate()
+    field = (DAYS | DAYS_OF_STEPS)[name]
+    today = timezone.localdate()
     for day in (date(1900, 1, 1), today):
         field.run_validators(day)
     for typo in (date(20, 4, 27), date(1899, 12, 31), today + timedelta(days=1), date(2062, 4, 27)):

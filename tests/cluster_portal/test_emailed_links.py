@@ -217,7 +217,8 @@ def test_the_history_of_a_vote_does_not_name_the_link_even_if_it_came_to_the_lin
 
 def test_the_look_at_all_logs_after_the_suite_finds_what_was_not_masked(application, founders, tmp_path):
     """The log has one link that the masking pattern recognises and one that it does not."""
-    link, log = emailed(founders[0].voter.email), tmp_path / "web.log"
+    link = emailed(founders[0].voter.email)
+    log = tmp_path / "web.log"
     log.write_text("\n".join([masked(link), link, link.replace("nuoroda", "nežinoma")]))
     found = list(logs.leaks([tmp_path], logs.emailed))
     log.unlink()  # The real check at the end of the test run must not find this file.
@@ -225,7 +226,8 @@ def test_the_look_at_all_logs_after_the_suite_finds_what_was_not_masked(applicat
 
 
 def test_gunicorns_logs_hold_no_token(tmp_path):
-    port, log = free_port(), tmp_path / "web.log"
+    port = free_port()
+    log = tmp_path / "web.log"
     command = [sys.executable, "-m", "gunicorn", "cluster_portal.wsgi", "--no-control-socket", "--access-logfile", "-"]
     environment = {**os.environ, "DJANGO_SETTINGS_MODULE": "tests.benchmarks.settings"}
     with log.open("wb") as output:

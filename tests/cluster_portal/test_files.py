@@ -92,7 +92,8 @@ def test_attachments_go_with_their_rows_at_erasure_too(applicant):
     draft = factories.application(applicant)
     attachment = Attachment(application=draft, name="a.pdf", content_type="application/pdf", size=1)
     attachment.file.save("a.pdf", ContentFile(b"1"))
-    storage, name = attachment.file.storage, required(attachment.file.name)
+    storage = attachment.file.storage
+    name = required(attachment.file.name)
     with transaction.atomic():
         anonymise(applicant)
         transaction.set_rollback(True)

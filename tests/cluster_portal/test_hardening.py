@@ -82,7 +82,8 @@ def test_a_closed_accounts_sessions_end_at_once(client, applicant):
 
 @pytest.mark.django_db
 def test_a_code_opens_one_session_once_and_only_that_which_asked_for_it(client):
-    person, stranger = factories.person(), type(client)()
+    person = factories.person()
+    stranger = type(client)()
     client.post(reverse("account_request_login_code"), {"email": person.email})
     found = re.search(r"^[A-Z0-9]{3,}-?[A-Z0-9]{3,}$", OutgoingMail.objects.get().text, re.M)
     assert found

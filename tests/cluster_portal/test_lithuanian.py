@@ -56,7 +56,9 @@ class Visitor:
     """A client that records texts from other catalogues than ours, and fields that would truncate input."""
 
     def __init__(self, client: Any, asked: set[str], filled: set[Any]) -> None:
-        self.client, self.asked, self.filled = client, asked, filled
+        self.client = client
+        self.asked = asked
+        self.filled = filled
         self.foreign: dict[str, str] = {}
         self.cutting: dict[str, str] = {}
 
@@ -190,7 +192,8 @@ def demo(module_rows):
 
 def add_what_the_demo_lacks() -> None:
     """Create a record for each desk page that the demo leaves empty."""
-    coordinator, member = User.objects.get(email="coordinator@example.org"), required(Member.objects.first())
+    coordinator = User.objects.get(email="coordinator@example.org")
+    member = required(Member.objects.first())
     Note.objects.create(record=member, text="Skambinome.", author=coordinator)
     for record in (member, None):
         Task.objects.create(record=record, text="Paskambinti", assignee=coordinator, due_on=timezone.localdate())

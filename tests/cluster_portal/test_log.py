@@ -112,7 +112,8 @@ def test_the_log_is_asked_by_person_record_and_day(client, coordinator):
     client.force_login(coordinator)
     application = everything(coordinator)
     voter = User.objects.get(email="aedilis@example.org")
-    today, tomorrow = timezone.localdate(), timezone.localdate() + timedelta(days=1)
+    today = timezone.localdate()
+    tomorrow = timezone.localdate() + timedelta(days=1)
     assert text_of(client, f"{LOG}?by={voter.pk}").count("Aedilis: balsas „už“") == 1
     assert "BaltLed" not in text_of(client, f"{LOG}?by={voter.pk}")
     of_it = text_of(client, f"{LOG}?of=applications.application:{application.pk}&since={today}&until={today}")

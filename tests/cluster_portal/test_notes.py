@@ -56,7 +56,8 @@ def test_a_note_about_nothing_keeps_its_text(client, coordinator, wrong):
 @pytest.mark.parametrize("is_about_somebody", [True, False])
 def test_notes_and_tasks_are_opened_corrected_and_removed(client, coordinator, is_about_somebody):
     client.force_login(coordinator)
-    member, today = factories.member() if is_about_somebody else None, timezone.localdate()
+    member = factories.member() if is_about_somebody else None
+    today = timezone.localdate()
     records: list[Any] = [Task.objects.create(record=member, text="Sena", assignee=coordinator, due_on=today)]
     if member:
         records.append(Note.objects.create(record=member, text="Sena", author=coordinator))
@@ -75,7 +76,8 @@ def test_notes_and_tasks_are_opened_corrected_and_removed(client, coordinator, i
 
 
 def test_who_is_erased_is_erased_from_notes_and_tasks(coordinator):
-    person, today = factories.person(), timezone.localdate()
+    person = factories.person()
+    today = timezone.localdate()
     member = factories.member()
     for record in (person, member):
         Note.objects.create(record=record, text="Kalbėjome.", author=coordinator)
@@ -86,7 +88,8 @@ def test_who_is_erased_is_erased_from_notes_and_tasks(coordinator):
 
 
 def test_notes_and_tasks_are_of_those_who_work_on_what_they_are_about(client, coordinator, applicant):
-    application, today = factories.submitted(applicant), timezone.localdate()
+    application = factories.submitted(applicant)
+    today = timezone.localdate()
     writer = factories.person(is_staff=True, desk_areas=["news"])
     client.force_login(coordinator)
     page = client.get(reverse("admin:applications_application_change", args=[application.pk])).content.decode()

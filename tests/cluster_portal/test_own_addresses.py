@@ -15,7 +15,8 @@ SITE = "https://klasteris.example"
 @pytest.fixture
 def other_host(db, settings):
     """Return a client that uses an allowed host name other than that of SITE_URL."""
-    settings.SITE_URL, settings.ALLOWED_HOSTS = SITE, ["kitas.lt"]
+    settings.SITE_URL = SITE
+    settings.ALLOWED_HOSTS = ["kitas.lt"]
     return Client(headers={"host": "kitas.lt:8443"})
 
 
@@ -59,5 +60,7 @@ def test_a_path_that_leads_to_another_site_is_refused(client, db, path, method):
 
 
 def test_the_way_to_https_leads_to_the_site_that_people_use(settings, db):
-    settings.SECURE_SSL_REDIRECT, settings.SECURE_SSL_HOST, settings.ALLOWED_HOSTS = True, "klasteris.example", ["*"]
+    settings.SECURE_SSL_REDIRECT = True
+    settings.SECURE_SSL_HOST = "klasteris.example"
+    settings.ALLOWED_HOSTS = ["*"]
     assert Client(headers={"host": "kitas.lt"}).get("/nariai/")["Location"] == f"{SITE}/nariai/"

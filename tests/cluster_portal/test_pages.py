@@ -200,7 +200,8 @@ def test_the_home_page_is_said_in_few_words(client, db, path):
 
 
 def test_who_represents_a_member_is_led_to_it_and_not_asked_to_join(client, founders):
-    join, theirs = "/kaip-prisijungti/", "/mano-organizacija/"
+    join = "/kaip-prisijungti/"
+    theirs = "/mano-organizacija/"
 
     def led() -> set[str]:
         return set(re.findall(r'href="([^"]+)"', client.get("/").content.decode())) & {join, theirs}
@@ -364,7 +365,8 @@ def test_a_database_that_is_away_is_told_as_such(anonymous):
 
 
 def test_the_demos_banner_does_not_say_that_email_stays_where_it_leaves(client, db, settings):
-    settings.DEMO, settings.EMAIL_URL = True, ""
+    settings.DEMO = True
+    settings.EMAIL_URL = ""
     assert "laiškai iš šio kompiuterio neišsiunčiami" in client.get("/apie/").content.decode()
     settings.EMAIL_URL = "smtp://127.0.0.1:25"
     page = client.get("/apie/").content.decode()

@@ -44,7 +44,8 @@ def row(mode: str, *values) -> Image.Image:
 
 PALETTE = row("P", 0, 1)
 PALETTE.putpalette([200, 10, 20, 30, 40, 50])
-RED, CLEAR = (200, 10, 20, 255), (30, 40, 50, 0)
+RED = (200, 10, 20, 255)
+CLEAR = (30, 40, 50, 0)
 
 
 def grey_png(depth: int, *values: int, transparent: int) -> bytes:
@@ -114,7 +115,8 @@ def wide_profile() -> bytes:
     count = struct.unpack(">I", content[128:132])[0]
     tags = {bytes(content[132 + 12 * n : 136 + 12 * n]): 132 + 12 * n for n in range(count)}
     green, blue = (content[tags[name] + 4 : tags[name] + 12] for name in (b"gXYZ", b"bXYZ"))
-    content[tags[b"gXYZ"] + 4 : tags[b"gXYZ"] + 12], content[tags[b"bXYZ"] + 4 : tags[b"bXYZ"] + 12] = blue, green
+    content[tags[b"gXYZ"] + 4 : tags[b"gXYZ"] + 12] = blue
+    content[tags[b"bXYZ"] + 4 : tags[b"bXYZ"] + 12] = green
     return bytes(content)
 
 

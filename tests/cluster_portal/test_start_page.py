@@ -141,7 +141,8 @@ def test_the_settings_are_one_page_that_says_what_each_is_for(desk):
 
 
 def test_a_task_waits_for_its_assignee_from_its_day_until_it_is_done(desk, coordinator):
-    member, today = factories.member("Alfa"), timezone.localdate()
+    member = factories.member("Alfa")
+    today = timezone.localdate()
     page = desk.get(reverse("admin:members_member_change", args=[member.pk]))
     about = markup(page).split('name="about" value="')[1].split('"')[0]
     typed = {"about": about, "text": "Paskambinti", "due_on": today + timedelta(days=3), "assignee": coordinator.pk}
@@ -169,7 +170,8 @@ def test_a_task_about_nothing_is_done_on_its_own_page(desk, coordinator):
 
 
 def test_what_was_seen_and_done_waits_again_when_it_happens_again(desk, coordinator):
-    alfa, beta = factories.member("Alfa"), factories.member("Beta")
+    alfa = factories.member("Alfa")
+    beta = factories.member("Beta")
     for member in (alfa, beta):
         desk.post(reverse("admin:snooze"), {"source": "members-without-owner", "record": member.pk, "until": ""})
     owner = alfa.representatives.create(user=factories.person(), role="owner")
@@ -179,8 +181,10 @@ def test_what_was_seen_and_done_waits_again_when_it_happens_again(desk, coordina
 
 
 def test_tasks_of_who_has_left_wait_for_the_others(desk, coordinator):
-    today, member = timezone.localdate(), factories.member("Alfa")
-    gone, writer = factories.person(), factories.person(is_staff=True, desk_areas=["news"])
+    today = timezone.localdate()
+    member = factories.member("Alfa")
+    gone = factories.person()
+    writer = factories.person(is_staff=True, desk_areas=["news"])
     about = {"content_type": ContentType.objects.get_for_model(member), "object_id": member.pk}
     Task.objects.create(text="Paskambinti", assignee=gone, due_on=today)
     Task.objects.create(text="Parašyti", assignee=writer, due_on=today + timedelta(days=1), **about)
@@ -203,7 +207,8 @@ def test_backups_that_are_no_longer_made_wait_until_there_is_one(desk):
 
 
 def test_a_scheduled_post_about_who_left_meanwhile_waits(desk):
-    alfa, at = factories.member("Alfa"), timezone.now() + timedelta(days=2)
+    alfa = factories.member("Alfa")
+    at = timezone.now() + timedelta(days=2)
     Post.objects.create(slug="a", title_lt="Alfa", body_lt="a", member=alfa, status="published", published_at=at)
     Post.objects.create(slug="b", title_lt="Kita", body_lt="a", status="published", published_at=at)
     assert "posts-of-gone" not in waits(desk)
@@ -212,7 +217,8 @@ def test_a_scheduled_post_about_who_left_meanwhile_waits(desk):
 
 
 def test_a_member_whose_main_representative_has_a_closed_account_has_none(desk):
-    member, owner = factories.member("Alfa"), factories.person()
+    member = factories.member("Alfa")
+    owner = factories.person()
     member.representatives.create(user=owner, role="owner")
     assert "members-without-owner" not in waits(desk)
     User.objects.filter(pk=owner.pk).update(is_active=False)

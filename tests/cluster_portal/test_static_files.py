@@ -41,13 +41,15 @@ def test_nothing_else_is(path, client, db):
 def test_files_are_whole_while_they_are_collected_again(tmp_path, settings):
     """Two releases share most files, so the old one serves them while the new one collects them."""
     settings.DEMO = False
-    source, storage = FileSystemStorage(tmp_path / "source"), ReleaseFilesStorage(tmp_path / "collected")
+    source = FileSystemStorage(tmp_path / "source")
+    storage = ReleaseFilesStorage(tmp_path / "collected")
     source.save("a.css", ContentFile("a { color: #abcdef }\n" * 10_000))
 
     def collect() -> list[Path]:
         return [Path(storage.path(name)) for _path, name, _done in storage.post_process({"a.css": (source, "a.css")})]
 
-    files, ended = collect(), threading.Event()
+    files = collect()
+    ended = threading.Event()
     assert {file.suffix for file in files} == {".css", ".gz", ".br"}
     whole = [file.read_bytes() for file in files]
 

@@ -24,7 +24,10 @@ from tests.members.test_entrance import by_code, code_for
 
 CASES = Path(__file__).parents[1] / "cases"
 PASSWORD = "slenio-kalnai-7"
-FAMILY, FLAG, KEYCAP, HEART = "👨‍👩‍👧", "🇱🇹", "1️⃣", "❤️‍🔥"
+FAMILY = "👨‍👩‍👧"
+FLAG = "🇱🇹"
+KEYCAP = "1️⃣"
+HEART = "❤️‍🔥"
 
 
 @pytest.mark.parametrize(
@@ -161,7 +164,8 @@ def test_a_website_has_one_form(typed, kept):
 
 @pytest.mark.django_db
 def test_people_read_a_domain_in_its_own_letters(client, coordinator, applicant):
-    name, domain = "info@xn--algiris-cxb.lt", "https://xn--algiris-cxb.lt"
+    name = "info@xn--algiris-cxb.lt"
+    domain = "https://xn--algiris-cxb.lt"
     member = factories.member("Alfa", email=name, website=domain)
     Identity.objects.update(contact_email="Klasteris@XN--ALGIRIS-CXB.lt")
     person = factories.person("rasa@xn--algiris-cxb.lt")

@@ -105,7 +105,8 @@ def test_the_second_of_two_open_tabs_is_told_of_the_first_and_then_decides(place
 
 
 def test_what_the_second_has_not_touched_stays_as_the_first_saved_it(desk):
-    tags, address = [Tag.objects.create(name_lt=name) for name in ("lankstymas", "litavimas")], "/admin/members/tag/"
+    tags = [Tag.objects.create(name_lt=name) for name in ("lankstymas", "litavimas")]
+    address = "/admin/members/tag/"
     opened = filled_in(desk.get(address), "form-0-name_en")
     assert save(desk, address, {**opened, "form-0-name_en": "bending"}).status_code == 302
     assert save(desk, address, {**opened, "form-1-name_en": "soldering"}).status_code == 302

@@ -126,7 +126,8 @@ def another_makers_bucket(**statuses: int) -> tuple[Bucket, list]:
 
     It imitates other S3 providers, which refuse some requests that moto accepts. PyPI has no such server.
     """
-    bucket, asked = Bucket(bucket_name="b", endpoint_url="http://127.0.0.1:1", access_key="k", secret_key="s"), []
+    bucket = Bucket(bucket_name="b", endpoint_url="http://127.0.0.1:1", access_key="k", secret_key="s")
+    asked = []
 
     def answer(request, **_event):
         asked.append(request)

@@ -115,7 +115,8 @@ def machine(folders: dict[Path, str]) -> Iterator[Machine]:
                 stdout=log,
                 stderr=log,
             )
-            init, notice = 0, ""
+            init = 0
+            notice = ""
             try:
                 while not init or "READY=1" not in notice.splitlines():
                     notice = notices.recv(4096).decode()

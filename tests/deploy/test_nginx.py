@@ -141,7 +141,9 @@ class Clients:
     """A set of raw client connections to nginx."""
 
     def __init__(self, port: int, portal: Portal) -> None:
-        self.port, self.portal, self.connections = port, portal, ExitStack()
+        self.port = port
+        self.portal = portal
+        self.connections = ExitStack()
 
     def ask(self, head: str, client: str = "203.0.113.1", end: str = "\r\n") -> socket.socket:
         """Send a request, or only its beginning, on a new connection and return the socket."""

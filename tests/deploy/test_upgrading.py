@@ -17,7 +17,8 @@ import pytest
 from deploy import processes, releases, upgrading
 from deploy.server import Refusal, link
 
-OLD, NEW = "1.0-aaaaaaaaaa", "1.1-bbbbbbbbbb"
+OLD = "1.0-aaaaaaaaaa"
+NEW = "1.1-bbbbbbbbbb"
 USUAL = processes.WEB, *processes.WORK
 
 
@@ -32,8 +33,11 @@ class Server:
     """
 
     def __init__(self, home: Path, old_code_works: bool) -> None:
-        self.current, self.old_code_works = home / "current", old_code_works
-        self.tables, self.running, self.listens = OLD, dict.fromkeys(USUAL, OLD), True
+        self.current = home / "current"
+        self.old_code_works = old_code_works
+        self.tables = OLD
+        self.running = dict.fromkeys(USUAL, OLD)
+        self.listens = True
         self.backup = ""  # This is the release whose schema is in the backup.
         self.fault = ""  # This command always fails: "backup", or "restart" of the new release's web server.
         self.written = self.worked = False  # These say whether users and the worker have changed data since the backup.
@@ -60,7 +64,8 @@ class Server:
         elif what == "killed":
             raise Killed
         else:
-            status, said = 1, "No."
+            status = 1
+            said = "No."
             if words[1:] == ["migrate", "--verbosity", "0"]:  # This migration runs while the portal is paused.
                 self.tables = "half made"
         works = {OLD: {OLD, NEW} if self.old_code_works else {OLD}, NEW: {NEW}}
@@ -85,7 +90,9 @@ class Server:
             case [_portal, "backup"]:
                 if self.fault == "backup":
                     return 1, ""
-                self.backup, self.written, self.worked = self.tables, False, False
+                self.backup = self.tables
+                self.written = False
+                self.worked = False
                 return 0, "/var/backups/cluster-portal/before: 1 MB"
             case [_portal, "restore", _backup, "--replace", *options]:
                 assert not self.written
@@ -167,7 +174,8 @@ def test_an_upgrade_in_trouble_loses_nothing_and_is_run_again_or_rolled_back(
 ):
     for number in count(1):
         server = new_server(old_code_works)
-        server.trouble, server.fault = (number, what), fault
+        server.trouble = (number, what)
+        server.fault = fault
         is_through = goes_through(upgrading.upgrade, "main", False, yes)
         assert is_through == server.serves(NEW)
         if server.ran < number:

@@ -59,7 +59,9 @@ def ask(paths: list[str]) -> None:
         ended.set()
 
     threading.Thread(target=wait, daemon=True).start()
-    asked, faults, styles = 0, [], set()
+    asked = 0
+    faults = []
+    styles = set()
 
     def visit(path: str) -> None:
         try:

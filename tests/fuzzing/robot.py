@@ -35,7 +35,8 @@ class Page(HTMLParser):
     def __init__(self, address: str, html: str, text: str) -> None:
         """Parse `html`. `text` is the value to enter in empty text fields."""
         super().__init__()
-        self.address, self.text = address, text
+        self.address = address
+        self.text = text
         self.links: list[str] = []
         self.forms: list[Form] = []
         self.area = self.select = ""  # These are the names of the open <textarea> and <select>.
@@ -43,7 +44,8 @@ class Page(HTMLParser):
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         given = {name: value or "" for name, value in attrs}
-        name, value = given.get("name", ""), given.get("value", "")
+        name = given.get("name", "")
+        value = given.get("value", "")
         for one in given.values():
             if one.startswith(("/", "?", settings.SITE_URL)):
                 self.links.append(urljoin(self.address, one.removeprefix(settings.SITE_URL)))

@@ -87,7 +87,9 @@ class Visitor:
     """A crawler for one user that fuzzes each page, form and upload that no other visitor has tried."""
 
     def __init__(self, who: str, seen: Counter[str], tried: set[Any]) -> None:
-        self.who, self.seen, self.tried = who, seen, tried
+        self.who = who
+        self.seen = seen
+        self.tried = tried
         self.faults: list[str] = []
         self.client = Client()
         if who:

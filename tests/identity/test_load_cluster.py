@@ -162,7 +162,8 @@ def test_no_file_but_the_data_file_names_the_cluster_or_its_founders():
 
 
 def test_a_file_is_read_with_a_byte_order_mark_and_one_in_another_encoding_is_told_how_to_be_saved(tmp_path):
-    file, text = tmp_path / "klasteris.toml", 'key = "a"\n# Žąsis\n'
+    file = tmp_path / "klasteris.toml"
+    text = 'key = "a"\n# Žąsis\n'
     file.write_text(text, "utf-8-sig")
     assert cluster_file.read_file(file) == {"key": "a"}
     file.write_text(text, "cp1257")

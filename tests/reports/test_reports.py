@@ -85,7 +85,8 @@ def test_a_founder_that_votes_and_then_recuses_itself_took_part_once(applicant, 
 
 
 def test_a_number_leads_to_as_many_records(desk, applicant, coordinator, founders):
-    this, now = timezone.localdate().year, timezone.now()
+    this = timezone.localdate().year
+    now = timezone.now()
     factories.approved(applicant, coordinator, founders)
     alfa = factories.member("Alfa", joined_on=date(this - 1, 5, 1), summary_en="Lasers")
     factories.member("Alfa UAB", joined_on=date(this - 1, 6, 1), status="merged", merged_into=alfa)

@@ -32,7 +32,8 @@ def processes(data_dir: Path) -> list[str]:
     found = []
     for process in Path("/proc").glob("[0-9]*"):
         try:
-            folder, variables = os.readlink(process / "cwd"), (process / "environ").read_bytes().split(b"\0")
+            folder = os.readlink(process / "cwd")
+            variables = (process / "environ").read_bytes().split(b"\0")
             if folder.startswith(str(data_dir)) or os.fsencode(f"DATA_DIR={data_dir}") in variables:
                 found.append((process / "cmdline").read_bytes().replace(b"\0", b" ").decode(errors="replace"))
         except OSError:
