@@ -148,7 +148,6 @@ class Visitor:
             for file, content in FILES if self.is_new("upload", name) else FILES[:1]:
                 with self.faults_noted(form.address, file, content[:60]), taken_back():
                     upload = SimpleUploadedFile("a", content)
-                    # Django's constructor would sanitise the name.
                     upload.name = file
                     self.upload(form, name, upload)
 
