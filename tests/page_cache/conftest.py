@@ -1,4 +1,4 @@
-"""Pages are kept here, as in production: a test commits what it writes."""
+"""Fixtures that turn the page cache on, as in production. These tests commit their writes."""
 
 import pytest
 
@@ -7,7 +7,7 @@ from cluster_portal.page_cache import generation
 
 @pytest.fixture
 def keeping(settings, transactional_db):
-    """Public pages are kept, and nothing is yet."""
+    """Turn the page cache on and empty it."""
     settings.PAGE_CACHE = True
     generation.latest.reset(None)
     generation.latest.expire()

@@ -1,4 +1,4 @@
-"""The generation is another one after every change that a public page shows, whoever makes it, and after no other."""
+"""Tests that the cache generation changes exactly when data on public pages changes, whoever changes it."""
 
 import io
 import re
@@ -48,7 +48,7 @@ def copy_in():
 
 
 def roll_back_a_part():
-    """A change that a savepoint takes back, and after it another one, in one transaction."""
+    """In one transaction, roll a change back to a savepoint and then make another change."""
     with transaction.atomic():
         try:
             with transaction.atomic():
@@ -93,7 +93,7 @@ def test_an_admission_and_its_decision_make_another_generation(founders, coordin
     seen = [read()]
     admission.admit(approved, coordinator)
     seen.append(read())
-    Application.objects.filter(pk=approved.pk).update(decided_at=timezone.now())  # the member's page names it
+    Application.objects.filter(pk=approved.pk).update(decided_at=timezone.now())  # The member's page shows this date.
     seen.append(read())
     assert len(set(seen)) == 3
 
@@ -150,7 +150,7 @@ def test_an_event_makes_another_generation_when_registration_closes_when_it_star
 
 
 def test_changes_at_once_neither_wait_nor_hide_one_another(alfa):
-    """Three open transactions, committed in another order than they began: each commit is another generation."""
+    """Three open transactions commit in a different order than they began. Each commit starts a new generation."""
     others = [psycopg2.connect(database_url(), options="-c lock_timeout=500ms") for _ in range(3)]
     try:
         for number, other in enumerate(others):
@@ -164,7 +164,7 @@ def test_changes_at_once_neither_wait_nor_hide_one_another(alfa):
         for number in (1, 2, 0):
             others[number].commit()
             seen.append(read())
-            Member.objects.update(summary_lt=f"Kitaip {number}")  # takes the marks out that it sees
+            Member.objects.update(summary_lt=f"Kitaip {number}")  # This deletes the marks that it can see.
             seen.append(read())
     finally:
         for other in others:
@@ -182,7 +182,7 @@ def test_the_marks_do_not_pile_up(alfa):
 
 def test_a_transaction_of_many_statements_leaves_one_mark_and_takes_no_longer_at_its_end(alfa):
     def third() -> float:
-        """The quickest of three hundred: what else goes on on the machine slows some of them, not all."""
+        """Return the fastest of 300 updates, because load on the machine slows some of them but not all."""
         times = []
         for number in range(300):
             begun = monotonic()
@@ -233,11 +233,11 @@ def test_where_there_is_no_more_room_the_others_go():
 
 
 def test_nobody_waits_for_another_ones_question_to_the_database(settings, monkeypatch):
-    """One thread's reading takes long; meanwhile another reads for itself, and what the first one learnt too late is
-    not believed.
-    """
+    """While one thread's read is slow, another reads for itself. The slow thread's stale result is discarded."""
     settings.PAGE_CACHE = True
-    process, asking, answered = Generation(), Event(), Event()
+    process = Generation()
+    asking = Event()
+    answered = Event()
 
     def slow() -> tuple[str]:
         asking.set()
@@ -255,10 +255,11 @@ def test_nobody_waits_for_another_ones_question_to_the_database(settings, monkey
 
 
 def test_every_table_that_a_public_page_reads_is_watched(client, founders, coordinator, applicant):
-    """A page that begins to read another table fails here until the table has its trigger."""
+    """If a public page starts to read another table, this fails until that table has the trigger."""
     admitted = admission.admit(factories.approved(applicant, coordinator, founders), coordinator)
     member = Member.objects.get(name=admitted.name)
-    member.offers, member.municipality_id = ["LED"], "LT-25"
+    member.offers = ["LED"]
+    member.municipality_id = "LT-25"
     member.save()
     post = required(Post.objects.first())
     paths = [

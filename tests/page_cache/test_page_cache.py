@@ -1,4 +1,4 @@
-"""A kept page is the page: byte for byte what would be made now, for everyone it is meant for and for nobody else."""
+"""Tests that a cached page is identical to a freshly rendered one and is served only to the right visitors."""
 
 import gzip
 import time
@@ -30,7 +30,7 @@ from tests.markup import markup
 from tests.processes import broker_at, database_url, free_port
 from tests.test_permissions import addresses
 
-set_wait_callback(None)  # the web server's timeout, which `wsgi` has set, is not that of the tests
+set_wait_callback(None)  # Importing `wsgi` set the web server's database time-out, which the tests do not want.
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping")]
 
@@ -76,7 +76,7 @@ PAGES = [
 
 @pytest.fixture
 def alfa():
-    """A member with something to say on each page, and its post."""
+    """Create a member that has content for every public page, and a post by it."""
     tags = {"offers": ["LED"], "seeks": ["plienas"]}
     alfa = factories.member("Alfa", municipality_id="LT-25", summary_lt="Pirma santrauka", **tags)
     alfa.areas.set(Area.objects.all()[:2])
@@ -86,26 +86,26 @@ def alfa():
 
 
 def text(path: str, **headers: str) -> str:
-    """What a stranger sees there."""
+    """Return the HTML that an anonymous visitor gets at `path`."""
     response = Client(headers=headers).get(path)
     assert response.status_code == 200, path
     return markup(response)
 
 
 def is_kept(path: str, client: Client | None = None) -> bool:
-    """Whether a visit, a stranger's unless told otherwise, asks the database nothing but the generation."""
+    """Return whether a GET (anonymous by default) is served from the cache, querying only the generation."""
     with CaptureQueriesContext(connection) as queries:
         assert (client or Client()).get(path).status_code == 200
     return all("public_mark" in query["sql"] for query in queries)
 
 
 def wait_for_it() -> None:
-    """The time after which a change must be seen everywhere."""
+    """Sleep until every process must have noticed a change."""
     time.sleep(generation.REFRESH_SECONDS + 0.05)
 
 
 def kept() -> int:
-    """How many pages this process keeps."""
+    """Return the number of pages in this process's cache."""
     return len(generation.latest.entries)
 
 
@@ -128,7 +128,7 @@ def test_a_page_of_an_error_never_shows_a_name_that_was_not_committed(client):
     assert "Gamybos inovacijų slėnio klasteris" in client.get("/nera-tokio/").content.decode()
 
 
-# What changes, where it shows, and how it reads there then.
+# Each entry has a change, the pages that show it, and the text expected there afterwards.
 CHANGES = {
     "a member's summary": (
         lambda: Member.objects.filter(slug="alfa").update(summary_lt="Antra santrauka"),
@@ -228,7 +228,7 @@ def test_a_member_that_leaves_is_gone_from_its_page_and_from_the_list(alfa):
 
 
 def test_a_planned_post_appears_by_itself(alfa, monkeypatch):
-    # The portal's clock is moved: in real time, a busy machine may show the pages only when the post is due already.
+    # The clock is faked, because on a busy machine the post could become due before the first request.
     due = timezone.now() + timedelta(hours=1)
     Post.objects.create(slug="planas", title_lt="Planas", body_lt="Planas", status="published", published_at=due)
     monkeypatch.setattr("django.utils.timezone.now", lambda: due - timedelta(milliseconds=1))
@@ -243,7 +243,7 @@ def test_a_planned_post_appears_by_itself(alfa, monkeypatch):
 
 @pytest.mark.parametrize("when", ["before the page is made", "after the page is made"])
 def test_a_page_made_before_a_commit_is_not_given_after_it(when, alfa, rf):
-    """Another connection commits in the middle of the making of a page, which is then kept."""
+    """Another connection commits while a page is being rendered, and the page is then cached."""
     other = psycopg2.connect(database_url())
 
     def commit() -> None:
@@ -388,13 +388,14 @@ def test_the_languages_do_not_mix(alfa):
 
 
 def test_a_page_is_the_same_and_kept_once_whatever_host_and_port_were_asked(alfa, settings):
-    settings.ALLOWED_HOSTS, settings.SITE_URL = ["vienas.lt", "kitas.lt"], "https://klasteris.example"
+    settings.ALLOWED_HOSTS = ["vienas.lt", "kitas.lt"]
+    settings.SITE_URL = "https://klasteris.example"
     for path in PAGES:
         pages = {text(path, host=host) for host in ("vienas.lt", "kitas.lt", "vienas.lt:81", "vienas.lt:82")}
         assert (len(pages), [host for host in ("vienas.lt", "kitas.lt") if host in "".join(pages)]) == (1, []), path
     assert kept() == len(PAGES)
     assert "https://klasteris.example/nariai/alfa/" in text("/api/v1/members/alfa", host="vienas.lt")
-    for _round in range(2):  # not from what is kept either
+    for _round in range(2):  # The second round checks that the cache does not answer either.
         assert Client(headers={"host": "svetimas.lt"}).get("/nariai/").status_code == 400
 
 
@@ -426,7 +427,8 @@ def test_a_browser_is_told_that_nothing_is_new_until_something_is(alfa):
 
 def test_head_says_what_get_would(alfa):
     for _round in range(2):
-        get, head = Client().get("/nariai/"), Client().head("/nariai/")
+        get = Client().get("/nariai/")
+        head = Client().head("/nariai/")
         assert (head.status_code, head.content, dict(head.items())) == (200, b"", dict(get.items()))
     assert (Client().head("/api/v1/news").status_code, Client().head("/api/v1/news").content) == (200, b"")
 
@@ -460,7 +462,8 @@ def test_pages_are_compressed_as_the_client_wants(accepted, encoding, alfa):
 
 
 def test_a_kept_page_holds_no_cookie_no_token_and_the_policies_of_every_page(alfa):
-    made, kept = Client().get("/nariai/"), Client().get("/nariai/")
+    made = Client().get("/nariai/")
+    kept = Client().get("/nariai/")
     assert dict(made.items()) == dict(kept.items())
     assert (dict(made.cookies), dict(kept.cookies)) == ({}, {})
     assert "csrfmiddlewaretoken" not in kept.content.decode()
@@ -494,16 +497,14 @@ def test_an_answer_that_is_somebodys_own_is_not_kept(spoil, rf):
 
 
 def through_the_server(path: str, query: str = "", **said: str) -> bytes:
-    """What gunicorn is given for a stranger who says such things of the request."""
+    """Call the WSGI application as gunicorn would, with `said` added to the environ, and return the body."""
     environ = RequestFactory().get(path).environ
     environ.update(QUERY_STRING=query, HTTP_HOST="testserver", **said)
     return b"".join(wsgi.application(environ, lambda status, headers, error=None: None))
 
 
 def test_nobody_puts_another_page_in_the_place_of_a_kept_one(alfa):
-    """A visitor's header SCRIPT_NAME, which gunicorn believes, cuts the page's path and would stand in all
-    addresses.
-    """
+    """gunicorn trusts a SCRIPT_NAME header, which would cut the page's path and prefix all its URLs."""
     for _ in range(2):
         through_the_server("/", SCRIPT_NAME="/kaip-prisijungti", PATH_INFO="/")
         through_the_server("/nariai/", SCRIPT_NAME="//evil.example", PATH_INFO="/nariai/")
