@@ -1,9 +1,10 @@
 """The benchmark suites of `make bench`.
 
-A suite is a module with `measure(bench)`, a generator of `Figure`s, and `MEMBERS`, the fields of `Effort` that name the
-sizes of directory it needs; `SUITES` in `__main__` lists them. Every figure is measured beside its reference in the
-same run, in interleaved rounds, so that ratios hold on any machine; absolute times hold for this one only.
+A suite is a module listed in `__main__.SUITES`. It defines `measure(bench)`, which yields `Figure` objects, and
+`MEMBERS`, the names of the `Effort` fields with the directory sizes that it needs.
 
-`make bench` ends with status 0 whether the goals are met or not: it reports, and marks what is behind. Any other
-status means that it could not measure.
+Each figure and its reference are measured in alternating rounds of the same run. Ratios are therefore comparable
+between machines, but absolute times are not.
+
+`make bench` marks missed goals but still exits with status 0. Any other status means that it could not measure.
 """

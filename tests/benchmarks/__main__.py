@@ -1,5 +1,6 @@
-"""`make bench`, or `python -m tests.benchmarks [--quick] [suite …]`: measures, prints the figures, writes
-bench.json.
+"""Run the benchmarks, print the figures and write bench.json.
+
+Usage: `make bench`, or `python -m tests.benchmarks [--quick] [suite …]`.
 """
 
 import argparse
@@ -13,11 +14,11 @@ from tests.benchmarks.bench import QUICK, Bench, Effort
 from tests.benchmarks.figures import Figure, table, write
 
 SUITES = ("directory", "visit", "mail", "accounts", "exports", "desk", "backups")
-WHEN_ASKED = ("soak",)  # `make soak`
+WHEN_ASKED = ("soak",)  # These run only when named, as `make soak` does.
 
 
 def main(arguments: list[str]) -> None:
-    """Run the suites named, or all of them. A goal that is missed is marked; it is no failure of the run."""
+    """Run the named suites, or all default ones. A missed goal is marked but does not fail the run."""
     parser = argparse.ArgumentParser(prog="make bench", description="Measures the portal against its goals.")
     parser.add_argument(
         "suites",
@@ -32,7 +33,8 @@ def main(arguments: list[str]) -> None:
         parser.error(f"there is no suite {', '.join(sorted(unknown))}")
     suites = [import_module(f"tests.benchmarks.{name}") for name in chosen.suites or SUITES]
     effort = QUICK if chosen.quick else Effort()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("Stopped."))  # so that the services stop and the folder goes
+    # Exit normally on SIGTERM, so that the services are stopped and the temporary folder is removed.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("Stopped."))
     figures: list[Figure] = []
     try:
         with Bench(effort) as bench:
@@ -43,7 +45,7 @@ def main(arguments: list[str]) -> None:
                     bench.note(figure.name)
                     figures.append(figure)
                 bench.stop_servers()
-    finally:  # what was measured before something failed is not lost
+    finally:  # Report what was measured even if a later suite failed.
         if figures:
             print(table(figures))
             write(figures, chosen.output)

@@ -1,4 +1,4 @@
-"""Prints the median milliseconds of each form about accounts: for an address with an account, and for one without."""
+"""Print the median milliseconds of each account form, for a known and for an unknown email address."""
 
 import json
 import sys
@@ -26,17 +26,20 @@ def main(rounds: int) -> None:
         durations: list[list[float]] = []
         for number in range(rounds + 1):
             durations.append([0, 0])
-            addresses = known[number], f"nera{len(found)}-{number}@example.org"  # who signed up has an account
-            for side in (0, 1) if number % 2 else (1, 0):  # whoever comes second finds some of the work done
+            # Each form gets new unknown email addresses, in case an earlier form created an account.
+            addresses = known[number], f"nera{len(found)}-{number}@example.org"
+            # Alternate the order, because the second request benefits from warm caches.
+            for side in (0, 1) if number % 2 else (1, 0):
                 address = addresses[side]
-                # Each asks from a place of its own: limits are not what is measured.
+                # Each round uses a different IP address to avoid the rate limits.
                 client = Client(SERVER_NAME="127.0.0.1", REMOTE_ADDR=f"192.0.2.{number}")
                 began = perf_counter()
                 answer = client.post(path, {**data, "email": address, "login": address})
                 durations[-1][side] = (perf_counter() - began) * 1000
                 if answer.status_code >= 400:
                     sys.exit(f"{path}: {answer.status_code}")
-        found[name] = [median(side) for side in zip(*durations[1:], strict=True)]  # the first round loads the code
+        # The first round is skipped because it includes loading the code.
+        found[name] = [median(side) for side in zip(*durations[1:], strict=True)]
     print(json.dumps(found))
 
 

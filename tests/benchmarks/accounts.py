@@ -1,4 +1,4 @@
-"""Whether the time of an answer tells a stranger who has an account."""
+"""Benchmark of whether response times reveal which email addresses have an account."""
 
 import json
 from collections.abc import Iterator
@@ -10,11 +10,11 @@ MEMBERS = ("small",)
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """Each form's answer to an address with an account beside that to one without."""
+    """Yield each form's response time for a known email address, compared with an unknown one."""
     rounds = str(2 * bench.effort.rounds)
     printed = bench.run("tests.benchmarks.account_forms", rounds, database=f"members_{bench.effort.small}")
     for name, (known, unknown) in json.loads(printed.splitlines()[-1]).items():
-        # Beside what else differs: the statements that write a new account take some milliseconds of the half second.
+        # The tolerance allows for small differences: writing a new account takes a few milliseconds of the half second.
         yield Figure(
             f"{name}, an address with an account",
             known,

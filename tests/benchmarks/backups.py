@@ -1,6 +1,6 @@
-"""How long a backup and a restore take, beside PostgreSQL's own dump with a plain copy of the files.
+"""Benchmark of backup and restore, compared with pg_dump and a plain copy of the files.
 
-Run as a program, this adds emails and files to a database: `python -m tests.benchmarks.backups EMAILS FILES`.
+Run as a program, it creates the database and files to back up: `python -m tests.benchmarks.backups MEMBERS FILES`.
 """
 
 import os
@@ -21,11 +21,11 @@ from tests.benchmarks.figures import Figure
 MEMBERS = ("large",)
 DATABASE = "backups"
 EMAILS_OF_A_MEMBER = 3
-FILE = 1_000_000  # bytes
+FILE = 1_000_000  # This is the size of each file in bytes.
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """One of each, the portal's start and the reading back included."""
+    """Time one backup and one restore, including Django's start-up and reading the archive back."""
     members, files = bench.effort.large, bench.effort.files
     bench.run("tests.benchmarks.backups", str(members), str(files))
     dump = server_program("pg_dump")
@@ -49,7 +49,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
 
 
 def create_records(members: int, files: int) -> None:
-    """A copy of the database with so many members, and with emails and files."""
+    """Copy the database that has this many members, and add emails and uploaded files to the copy."""
     from applications.models import Attachment
     from tests import factories
     from tests.benchmarks.mail_work import announce

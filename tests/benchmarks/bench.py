@@ -1,6 +1,4 @@
-"""What a suite stands on: PostgreSQL and Valkey of our own, databases of several sizes, web servers as in
-production.
-"""
+"""Infrastructure for the suites: private PostgreSQL and Valkey servers, databases and production web servers."""
 
 import os
 import secrets
@@ -23,29 +21,27 @@ from tests.benchmarks import load
 from tests.processes import free_port
 
 CONNECTIONS = (1, 16)
-PAGE_SIZE = 24  # the directory's, and so the reference's
+PAGE_SIZE = 24  # This must match the directory's page size. The reference project uses it.
 
 
 @dataclass(frozen=True)
 class Effort:
-    """How much is measured: sizes of the directory in members; rounds, and the bounds of one round of
-    requests; emails.
-    """
+    """The scale of a run: directory sizes, the number and limits of request rounds, and numbers of emails."""
 
-    founded: int = 6  # as seed_cluster leaves it
+    founded: int = 6  # `seed_cluster` creates this many members.
     small: int = 30
-    usual: int = 300  # the largest real clusters
-    ballots: int = 20  # open ones at the coordinator's desk
+    usual: int = 300  # The largest real clusters have this many members.
+    ballots: int = 20  # This many ballots are open at the desk.
     large: int = 20_000
     rounds: int = 9
     count: int = 2_000
     seconds: float = 0.6
     warm_up: int = 60
-    processes: int = 2  # of each web server
-    delivered: tuple[int, int] = (1_000, 5_000)  # for speed, for memory
+    processes: int = 2  # Each web server has this many processes.
+    delivered: tuple[int, int] = (1_000, 5_000)  # The first count measures speed, and the second memory.
     queued: tuple[int, ...] = (10, 1_000, 5_000)
-    files: int = 1_000  # uploaded, of 1 MB
-    soak: int = 600  # seconds
+    files: int = 1_000  # Each uploaded file has 1 MB.
+    soak: int = 600  # The soak test lasts this many seconds.
     quick: bool = False
 
 
@@ -68,7 +64,7 @@ QUICK = Effort(
 
 @dataclass(frozen=True)
 class Server:
-    """A web server on the loopback."""
+    """A web server that listens on the loopback interface."""
 
     port: int
     child: Child
@@ -76,14 +72,14 @@ class Server:
 
 @dataclass(frozen=True)
 class Target:
-    """One side of a comparison: pages of a server, asked for in turn."""
+    """One side of a comparison: a server and the paths that are requested from it in turn."""
 
     server: Server
     paths: Sequence[str]
 
 
 def memory(child: Child) -> dict[int, float]:
-    """The resident memory, in MB, of a process and of those that it has started, by their ids."""
+    """Return the resident memory in MB of a process and of its direct children, by process ID."""
     first = child.process.pid
     started = Path(f"/proc/{first}/task/{first}/children").read_text().split()
     status = {pid: Path(f"/proc/{pid}/status").read_text() for pid in (first, *map(int, started))}
@@ -91,7 +87,7 @@ def memory(child: Child) -> dict[int, float]:
 
 
 class Bench:
-    """The services of one benchmark run, as a context manager."""
+    """A context manager that runs the services of one benchmark run."""
 
     def __init__(self, effort: Effort) -> None:
         self.effort = effort
@@ -112,11 +108,11 @@ class Bench:
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def note(self, text: str) -> None:
-        """Tell whoever waits what is going on."""
+        """Print a progress message with the elapsed time."""
         print(f"[{monotonic() - self.began:4.0f} s] {text}", file=sys.stderr, flush=True)
 
     def prepare(self, sizes: Sequence[int]) -> None:
-        """Make the databases `members_<size>`, and the static files as production serves them."""
+        """Create the `members_<size>` databases and, except in a quick run, collect the static files."""
         commands = [["tests.benchmarks.prepare", *(str(size) for size in sizes)]]
         if not self.effort.quick:
             commands.append(["django", "collectstatic", "--no-input", "--verbosity", "0"])
@@ -124,15 +120,15 @@ class Bench:
             list(at_once.map(lambda command: self.run(*command), commands))
 
     def database_url(self, database: str = "") -> str:
-        """The address of one of the databases; without a name, of that which `seed_cluster` has left as it is."""
+        """Return the URL of the named database, or by default of the one that has only the `seed_cluster` data."""
         parts = urlsplit(self.services.database_url)
         return urlunsplit(parts._replace(path=f"/{database}")) if database else self.services.database_url
 
     def environment(self, database: str = "", *, keeping: bool = True, **more: str) -> dict[str, str]:
-        """The variables of a production portal on one of the databases; without `keeping` it keeps nothing."""
+        """Return the environment of a production portal on this database. `keeping` enables the page cache."""
         return {
             **os.environ,
-            # Not what a .env file or the caller's shell says: nothing of a benchmark may leave this machine.
+            # Override any values from .env or the shell, because a benchmark must not contact other machines.
             **dict.fromkeys(
                 (
                     "DATABASE_OWNER_URL",
@@ -158,7 +154,7 @@ class Bench:
         }
 
     def run(self, module: str, *arguments: str, database: str = "", keeping: bool = True) -> str:
-        """What `python -m module …` prints in the portal's environment; SystemExit with its errors when it fails."""
+        """Run `python -m module …` in the portal's environment and return its output. Exit if it fails."""
         ended = subprocess.run(
             [sys.executable, "-m", module, *arguments],
             cwd=ROOT,
@@ -180,8 +176,9 @@ class Bench:
         threads: int = 1,
         **more: str,
     ) -> Server:
-        """Start gunicorn, with sync workers unless told otherwise, and the Procfile's other options; it is stopped
-        after the suite.
+        """Start gunicorn for the WSGI application. It is stopped after the suite.
+
+        It uses sync workers unless `threads` is above 1. The other options are those of the Procfile.
         """
         port = free_port()
         environment = self.environment(database, keeping=keeping, SITE_URL=f"http://127.0.0.1:{port}", **more)
@@ -200,7 +197,7 @@ class Bench:
         self.servers.clear()
 
     def ask(self, target: Target, connections: int, count: int) -> load.Round:
-        """One round of requests; SystemExit with the end of the server's log where it answers wrongly."""
+        """Run one round of requests. On a bad response, exit with the end of the server's log."""
         try:
             return load.run(target.server.port, target.paths, connections, count=count, seconds=self.effort.seconds)
         except (load.WrongAnswer, OSError) as error:
@@ -210,11 +207,11 @@ class Bench:
     def compare(
         self, ours: Target, theirs: Target, figure: Callable[[load.Round], float]
     ) -> Iterator[tuple[int, float, float]]:
-        """For 1 and for 16 connections the medians of a figure of both sides.
+        """Yield (connections, our median, their median) of `figure`, for 1 and for 16 connections.
 
-        Rounds of both sides alternate, and each waits for its last answer before the next begins.
+        The two sides take turns, and each round receives its last response before the next one starts.
         """
-        for side in (ours, theirs):  # both workers of both servers, whatever they make once only
+        for side in (ours, theirs):  # Warm up all workers of both servers.
             self.ask(side, 8, self.effort.warm_up)
         for connections in CONNECTIONS:
             rounds = [

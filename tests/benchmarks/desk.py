@@ -1,4 +1,4 @@
-"""What the coordinator's desk costs at many members and ballots, beside a cluster that has just begun."""
+"""Benchmark of the desk with many members and ballots, compared with a newly founded cluster."""
 
 import json
 from collections.abc import Iterator
@@ -9,12 +9,13 @@ from tests.benchmarks.figures import Figure
 MEMBERS = ("founded", "usual")
 FEW_BALLOTS = 2
 MOST_QUERIES, MOST_MILLISECONDS = 70, 150
-RECORDS = ("a member", "an application")  # pages that show one record, not a list
+RECORDS = ("a member", "an application")  # These pages show one record rather than a list.
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """Each page's queries, as many at any size; and the milliseconds of the server's work, for lists and the start page
-    bounded.
+    """Yield the query counts and response times of the desk's pages.
+
+    Query counts must not grow with the data. Only the lists and the start page have a time limit.
     """
     effort = bench.effort
     sizes = [f"{effort.founded}:{FEW_BALLOTS}", f"{effort.usual}:{effort.ballots}"]

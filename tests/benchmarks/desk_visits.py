@@ -1,7 +1,7 @@
-"""Times the desk's pages: `python -m tests.benchmarks.desk_visits ROUNDS MEMBERS:BALLOTS…`, each size on a copy of its
-database.
+"""Time the desk's pages: `python -m tests.benchmarks.desk_visits ROUNDS MEMBERS:BALLOTS…`.
 
-Prints JSON: for every page and size the number of queries, and the median milliseconds of the server's work.
+Each size runs on a copy of its database. The output is JSON with the number of queries and the median milliseconds for
+every page and size.
 """
 
 import json
@@ -17,13 +17,11 @@ from django.urls import reverse
 
 from tests.benchmarks.prepare import copy, use
 
-SETTING_UP = 1  # visit that fills what the process itself keeps
+SETTING_UP = 1  # This many unmeasured visits warm the in-process caches.
 
 
 def main(rounds: int, sizes: list[str]) -> None:
-    """Visit every page of the navigation, the start page, the search and one page each of a member and an
-    application.
-    """
+    """Visit the start page, the search, every page in the navigation, one member and one application."""
     django.setup()
     settings.PAGE_CACHE = False
     seen = []
@@ -35,7 +33,8 @@ def main(rounds: int, sizes: list[str]) -> None:
         client = Client(headers={"host": "127.0.0.1"})
         client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
         for name, path in pages(coordinator):
-            if moved := client.get(path).headers.get("Location"):  # what there is one of has no list
+            # The list of a singleton model redirects to its only record.
+            if moved := client.get(path).headers.get("Location"):
                 path = moved
             visits = [visit(client, path) for _ in range(SETTING_UP + rounds)][SETTING_UP:]
             milliseconds = median(time for _queries, time in visits)
@@ -44,7 +43,7 @@ def main(rounds: int, sizes: list[str]) -> None:
 
 
 def create_records(ballots: int):
-    """An account for every second member, founders with voters, and so many open ballots; returns the coordinator."""
+    """Create voters, an owner for every second member and open ballots. Return the coordinator."""
     from cluster_portal.identity.models import Identity, SecondFactor
     from members.models import Member, Representative, User
     from members.people.voters import create_voter
@@ -68,7 +67,7 @@ def create_records(ballots: int):
 
 
 def pages(coordinator) -> list[tuple[str, str]]:
-    """The desk's pages: what to call each, and its address."""
+    """Return the name and URL of each desk page to measure."""
     from applications.models import Application
     from cluster_portal.base.required import required
     from members.models import Member
@@ -86,7 +85,7 @@ def pages(coordinator) -> list[tuple[str, str]]:
 
 
 def visit(client: Client, path: str) -> tuple[int, float]:
-    """How many statements a visit takes, and how many milliseconds; SystemExit unless the page is there."""
+    """Request the path and return the number of queries and the milliseconds. Exit unless the status is 200."""
     statements = 0
 
     def count(execute, sql, params, many, context):

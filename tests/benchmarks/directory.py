@@ -1,5 +1,6 @@
-"""The directory, a member's page and the search against minimal Django views, a WSGI hello-world, and smaller
-directories.
+"""Benchmark of the directory, member pages and search.
+
+They are compared with minimal Django views, a WSGI hello-world and smaller directories.
 """
 
 import json
@@ -15,18 +16,18 @@ from tests.benchmarks.figures import Figure
 
 MEMBERS = ("founded", "small", "usual")
 DIRECTORY = "/nariai/"
-SAMPLE = 20  # member pages asked for in turn
+SAMPLE = 20  # This many member pages are requested in turn.
 PORTAL, REFERENCE, HELLO = "cluster_portal.wsgi", "tests.benchmarks.reference", "tests.benchmarks.hello"
 
-# Each search finds something in a directory of any size.
-# (name, words, its p50 at most so many times that at few members)
+# Each entry is (name, search words, highest allowed ratio of the median time to that in a small directory). Every
+# search has results in a directory of any size.
 SEARCHES = (
     ("a word that matches few", ("aedilis", "prezicika", "proftools"), 2),
     ("a word that matches most", ("veikla", "pavyzdinė", "organizacija"), 3),
     ("a word with a typo", ("aidylis", "aetylis"), 10),
 )
 
-# Counted at every size. (name, path)
+# The queries of these (name, path) pages are counted at every directory size.
 PAGES = (
     ("directory page", DIRECTORY),
     ("member page", f"{DIRECTORY}aedilis/"),
@@ -36,14 +37,14 @@ PAGES = (
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """Speed, growth and queries of the public directory."""
+    """Yield the query counts, throughput and scaling of the public directory."""
     yield from queries(bench)
     yield from throughput(bench)
     yield from growth(bench)
 
 
 def queries(bench: Bench) -> Iterator[Figure]:
-    """What the pages ask of the database, nothing kept: as much at any size, and without writing or a cookie."""
+    """Yield the query counts, writes and cookies of uncached pages at each directory size."""
     effort = bench.effort
     sizes = (effort.founded, effort.small, effort.usual)
     paths, databases = [path for _, path in PAGES], [f"members_{size}" for size in sizes]
@@ -58,7 +59,7 @@ def queries(bench: Bench) -> Iterator[Figure]:
 
 
 def throughput(bench: Bench) -> Iterator[Figure]:
-    """Requests per second of a directory of usual size: made for each request with nothing kept, and kept whole."""
+    """Yield the requests per second for a directory of the usual size, with and without the page cache."""
     size = bench.effort.usual
     database = f"members_{size}"
     fresh, kept = bench.serve(PORTAL, database, keeping=False), bench.serve(PORTAL, database)
@@ -82,9 +83,9 @@ def throughput(bench: Bench) -> Iterator[Figure]:
 
 
 def growth(bench: Bench) -> Iterator[Figure]:
-    """The median request's time in the largest directory beside that in a small one.
+    """Yield the median response times in a directory of the usual size, compared with a small one.
 
-    No page is given whole: searches never are, nor is an address with a parameter that the page does not know.
+    No response comes from the full-page cache, which skips searches and URLs with unknown parameters.
     """
     small, large = bench.effort.small, bench.effort.usual
     few, many = bench.serve(PORTAL, f"members_{small}"), bench.serve(PORTAL, f"members_{large}")
@@ -105,7 +106,7 @@ def in_words(connections: int) -> str:
 
 
 def some_slugs(bench: Bench, database: str) -> list[str]:
-    """The addresses of members that have a place, areas, offers and all else that their page shows."""
+    """Return the slugs of example members, which have data for everything that their page shows."""
     with closing(psycopg2.connect(bench.database_url(database))) as connection, connection.cursor() as cursor:
         cursor.execute("SELECT slug FROM members_member WHERE is_example ORDER BY number LIMIT %s", [SAMPLE])
         return [slug for (slug,) in cursor.fetchall()]

@@ -1,4 +1,4 @@
-"""What everybody else notices while eight visitors download the directory over and over."""
+"""Benchmark of how other visitors are affected while eight clients repeatedly download the directory."""
 
 from collections.abc import Iterator
 from concurrent.futures import ProcessPoolExecutor
@@ -14,13 +14,14 @@ MEMBERS = ("usual",)
 AT_ONCE = 8
 FILES = ("/nariai/export.csv", "/nariai/export.json")
 PAGES = ("/", "/nariai/", "/nariai/aedilis/", "/nariai/?q=aedilis")
-MEMORY = 150  # MB that the workers together may grow by: their buffers, and what Python keeps for the next time
+MEMORY = 150  # The workers together may grow by this many MB, for buffers and memory that Python keeps for reuse.
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """A bystander's pages beside the downloads, and the memory that these leave behind."""
+    """Yield another visitor's response times during the downloads, and the server's memory growth."""
     size, seconds = bench.effort.usual, 2 if bench.effort.quick else 20
-    server = bench.serve("cluster_portal.wsgi", f"members_{size}", workers=3, threads=4)  # as in the Procfile
+    # These values match the Procfile.
+    server = bench.serve("cluster_portal.wsgi", f"members_{size}", workers=3, threads=4)
     bystander = Target(server, PAGES)
     for _warm_up in range(2):
         download_for(server.port, 0, 0)
@@ -44,8 +45,9 @@ def measure(bench: Bench) -> Iterator[Figure]:
 
 
 def download_for(port: int, number: int, seconds: float) -> int:
-    """Download one file after the other for so long, the first in any case; how many came whole. Told to
-    wait, it does.
+    """Download an export repeatedly for `seconds`, at least once, and return the number of successes.
+
+    After a refusal, pause briefly before trying again.
     """
     until, finished = monotonic() + seconds, 0
     while True:
@@ -57,4 +59,4 @@ def download_for(port: int, number: int, seconds: float) -> int:
         if monotonic() >= until:
             return finished
         if answer.status != 200:
-            sleep(0.5)  # sooner than the answer asks for
+            sleep(0.5)  # This is shorter than the wait that the response asks for.

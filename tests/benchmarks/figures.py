@@ -1,4 +1,4 @@
-"""A measured figure with its reference and its goal, and the two ways in which figures are shown."""
+"""A measured figure with its reference and goal, and the output of figures as a table and as JSON."""
 
 import json
 from collections.abc import Sequence
@@ -10,7 +10,7 @@ HEADINGS = ("", "figure", "value", "unit", "reference", "its value", "ratio", "g
 
 @dataclass(frozen=True)
 class Figure:
-    """One figure: `value` beside `reference_value`, both in `unit`; the limits given make up its goal."""
+    """A measured `value` and its `reference_value`, both in `unit`. The limits that are set form its goal."""
 
     name: str
     value: float
@@ -23,12 +23,12 @@ class Figure:
 
     @property
     def ratio(self) -> float | None:
-        """The value as a multiple of the reference's; None where there is none, or it is nought."""
+        """Return the value divided by the reference value, or None if that is missing or zero."""
         return self.value / self.reference_value if self.reference_value else None
 
     @property
     def goal(self) -> str:
-        """The goal in words; empty for a figure that only informs."""
+        """Return the goal as text, or an empty string if the figure has no goal."""
         parts = []
         if self.ratio_at_least is not None:
             parts.append(f"at least {self.ratio_at_least:g} of it")
@@ -40,7 +40,7 @@ class Figure:
 
     @property
     def ok(self) -> bool:
-        """Whether the goal is reached. A goal on a ratio that could not be formed is not."""
+        """Return whether the goal is met. A goal for the ratio is missed if there is no ratio."""
         ratio = self.ratio
         return (
             (self.at_most is None or self.value <= self.at_most)
@@ -49,25 +49,25 @@ class Figure:
         )
 
     def as_dict(self) -> dict:
-        """The figure as bench.json has it."""
+        """Return the figure in the format of bench.json."""
         names = ("name", "value", "unit", "reference", "reference_value", "ratio", "goal", "ok")
         return {name: rounded(getattr(self, name)) for name in names}
 
 
 def rounded(value):
-    """Numbers to four significant digits, integers and everything else as they are."""
+    """Round a float to four significant digits. Return any other value unchanged."""
     return float(f"{value:.4g}") if isinstance(value, float) else value
 
 
 def shown(value: float | None) -> str:
-    """A number as the table has it: no more digits than it deserves."""
+    """Format a number for the table: as a whole number from 100 up, otherwise with three significant digits."""
     if value is None:
         return "–"
     return f"{value:,.0f}" if value == int(value) or abs(value) >= 100 else f"{value:.3g}"
 
 
 def table(figures: Sequence[Figure]) -> str:
-    """The figures as text, one a line; those behind their goal begin with BEHIND."""
+    """Format the figures as a text table. Rows that miss their goal start with BEHIND."""
     rows = [HEADINGS]
     for figure in figures:
         mark = "" if not figure.goal else "ok" if figure.ok else "BEHIND"
@@ -92,7 +92,7 @@ def table(figures: Sequence[Figure]) -> str:
 
 
 def write(figures: Sequence[Figure], path: Path) -> None:
-    """Writes bench.json in the form that contract.md fixes."""
+    """Write the figures as JSON, in the format that contract.md specifies."""
     path.write_text(
         json.dumps({"figures": [figure.as_dict() for figure in figures]}, indent=1, ensure_ascii=False) + "\n"
     )

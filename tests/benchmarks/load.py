@@ -1,6 +1,6 @@
-"""A load generator: whole requests over fresh loopback connections, as a sync gunicorn worker answers them.
+"""A load generator that opens a new loopback connection for each request, as sync gunicorn workers require.
 
-One thread with a selector, so that the generator costs little beside the two workers it loads.
+It uses one thread with a selector, so that it takes little CPU away from the workers that it measures.
 """
 
 import selectors
@@ -12,40 +12,41 @@ from dataclasses import dataclass
 from itertools import cycle
 from statistics import median
 
-ANSWER_WITHIN = 60  # seconds; what takes longer is a failure, not a figure
+ANSWER_WITHIN = 60  # A response that takes more seconds than this counts as a failure.
 
 
 class WrongAnswer(Exception):
-    """A server answered with something else than 200 and the whole of its body."""
+    """A server did not return a complete response with status 200."""
 
 
 @dataclass(frozen=True)
 class Round:
-    """What one round of requests took: each request's seconds, and the whole round's until the last answer."""
+    """The timings of one round in seconds: the latency of each request, and the total until the last response."""
 
     latencies: Sequence[float]
     seconds: float
 
     @property
     def rate(self) -> float:
-        """Requests per second."""
+        """Return the requests per second."""
         return len(self.latencies) / self.seconds
 
     @property
     def p50(self) -> float:
-        """The median request, in milliseconds."""
+        """Return the median latency in milliseconds."""
         return median(self.latencies) * 1000
 
     @property
     def p95(self) -> float:
-        """What one request of twenty takes longer than, in milliseconds."""
+        """Return the 95th percentile of the latency in milliseconds."""
         return sorted(self.latencies)[int(len(self.latencies) * 0.95)] * 1000
 
 
 def run(port: int, paths: Sequence[str], connections: int, *, count: int, seconds: float) -> Round:
-    """Ask for `paths` in turn over so many connections at once, and return when every answer is there.
+    """Request `paths` in turn over concurrent connections, and return the timings once all have responded.
 
-    No request begins after `count` of them or after `seconds`, whichever comes first. Raises WrongAnswer.
+    No new request starts after `count` requests or after `seconds`, whichever comes first. Raise WrongAnswer on a bad
+    response.
     """
     waiting = cycle([(path, request(port, path)) for path in paths])
     latencies: list[float] = []
@@ -85,12 +86,12 @@ def run(port: int, paths: Sequence[str], connections: int, *, count: int, second
 
 
 def request(port: int, path: str) -> bytes:
-    """A visitor without a cookie whose client does not compress."""
+    """Return a raw GET request without cookies or compression."""
     return f"GET {path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\nConnection: close\r\n\r\n".encode()
 
 
 def check(path: str, answer: bytes) -> None:
-    """Raises WrongAnswer unless the answer is a 200 and complete."""
+    """Raise WrongAnswer unless the response is complete and has status 200."""
     head, _, body = answer.partition(b"\r\n\r\n")
     status, *lines = head.lower().split(b"\r\n")
     lengths = [int(line[15:]) for line in lines if line.startswith(b"content-length:")]

@@ -1,4 +1,4 @@
-"""How fast mail leaves, how often it connects, what queueing costs the request, and whether a worker grows."""
+"""Benchmark of email: delivery speed, SMTP connections, the cost of queueing and worker memory."""
 
 import subprocess
 import sys
@@ -17,7 +17,7 @@ WORKERS = 2
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """Announcements a second by two workers beside Django's loop; queueing at three sizes; memory over many emails."""
+    """Yield the delivery rate, connection count, memory growth and queueing times."""
     effort = bench.effort
     mails, many = effort.delivered
     with Mailroom(bench) as room:
@@ -63,7 +63,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
 
 
 class Mailroom:
-    """Two workers, each as the Procfile has it, and a mail server that takes everything, as a context manager."""
+    """A context manager that runs two Celery workers as in the Procfile and an SMTP server that accepts everything."""
 
     def __init__(self, bench: Bench) -> None:
         self.bench, self.port = bench, free_port()
@@ -76,7 +76,8 @@ class Mailroom:
         wait_until(lambda: not port_is_free(self.port), self.children, 120, "the mail server")
         for number in range(WORKERS):
             name = f"worker-{number}"
-            options = ["--concurrency", "2", "--hostname", f"{name}@%h", "--loglevel", "INFO"]  # the Procfile's
+            # These options match the Procfile.
+            options = ["--concurrency", "2", "--hostname", f"{name}@%h", "--loglevel", "INFO"]
             self.start(name, "celery", "-A", "cluster_portal", "worker", *options)
         workers = self.children[1:]
         wait_until(
@@ -85,9 +86,8 @@ class Mailroom:
             120,
             "the workers",
         )
-        self.deliver(
-            WORKERS * (2 if self.bench.effort.quick else 200)
-        )  # each process has its connections and its code by now
+        # Warm up, so that each process has loaded its code and opened its connections.
+        self.deliver(WORKERS * (2 if self.bench.effort.quick else 200))
         return self
 
     def __exit__(self, *exception: object) -> None:
@@ -98,7 +98,7 @@ class Mailroom:
         self.children.append(Child(name, command, self.bench.services.logs, env=self.environment))
 
     def work(self, does: str, count: int) -> float:
-        """What `mail_work` prints; SystemExit with its errors when it fails."""
+        """Run `mail_work` with the action `does` and return the number that it prints. Exit if it fails."""
         ended = subprocess.run(
             [sys.executable, "-m", "tests.benchmarks.mail_work", does, str(count)],
             cwd=ROOT,
@@ -111,17 +111,17 @@ class Mailroom:
         return float(ended.stdout)
 
     def reference(self, count: int) -> float:
-        """The seconds of Django's loop."""
+        """Return the seconds that Django's `send_messages` takes for `count` emails."""
         return self.work("reference", count)
 
     def deliver(self, count: int) -> tuple[float, int]:
-        """The seconds in which the workers send so many emails, and by how many connections."""
+        """Return the seconds and the number of SMTP connections that the workers need for `count` emails."""
         before = self.counts.read_bytes().count(b"c") if self.counts.exists() else 0
         seconds = self.work("deliver", count)
         return seconds, self.counts.read_bytes().count(b"c") - before
 
     def memory(self) -> float:
-        """The resident memory, in MB, of the larger of the processes that send."""
+        """Return the resident memory in MB of the largest worker child process."""
         return max(
             size for worker in self.children[1:] for pid, size in memory(worker).items() if pid != worker.process.pid
         )

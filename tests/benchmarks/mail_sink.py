@@ -1,6 +1,6 @@
-"""An SMTP server that takes everything: `python -m tests.benchmarks.mail_sink PORT FILE`.
+"""An SMTP server that accepts everything: `python -m tests.benchmarks.mail_sink PORT FILE`.
 
-It writes a byte to FILE for each connection (c) and each email (m).
+It appends one byte to FILE for each connection (c) and each email (m).
 """
 
 import asyncio
@@ -11,7 +11,7 @@ from aiosmtpd.smtp import SMTP
 
 
 class CountingSink:
-    """Keeps count of what it is given, and nothing else."""
+    """An SMTP handler that counts emails and discards them."""
 
     def __init__(self, file: int) -> None:
         self.file = file
@@ -22,7 +22,7 @@ class CountingSink:
 
 
 async def serve(port: int, file: int) -> None:
-    """Take mail until killed."""
+    """Accept emails until the process is killed."""
 
     def connection() -> SMTP:
         os.write(file, b"c")

@@ -1,11 +1,11 @@
-"""What the benchmark of the mail does inside the portal: `python -m tests.benchmarks.mail_work DOES COUNT`.
+"""The parts of the email benchmark that run in Django: `python -m tests.benchmarks.mail_work DOES COUNT`.
 
-`queue`: announce a new member to COUNT recipients in one transaction, in their languages; prints the milliseconds.
-`bulk_create`: keep as many rows of such emails, ready-made, by Django's bulk_create in one transaction; prints the
-milliseconds.
-`deliver`: as `queue`, then wait until the workers have sent all; prints the seconds from the commit to the last email.
-`reference`: send COUNT emails of the same bodies, ready-made, by Django's send_messages over one connection; prints the
-seconds.
+DOES is one of:
+
+- `queue`: queue an announcement for COUNT recipients in one transaction, and print the milliseconds.
+- `bulk_create`: insert COUNT prepared email rows in one transaction, and print the milliseconds.
+- `deliver`: queue the emails, and print the seconds from the commit until the workers have sent the last one.
+- `reference`: send COUNT prepared emails with Django's `send_messages` over one connection, and print the seconds.
 """
 
 import sys
@@ -15,7 +15,7 @@ import django
 
 from cluster_portal.base.required import required
 
-TIMEOUT = 600  # seconds
+TIMEOUT = 600  # Delivery may take at most this many seconds.
 
 
 def main(does: str, count: int) -> None:
@@ -24,7 +24,7 @@ def main(does: str, count: int) -> None:
 
 
 def announce(count: int, occasion: str) -> None:
-    """Queue the announcement of a member to so many recipients, every other one in English."""
+    """Queue a new member's announcement for `count` recipients, half of them in English."""
     from applications.models import Application
     from cluster_portal.mail.outbox import Recipient, queue_mails
     from members.models import Member
@@ -45,11 +45,11 @@ def announce(count: int, occasion: str) -> None:
 
 
 def queue(count: int) -> float:
-    """The milliseconds that queueing takes, commit and wake-up included."""
+    """Return the milliseconds that queueing takes, including the commit and waking a worker."""
     from django.db import connection, transaction
 
     connection.ensure_connection()
-    announce(2, f"warm-up:{time.time_ns()}")  # the templates and words of both languages are read once only
+    announce(2, f"warm-up:{time.time_ns()}")  # Load the templates and wording of both languages before timing starts.
     began = time.perf_counter()
     with transaction.atomic():
         announce(count, str(time.time_ns()))
@@ -57,7 +57,7 @@ def queue(count: int) -> float:
 
 
 def bulk_create(count: int) -> float:
-    """The milliseconds that Django takes for the rows alone, commit included."""
+    """Return the milliseconds that Django takes just to insert the rows and commit."""
     from django.db import transaction
 
     from cluster_portal.mail.models import OutgoingMail
@@ -79,7 +79,7 @@ def bulk_create(count: int) -> float:
 
 
 def deliver(count: int) -> float:
-    """The seconds from the commit until the last of the emails was sent."""
+    """Return the seconds from the commit until the last email is sent."""
     from django.db import transaction
     from django.db.models import Max
     from django.utils import timezone
@@ -89,7 +89,8 @@ def deliver(count: int) -> float:
     occasion = str(time.time_ns())
     with transaction.atomic():
         announce(count, occasion)
-        began = timezone.now()  # within: on a busy machine the workers may be done before this process goes on
+        # Read the time before the commit. On a busy machine the workers could finish before this process continues.
+        began = timezone.now()
     mails = OutgoingMail.objects.filter(key__startswith=f"bench:{occasion}:")
     until = time.monotonic() + TIMEOUT
     while mails.exclude(status="sent").exists():
@@ -100,7 +101,7 @@ def deliver(count: int) -> float:
 
 
 def reference(count: int) -> float:
-    """The seconds of Django's own loop."""
+    """Return the seconds that Django's `send_messages` takes for `count` emails."""
     from django.core.mail import EmailMultiAlternatives
     from django.core.mail.backends.smtp import EmailBackend
     from django.db import transaction

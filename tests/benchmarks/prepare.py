@@ -1,7 +1,8 @@
-"""Lays out the databases: `python -m tests.benchmarks.prepare SIZE…`, in the environment of the empty one.
+"""Create the benchmark databases: `python -m tests.benchmarks.prepare SIZE…`.
 
-The database itself ends as `seed_cluster` leaves it, in nobody's way, to be copied; `members_<SIZE>` is one with so
-many public members, vacuumed and analysed, so that the server has nothing left to do while it is measured.
+Run it against an empty database, which is migrated, filled by `seed_cluster` and then only copied. Each
+`members_<SIZE>` copy has that many public members. It is vacuumed and analysed, so that PostgreSQL does no maintenance
+during measurements.
 """
 
 import sys
@@ -12,7 +13,7 @@ from django.db import connection
 
 
 def main(sizes: list[int]) -> None:
-    """Make each of the databases out of the one before it."""
+    """Create the databases in order of size, each from a copy of the previous one."""
     django.setup()
     call_command("migrate", verbosity=0)
     call_command("seed_cluster")
@@ -26,7 +27,7 @@ def main(sizes: list[int]) -> None:
 
 
 def grow(size: int) -> None:
-    """Bring the connected database to so many public members."""
+    """Add members to the current database until it has `size` public members."""
     from members.models import Member
 
     founded = Member.objects.filter(is_example=False).count()
@@ -40,14 +41,14 @@ def grow(size: int) -> None:
 
 
 def copy(source: str, target: str) -> None:
-    """A copy of a database that nobody is connected to."""
+    """Copy a database. Nobody may be connected to `source`."""
     use("postgres")
     with connection.cursor() as cursor:
         cursor.execute(f'CREATE DATABASE "{target}" TEMPLATE "{source}"')
 
 
 def use(database: str) -> None:
-    """Turn Django's connection to another database of the server."""
+    """Switch Django's connection to another database on the same server."""
     connection.close()
     connection.settings_dict["NAME"] = database
 

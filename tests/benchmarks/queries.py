@@ -1,7 +1,7 @@
-"""Counts a page's queries: `python -m tests.benchmarks.queries PATHS DATABASES`, both separated by spaces.
+"""Count the queries of pages: `python -m tests.benchmarks.queries PATHS DATABASES`.
 
-Prints JSON: for every path and database the number of queries of a second visit, the statements that write, and the
-cookies.
+Both arguments are space-separated lists. The output is JSON with the number of queries, the writing statements and the
+cookies of a second visit, for every path and database.
 """
 
 import json
@@ -17,9 +17,9 @@ from tests.statements import writing
 
 
 def main(paths: list[str], databases: list[str]) -> None:
-    """Visit every page twice on every database; the first visit fills what the process itself keeps."""
+    """Visit every page twice on every database. The first visit only warms the in-process caches."""
     django.setup()
-    settings.PAGE_CACHE = False  # all that a page ever asks is counted
+    settings.PAGE_CACHE = False  # The page cache would hide queries.
     seen = []
     for database in databases:
         use(database)
@@ -32,7 +32,7 @@ def main(paths: list[str], databases: list[str]) -> None:
 
 
 def visit(path: str) -> tuple[list[str], list[str]]:
-    """The SQL of a stranger's visit, and the names of the cookies it sets; SystemExit unless the page is there."""
+    """Request the path anonymously and return its SQL and the cookies that it sets. Exit unless the status is 200."""
     statements: list[str] = []
 
     def note(execute, sql, params, many, context):

@@ -1,8 +1,8 @@
-"""A minimal Django project on the portal's database: what the portal's pages are compared with.
+"""A minimal Django project on the portal's database, used as the reference for the portal's pages.
 
-`/` is a ListView and `/<slug>/` a DetailView as a tutorial would write them, with the middleware of `startproject`;
-`/facts/` lists all that a card of the directory tells (place and areas beside name and summary). The models are the
-project's own, unmanaged, so that work on the portal's does not move the reference.
+`/` is a ListView and `/<slug>/` a DetailView, written as in a tutorial and with the middleware of `startproject`.
+`/facts/` also lists the location and areas, as a directory card does. The project has separate, unmanaged models, so
+that changes to the portal's models do not affect the reference.
 """
 
 import os
@@ -41,7 +41,7 @@ DETAIL = """{% extends "base.html" %}{% block title %}{{ member.name }}{% endblo
 TEMPLATES = {"base.html": BASE, "pages.html": PAGES, "list.html": LIST, "facts.html": FACTS, "detail.html": DETAIL}
 
 database = environ.Env().db_url_config(os.environ["DATABASE_URL"])
-database.update(CONN_MAX_AGE=60, CONN_HEALTH_CHECKS=True)  # as the portal's settings have it
+database.update(CONN_MAX_AGE=60, CONN_HEALTH_CHECKS=True)  # These match the portal's settings.
 settings.configure(
     SECRET_KEY=os.environ["SECRET_KEY"],
     ALLOWED_HOSTS=["127.0.0.1"],
@@ -87,7 +87,8 @@ settings.configure(
     ],
 )
 
-from django.core.wsgi import get_wsgi_application  # noqa: E402 (the settings come first)
+# These imports must come after `settings.configure()`.
+from django.core.wsgi import get_wsgi_application  # noqa: E402
 
 application = get_wsgi_application()
 

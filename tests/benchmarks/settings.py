@@ -1,8 +1,6 @@
-"""The portal's own settings for a quick run, which has no time to compress the style sheets (they are served as they
-are) nor to make passwords hard to guess.
-"""
+"""The portal's settings for a quick run, with uncompressed static files and a fast password hasher."""
 
-from cluster_portal.settings import *  # noqa: F403 (Django's own idiom for settings built on others)
+from cluster_portal.settings import *  # noqa: F403
 from cluster_portal.settings import STORAGES
 
 STORAGES["staticfiles"] = {"BACKEND": "django.contrib.staticfiles.storage.StaticFilesStorage"}

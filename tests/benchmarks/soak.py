@@ -1,7 +1,7 @@
-"""A usual day, only busier: mixed visits at a steady rate to the portal as it runs on a server (`make soak`).
+"""Soak test (`make soak`): a steady mix of requests to the portal, run as in production.
 
-The visits begin by the clock, whatever the answers take: a portal that falls behind is not asked less. Run as a
-program, this lays out the database and prints what is visited.
+Requests start on a fixed schedule, so a slow portal does not get less load. Run as a program, this module creates the
+database and prints the pages to visit.
 """
 
 import json
@@ -29,16 +29,17 @@ from tests.processes import free_port, in_procfile
 
 MEMBERS = ("usual",)
 DATABASE = "soak"
-RATE = 40  # visits a second
-AT_ONCE = 100  # that may wait for their answer
-# How many of a hundred visits are of each kind
+RATE = 40  # This many visits start each second.
+AT_ONCE = 100  # At most this many visits are in progress at once.
+# This is the percentage of each kind of visit.
 SHARES = {"public page": 70, "search": 8, "feed or API": 6, "page of somebody logged in": 14, "form": 2}
-SUBSCRIBERS = 500  # who are mailed the post that appears a third of the way
-CONNECTIONS = 3 * 4 + 2 + 2  # PostgreSQL's, by Procfile: a thread's, a worker process's, and those of short tasks
+SUBSCRIBERS = 500  # They are emailed a post that is published a third of the way through the run.
+# The Procfile needs one PostgreSQL connection for each web thread and worker process, and two for short tasks.
+CONNECTIONS = 3 * 4 + 2 + 2
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """Errors, times, memory, connections and mail of one long run; SOAK_SECONDS makes it shorter."""
+    """Yield the errors, times, memory, connections and emails of one long run. SOAK_SECONDS sets its length."""
     seconds = float(os.environ.get("SOAK_SECONDS") or bench.effort.soak)
     usual = bench.effort.usual
     addresses = json.loads(bench.run("tests.benchmarks.soak", str(usual), str(seconds)).splitlines()[-1])
@@ -63,7 +64,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
 
 
 class Portal:
-    """The three processes of Procfile with a mail server, as a context manager, and what was seen of them."""
+    """A context manager that runs the Procfile's three processes and an SMTP server, and collects measurements."""
 
     def __init__(self, bench: Bench) -> None:
         self.bench, self.port, mail = bench, free_port(), free_port()
@@ -91,7 +92,7 @@ class Portal:
         stop(self.children, 15)
 
     def visit_all(self, addresses: dict[str, list[tuple[str, str]]], seconds: float) -> None:
-        """Begin each visit at its time, and look at the processes once a second."""
+        """Start each visit on schedule, and sample the processes once a second."""
         random = Random(1)
         kinds = random.choices(list(SHARES), list(SHARES.values()), k=int(RATE * seconds))
         begun = time.perf_counter()
@@ -104,7 +105,7 @@ class Portal:
                     visitors.submit(self.look)
 
     def visit(self, kind: str, session: str, path: str, number: int, due: float) -> None:
-        """One visit, each from a place of its own."""
+        """Make one visit from a distinct client IP address, and record its time and any error."""
         client = f"198.18.{number // 250 % 250}.{number % 250}"
         try:
             if kind == "form":
@@ -119,14 +120,12 @@ class Portal:
                     status = answer.status
             if status != 200:
                 self.errors.append(f"{path}: {status}")
-        except Exception as error:  # whatever it is, it is counted
+        except Exception as error:  # Every kind of failure is counted.
             self.errors.append(f"{path}: {error!r}")
         self.times[kind].append(time.perf_counter() - due)
 
     def fill_in(self, session: str, path: str, number: int, client: str) -> int:
-        """Open the page of a form and send it with something new; the status of the answer, 422 where it
-        was not taken.
-        """
+        """Open a form, submit it with a new value and return the status, or 422 if the form was rejected."""
         browser = StatefulBrowser()
         browser.session.headers["X-Forwarded-For"] = client
         if session:
@@ -136,23 +135,23 @@ class Portal:
         name, text = ("summary_lt", f"Santrauka {number}") if session else ("email", f"skaitytojas{number}@example.org")
         browser[name] = text
         answer = browser.submit_selected()
-        return answer.status_code if answer.history else 422  # what was taken leads to another page
+        return answer.status_code if answer.history else 422  # An accepted form redirects.
 
     def look(self) -> None:
-        """Note the memory of each process, and the connections to the database."""
+        """Record each process's memory and the number of database connections."""
         self.memory.append({pid: size for child in self.children[1:] for pid, size in memory(child).items()})
         self.connections.append(
             self.ask("SELECT count(*) - 1 FROM pg_stat_activity WHERE datname = current_database()")
         )
 
     def ask(self, question: str) -> int:
-        """A number from the database."""
+        """Run an SQL query and return its single value."""
         with closing(psycopg2.connect(self.bench.database_url(DATABASE))) as connection, connection.cursor() as cursor:
             cursor.execute(question)
             return cursor.fetchone()[0]
 
     def mail_left(self) -> int:
-        """The emails that are not sent after as long as beat may take to look again."""
+        """Return the number of emails that are still unsent after waiting for Celery beat's next sweep."""
         until = time.monotonic() + 30
         while left := self.ask("SELECT count(*) FROM mail_outgoingmail WHERE status <> 'sent'"):
             if time.monotonic() > until:
@@ -161,7 +160,10 @@ class Portal:
         return left
 
     def memory_of_the_fastest_growing(self) -> tuple[float, float]:
-        """In MB, in the second fifth of the time, when all has been used once, and in the last."""
+        """Return the early and late memory, in MB, of the process that grew most.
+
+        Early is the second fifth of the run, when everything has warmed up. Late is the last fifth.
+        """
         fifth = len(self.memory) // 5
         early, late = self.memory[fifth : 2 * fifth + 1], self.memory[-fifth - 1 :]
         lasting = [pid for pid in self.memory[0] if all(pid in seen for seen in self.memory)]
@@ -169,13 +171,13 @@ class Portal:
         return max(sizes, key=lambda size: size[1] / size[0])
 
     def replaced(self) -> int:
-        """How many processes were not there all the time."""
+        """Return the number of processes that did not exist for the whole run."""
         times = Counter(pid for seen in self.memory for pid in seen)
         return sum(seen < len(self.memory) for seen in times.values())
 
 
 def create_records(members: int, seconds: float) -> dict[str, list[tuple[str, str]]]:
-    """A copy of the database with people and ballots; gives what is visited, by kind: with which session, and where."""
+    """Create a database copy with users and ballots, and return the (session key, path) pairs by kind of visit."""
     from datetime import timedelta
 
     from django.test import Client
@@ -222,7 +224,8 @@ def create_records(members: int, seconds: float) -> dict[str, list[tuple[str, st
             lists = [directory + query for query in ("", "?page=2", "?view=map", "?kind=company", "?sort=joined")]
             others = [reverse(name) for name in ("home", "about", "how-to-join", "news:list", "open-data")]
             members_pages = [reverse("members:detail", args=[slug]) for slug in slugs]
-            everybody["public page"] += [*20 * others, *20 * lists, *members_pages]  # a third each
+            # This gives the three groups equal weight.
+            everybody["public page"] += [*20 * others, *20 * lists, *members_pages]
             words = ("metalas", "lazerių", "Kauno", "prezicika", "pakuočių gamyba", "aidylis")
             everybody["search"] += [
                 f"{page}?{urlencode({'q': word})}" for page in (directory, search) for word in words

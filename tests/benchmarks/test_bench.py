@@ -1,6 +1,4 @@
-"""The benchmark measures what it says: it runs, compares, and writes what contract.md promises. How fast is not asked
-here.
-"""
+"""Tests that the benchmarks run, compare correctly and write what contract.md specifies. Speed is not tested."""
 
 import json
 import os
@@ -45,7 +43,7 @@ KEYS = ["name", "value", "unit", "reference", "reference_value", "ratio", "goal"
 
 @pytest.fixture
 def short_folder():
-    """A temporary folder of a short name, as Chromium needs one: its socket's path is limited to 108 bytes."""
+    """Provide a temporary folder with a short path, because Chromium's socket path is limited to 108 bytes."""
     with tempfile.TemporaryDirectory(prefix="b-") as folder:
         yield Path(folder)
 
@@ -71,7 +69,7 @@ def test_a_quick_run_writes_every_figure_and_leaves_nothing_behind(tmp_path, sho
 
 @pytest.fixture
 def portal(transactional_db, monkeypatch, settings):
-    """The cluster with some members more, in place of each suite's own database; what is emailed is sent at once."""
+    """Make the suites use the test database, with a few extra members, and send emails immediately."""
     for module in (prepare, desk_visits, queries):
         for name in ("copy", "use"):
             monkeypatch.setattr(module, name, lambda *databases: None, raising=False)
@@ -118,7 +116,7 @@ def test_what_the_portal_is_compared_with_reads_its_tables(portal):
 
 
 def test_a_soak_finds_its_pages_and_forms(portal, live_server):
-    """One visit of each kind to each view, in Lithuanian."""
+    """Each view is visited once for each kind of visit, in Lithuanian."""
     visits = {
         (kind, resolve(urlsplit(path).path).view_name): (session, path)
         for kind, pages in soak.create_records(1, 1).items()
@@ -185,7 +183,7 @@ def test_the_reference_lists_as_many_members_a_page_as_the_directory():
 
 
 class Site(BaseHTTPRequestHandler):
-    """A page with a tag, a style sheet that stays fresh, a picture without a tag, and a stranger's script."""
+    """Serves a page with an ETag, a cacheable style sheet, an image without an ETag and a third-party script."""
 
     FILES = {
         "/": (
@@ -217,11 +215,11 @@ class Site(BaseHTTPRequestHandler):
         self.wfile.write(b"" if same else body)
 
     def log_message(self, *arguments):
-        """No log."""
+        """Suppress the request log."""
 
 
 class SiteServer(ThreadingHTTPServer):
-    """Keeps the paths that it was asked for."""
+    """An HTTP server that records the requested paths."""
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), Site)

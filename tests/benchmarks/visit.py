@@ -1,4 +1,4 @@
-"""What a visit of the home page carries over the wire, and how soon it is there in a browser."""
+"""Benchmark of the home page's transfer size and of how fast a browser renders it."""
 
 import gzip
 import re
@@ -21,7 +21,7 @@ from tests.chromium import CHROMIUM, OPTIONS
 MEMBERS = ("usual",)
 DECODERS = {"br": brotli.decompress, "gzip": gzip.decompress, "": bytes}
 IN_STYLE_SHEET = re.compile(r"""url\(\s*["']?((?!data:)[^"')#][^"')]*)""")
-SETTLED = 300  # milliseconds after the load in which a late paint or shift would show
+SETTLED = 300  # Wait this many milliseconds after loading, to catch a late paint or layout shift.
 OBSERVED = """async () => {
   const entries = (type) => new Promise((resolve) => {
     new PerformanceObserver((list) => resolve(list.getEntries())).observe({type, buffered: true});
@@ -34,7 +34,7 @@ LOADED_LINKS = {"stylesheet", "icon", "preload", "modulepreload", "manifest"}
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """The bytes of a first and of a repeat visit of the home page, headers included."""
+    """Yield the bytes of a first and a repeat visit to the home page, including headers, and the browser timings."""
     server = bench.serve("cluster_portal.wsgi", f"members_{bench.effort.usual}")
     browser = Browser(server.port)
     first, repeat = browser.visit("/"), browser.visit("/")
@@ -46,7 +46,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
 
 
 def in_chromium(bench: Bench, server: Server) -> Iterator[Figure]:
-    """When the largest thing of the home page stands there, and how much the page shifts; without Chromium nothing."""
+    """Yield the home page's largest contentful paint and layout shift, or nothing if Chromium is missing."""
     if not CHROMIUM:
         bench.note("chromium is not installed: the largest contentful paint and the layout shift are not measured")
         return
@@ -55,10 +55,11 @@ def in_chromium(bench: Bench, server: Server) -> Iterator[Figure]:
         sync_playwright() as playwright,
         closing(playwright.chromium.launch(executable_path=CHROMIUM, args=OPTIONS)) as browser,
     ):
+        # The first round only warms the caches, so it is dropped unless the run has a single round.
         seen = [
             [paint(browser, f"http://127.0.0.1:{side.port}/") for side in (server, reference)]
             for _ in range(bench.effort.rounds + 1)
-        ][bench.effort.rounds > 1 :]  # the first round fills what the servers and the browser keep
+        ][bench.effort.rounds > 1 :]
     (ours, shifts), (theirs, _) = (
         [median(values) for values in zip(*side, strict=True)] for side in zip(*seen, strict=True)
     )
@@ -67,7 +68,7 @@ def in_chromium(bench: Bench, server: Server) -> Iterator[Figure]:
 
 
 def paint(browser: Chromium, address: str) -> tuple[float, float]:
-    """A stranger's first visit: milliseconds to the largest contentful paint, and the cumulative layout shift."""
+    """Open the URL in a new context and return the largest contentful paint (ms) and cumulative layout shift."""
     with closing(browser.new_context()) as context:
         page = context.new_page()
         page.goto(address, wait_until="load")
@@ -77,7 +78,7 @@ def paint(browser: Chromium, address: str) -> tuple[float, float]:
 
 @dataclass
 class Visit:
-    """The bytes of a visit, as carried and as they would be without compression."""
+    """The bytes of a visit, as transferred and without compression."""
 
     carried: int = 0
     unpacked: int = 0
@@ -85,7 +86,7 @@ class Visit:
 
 @dataclass
 class Kept:
-    """An answer that a browser keeps: whether it may be used unasked, by which tag to ask, and what it loads."""
+    """A cached response: whether it is usable without revalidation, its validators, and the URLs that it loads."""
 
     fresh: bool
     etag: str
@@ -94,7 +95,7 @@ class Kept:
 
 
 class Browser:
-    """A browser's loading and HTTP cache, without the rest: it loads all that a page and its style sheets name."""
+    """A simulated browser with an HTTP cache. It loads everything that a page and its style sheets refer to."""
 
     def __init__(self, port: int) -> None:
         self.port = port
@@ -152,7 +153,7 @@ class Browser:
         return kept.loads
 
     def named_in(self, path: str, kind: str, body: bytes) -> list[str]:
-        """The addresses of what a file loads, those of this server as paths."""
+        """Return the URLs that an HTML or CSS file loads. URLs on this server are returned as paths."""
         if kind == "text/html":
             page = NamedFiles()
             page.feed(body.decode())
@@ -166,9 +167,7 @@ class Browser:
 
 
 class NamedFiles(HTMLParser):
-    """Gathers what a browser loads with a page: style sheets, scripts, icons, pictures (those that load
-    late as well).
-    """
+    """An HTML parser that collects the URLs of style sheets, scripts, icons and images, including lazy ones."""
 
     def __init__(self) -> None:
         super().__init__()

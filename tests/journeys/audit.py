@@ -1,18 +1,18 @@
-"""What is wrong with a page, whatever it shows: all questions at one visit, those of colours in light and in dark."""
+"""Accessibility and layout checks for any page. Colours are checked in both the light and the dark scheme."""
 
 from typing import Any
 
 from axe_playwright_python.sync_playwright import Axe
 
-Fault = tuple[str, str, list[str]]  # the page, what is wrong, the first places where
+Fault = tuple[str, str, list[str]]  # A fault is (page, problem, the first few offending elements).
 AXE = Axe().axe_script
-WCAG = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]  # 2.2, level AA
-# These take axe long. It is asked them of one element of each look, on whatever page that is.
+WCAG = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]  # These axe tags cover WCAG 2.2, level AA.
+# These axe rules are slow, so they run on only one element of each "look" (combination of styles) across all pages.
 LOOKS = ["color-contrast", "link-in-text-block", "target-size"]
 fine_looks: set[int] = set()
 
-# Elements that widen the page. What scrolls in a box of its own does not; but the rows of the matches have none on a
-# phone.
+# This script returns the elements that make the page too wide. Content in a scrolling box is allowed, except in the
+# table of matches, which must fit a phone.
 WIDE = """() => {
   const sticksOut = (one) => one.checkVisibility() && one.getBoundingClientRect().right > innerWidth + 1;
   const isBoxed = (one) => one !== document.body && (getComputedStyle(one).overflowX !== "visible" || isBoxed(one.parentElement));
@@ -70,13 +70,13 @@ ASK = """async ([standard, looks, fine]) => {
 
 
 def wide(page: Any) -> list[Fault]:
-    """What of the page does not fit into the window."""
+    """Return a fault if the page is wider than the window."""
     places = page.evaluate(WIDE)
     return [(page.url, "wider than the window", places)] if places else []
 
 
 def faults(page: Any, name: str = "") -> list[Fault]:
-    """The faults of the page as it stands."""
+    """Return the accessibility and layout faults of the page in its current state."""
     page.wait_for_load_state()
     if not page.evaluate("'axe' in window"):
         page.evaluate(AXE)
@@ -91,9 +91,7 @@ def faults(page: Any, name: str = "") -> list[Fault]:
 
 
 def note_complaints(page: Any) -> list[Fault]:
-    """What the browser will complain of on this page: what the strict policy stops, a script that fails, a file that is
-    not there.
-    """
+    """Return a list that collects the page's browser errors: CSP violations, script errors and missing files."""
     found: list[Fault] = []
 
     def note(message: Any) -> None:

@@ -1,4 +1,4 @@
-"""Where there is no browser, each journey is skipped by name and says how to get one."""
+"""Fixtures for the browser tests. Without a browser, each test is skipped with instructions to install one."""
 
 from pathlib import Path
 
@@ -9,8 +9,8 @@ from playwright.sync_api import expect
 from tests.chromium import CHROMIUM, OPTIONS, WHOLE_CHROMIUM
 from tests.processes import Inbox, Worker, as_the_portal, smtp_server
 
-# A click returns when the answer's first bytes are there: what the new page says is asked with `expect`, which waits
-# for it, and on a busy machine for longer than its usual 5 s.
+# A click returns as soon as the response starts, so tests check the new page with `expect`, which waits. Its default of
+# 5 seconds is too short on a busy machine.
 expect.set_options(timeout=30_000)
 
 
@@ -29,22 +29,20 @@ def browser_type_launch_args(browser_type_launch_args):
 
 @pytest.fixture(scope="session")
 def browser_context_args(browser_context_args):
-    """Nothing moves: what is on its way has neither its colour nor its place."""
+    """Turn animations off, because an element in transition has neither its final colour nor its position."""
     return {**browser_context_args, "locale": "lt-LT", "timezone_id": "Europe/Vilnius", "reduced_motion": "reduce"}
 
 
 @pytest.fixture(autouse=True)
 def committed(transactional_db):
-    """What a journey lays out is seen by the server, and gone after it. The server and the worker are the portal's own
-    role.
-    """
+    """Commit the test's data so that the server sees it, and run the server and worker as the runtime role."""
     with as_the_portal():
         yield
 
 
 @pytest.fixture
 def inbox(tmp_path: Path):
-    """A mail server's inbox with a worker that delivers into it."""
+    """Provide an SMTP server's inbox, with a worker that delivers to it."""
     box = Inbox()
     with smtp_server(box) as email_url:
         worker = Worker(tmp_path / "worker.log", email_url)
@@ -57,7 +55,7 @@ def inbox(tmp_path: Path):
 
 @pytest.fixture
 def log_in(live_server):
-    """Gives a browser's context the session of somebody who has just logged in."""
+    """Return a function that gives a browser context the session of a user who has just logged in."""
     from tests.factories import PASSWORD
 
     def enter(context, email: str) -> None:
@@ -71,7 +69,7 @@ def log_in(live_server):
 
 @pytest.fixture
 def person(browser, browser_context_args, live_server, log_in):
-    """Opens a page in a session of its own; with an address, logged in."""
+    """Return a function that opens a page in a new session, logged in if an email address is given."""
     contexts = []
 
     def open_page(email: str = "", width: int = 1280, **options):

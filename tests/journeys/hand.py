@@ -1,12 +1,10 @@
-"""Somebody who presses what a page shows, while the presses are counted; what is typed or chosen from the
-disk is none.
-"""
+"""A helper that clicks through pages and counts the clicks. Typing and choosing files are not counted."""
 
 from playwright.sync_api import Locator, Page, expect
 
 
 class Hand:
-    """Begins each task on the desk's start page."""
+    """Clicks elements of a page and counts the clicks. `begin` starts a task on the desk's start page."""
 
     def __init__(self, page: Page) -> None:
         self.page = page
@@ -17,9 +15,7 @@ class Hand:
         self.presses = 0
 
     def press(self, role, name: str, within: Locator | None = None) -> None:
-        """The first thing of this name; a page that it leads to is loaded, with its scripts, before anything is typed
-        there.
-        """
+        """Click the first element with this role and name, and wait until the page and its scripts have loaded."""
         (within or self.page).get_by_role(role, name=name, exact=True).first.click()
         self.page.wait_for_load_state()
         self.presses += 1

@@ -1,4 +1,4 @@
-"""What the pages of an account gain by scripts."""
+"""Browser tests of the JavaScript enhancements on the account pages."""
 
 import pytest
 from playwright.sync_api import expect

@@ -1,4 +1,4 @@
-"""The applicant's forms as a new user meets them: refused, by the keyboard, without scripts, across a lost session."""
+"""Browser tests of the application forms: validation errors, keyboard use, no JavaScript and a lost session."""
 
 import re
 
@@ -77,7 +77,7 @@ def test_the_form_goes_by_the_keyboard_alone(person, applicant):
     page.keyboard.type("UAB Alfa")
     for _field in range(2):
         page.keyboard.press("Tab")
-    page.keyboard.type("Kau")  # no blank: typed a second after the last letter, it would open the list
+    page.keyboard.type("Kau")  # Avoid a space. Typed a second after the previous letter, it would open the list.
     page.keyboard.press("Tab")
     page.keyboard.press("Enter")
     page.wait_for_url(re.compile(r"/activity/$"))
@@ -103,7 +103,7 @@ def test_all_of_it_works_without_scripts_and_across_a_lost_session(person, appli
     save.click()
     page.wait_for_url(re.compile(r"/activity/$"))
 
-    # A log-in in another window renews the form's token; what is typed here comes back all the same.
+    # Logging in from another window rotates the CSRF token. The text typed here must not be lost.
     page.locator("[name=areas]").first.check()
     page.fill("[name=summary_lt]", "Gaminame.")
     page.context.clear_cookies(name="sessionid")

@@ -1,4 +1,4 @@
-"""The founders' ballot in a real browser, by the links that are emailed, and how the desk shows it."""
+"""Browser tests of the founders' ballot: voting by emailed links, and the ballot's page at the desk."""
 
 import re
 
@@ -18,13 +18,13 @@ PHONE = (360, 740)
 
 @pytest.fixture
 def application(applicant, coordinator, founders, settings, live_server):
-    """An application whose ballot is open; the calls to vote are on their way."""
+    """Return an application whose ballot is open and whose calls to vote are queued."""
     settings.SITE_URL = live_server.url
     return factories.voting(applicant, coordinator, name="Baltijos zona", motivation="Norime kurti drauge. " * 40)
 
 
 def link_to(person, subject: str = "") -> str:
-    """The voting link in the newest mail to this person whose subject has `subject` in it."""
+    """Return the voting link in the person's latest email whose subject contains `subject`."""
     mail = required(OutgoingMail.objects.filter(to=person.email, subject__contains=subject).order_by("pk").last())
     return required(re.search(r"https?://\S+/balsavimai/nuoroda/\S+", mail.text))[0]
 
@@ -34,20 +34,21 @@ def test_a_director_votes_on_a_phone_by_the_link_in_the_mail(person, application
     phone = person(width=PHONE[0])
     phone.set_viewport_size({"width": PHONE[0], "height": PHONE[1]})
     phone.clock.install()
-    sent = []  # the addresses that each request names
+    sent = []  # This collects the URL and referrer of each request.
     phone.on("request", lambda request: sent.append(request.url + request.headers.get("referer", "")))
     phone.goto(link)
     assert sent.pop(0) == link
     assert "Baltijos zona" in phone.locator("main").inner_text()
-    # One screen, two taps: the choice and the button are in sight without scrolling.
+    # Voting takes two taps: the choice and the button are visible without scrolling.
     for target in (".choice-option.is-for", "[name=comment]", ".btn-vote"):
         box = phone.locator(target).bounding_box()
         assert box["y"] + box["height"] <= PHONE[1]
         assert box["height"] >= 44
     assert phone.evaluate("document.documentElement.scrollWidth <= innerWidth")
     phone.clock.fast_forward(11 * 60_000)
-    with phone.expect_request(lambda request: request.method == "HEAD"):  # who writes for long is not shut out
-        phone.fill("[name=comment]", "Stiprus dalyvis.")  # without opening anything first
+    # Typing keeps the session alive, so that a slow writer is not locked out.
+    with phone.expect_request(lambda request: request.method == "HEAD"):
+        phone.fill("[name=comment]", "Stiprus dalyvis.")  # The comment field is available without an extra tap.
     phone.locator(".choice-option.is-for").click()
     phone.locator(".btn-vote").click()
     expect(phone.locator("main")).to_contain_text("Balsavote")
@@ -56,7 +57,7 @@ def test_a_director_votes_on_a_phone_by_the_link_in_the_mail(person, application
     assert recorded.comment == "Stiprus dalyvis."
     token = link.rstrip("/").rpartition("/")[2]
     assert [words for words in (*sent, phone.url, phone.content()) if token in words] == []
-    # The same link, forwarded to somebody else, opens nothing.
+    # The used link does not work for someone it is forwarded to.
     other = person()
     other.goto(link)
     assert other.locator("[name=choice]").count() == 0
@@ -70,7 +71,7 @@ def test_a_link_in_the_wrong_hands_is_refused_and_what_it_did_is_undone(person, 
     expect(other.locator("h1")).to_have_text("Ši nuoroda skirta kitai paskyrai")
     expect(other.locator("[name=choice]")).to_have_count(0)
     assert faults(other, "somebody else's link") == []
-    # Logged out, nobody knows who it is; but the founder's voters are told.
+    # After logging out, the visitor is anonymous and can vote, but the founder's voters are notified.
     other.locator("main").get_by_role("button", name="Atsijungti").click()
     other.locator(".choice-option.is-against").click()
     other.locator(".btn-vote").click()
@@ -103,5 +104,5 @@ def test_the_desk_shows_its_tables_whole_and_votes_as_they_come(person, applicat
     desk.clock.install()
     desk.goto(f"/admin/applications/application/{application.pk}/change/")
     cast_vote(application, founders[0].voter, "against", "Posėdyje nedalyvavome.")
-    desk.clock.fast_forward(15_000)  # the page asks for the votes by itself
+    desk.clock.fast_forward(15_000)  # The page polls for new votes.
     expect(desk.locator("#tally")).to_contain_text("Posėdyje nedalyvavome.")

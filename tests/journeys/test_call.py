@@ -1,4 +1,4 @@
-"""A call for partners from its email to what came of it, with a real worker and mail server."""
+"""Browser test of a call for partners from its email to its outcome, with a real worker and SMTP server."""
 
 import re
 from datetime import timedelta
@@ -34,7 +34,8 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     desk.locator("[name=body_lt]").fill("Važiuojame į parodą.")
     terms = {"name": "Sąlygos.pdf", "mimeType": "application/pdf", "buffer": b"%PDF-1.4 %%EOF"}
     files = desk.locator("[name=new_files]")
-    files.set_input_files([{**terms, "buffer": bytes(9 * 1024**2)}] * 3)  # more than a web server lets through
+    # Together these files exceed the web server's upload limit.
+    files.set_input_files([{**terms, "buffer": bytes(9 * 1024**2)}] * 3)
     hand.press("button", "Paskelbti…")
     assert "25" in files.evaluate("field => field.validationMessage")
     files.set_input_files(terms)
@@ -56,7 +57,7 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     Hand(phone).press("button", "Mus domina")
     expect(phone.get_by_role("status")).to_contain_text("perduotas koordinatoriui")
 
-    member = person("beta@example.org")  # got no email, and finds it in the portal
+    member = person("beta@example.org")  # This member got no email and finds the call in the portal.
     member.goto("/")
     Hand(member).press("link", "Bendras stendas")
     expect(member.get_by_role("link", name="Sąlygos.pdf")).to_be_visible()

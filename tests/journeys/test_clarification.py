@@ -1,6 +1,4 @@
-"""What those who decide see of an application's past: what a clarification changed, and why an earlier one was
-rejected.
-"""
+"""Browser tests of what reviewers see of an application's past: clarified fields and earlier rejections."""
 
 import pytest
 from playwright.sync_api import expect

@@ -1,6 +1,4 @@
-"""A coordinator who has never seen the portal does a month's work, in Lithuanian, from the start page alone: no address
-is typed.
-"""
+"""Browser test of a new coordinator doing a month's work in Lithuanian, only by clicking from the start page."""
 
 import pytest
 from django.utils import timezone
@@ -32,19 +30,19 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     inbox_before = len(eventually(lambda: inbox.to("brukalas@example.org")))
 
     desk = person(coordinator.email)
-    refused = []  # by the policy, or by a script itself
+    refused = []  # This collects CSP violations and script errors.
     desk.on("console", lambda message: refused.append(message.text) if message.type == "error" else None)
     desk.on("pageerror", lambda error: refused.append(str(error)))
     hand = Hand(desk)
 
-    hand.begin()  # end a spam application
+    hand.begin()  # Close a spam application.
     hand.press("link", "Pelningi kreditai")
     hand.press("link", "Baigti be sprendimo")
     hand.press("radio", "brukalas")
     hand.press("button", "Baigti nagrinėti")
     hand.said("Prašymo nagrinėjimas baigtas.")
 
-    hand.begin()  # record the votes of a meeting
+    hand.begin()  # Record the votes of a meeting.
     hand.press("link", "Gintaro robotika")
     hand.press("link", "Įrašyti posėdyje ar raštu atiduotus balsus")
     desk.get_by_label("Rašto ar posėdžio data").fill(timezone.localdate().isoformat())
@@ -54,13 +52,13 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.press("button", "Įrašyti balsus")
     hand.said("Balsai įrašyti")
 
-    hand.begin()  # admit an organisation
+    hand.begin()  # Admit an organisation.
     hand.press("link", "Žaliosios dangos")
     hand.press("link", "Priimti į klasterį")
     hand.press("button", "Priimti nariu")
     hand.said("Priimta: nario puslapis ir naujiena paskelbti")
 
-    hand.begin()  # publish a post with a picture
+    hand.begin()  # Publish a post with a picture.
     hand.press("link", "Nauja naujiena")
     desk.locator("[name=title_lt]").fill("Nariai parodoje")
     desk.locator("[name=body_lt]").fill("Susitikime Kaune.")
@@ -71,7 +69,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.said("Paskelbta 1 naujiena.")
     assert hand.presses == 3
 
-    hand.begin()  # write to all members
+    hand.begin()  # Write to all members.
     hand.press("link", "Rašyti nariams")
     desk.locator("[name=subject_lt]").fill("Susitikimas")
     desk.locator("[name=text_lt]").fill("Kviečiame į susitikimą.")
@@ -80,33 +78,32 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.said("7 laiškai siunčiami.")
     assert hand.presses == 3
 
-    hand.begin()  # write to all owners without a logo
+    hand.begin()  # Write to the owners of all members without a logo.
     hand.press("link", "Nariai")
     hand.press("link", "Logotipo")
     hand.press("link", "Rašyti šiems nariams")
     desk.locator("[name=subject_lt]").fill("Jūsų logotipas")
     desk.locator("[name=text_lt]").fill("Įkelkite logotipą.")
     hand.press("button", "Toliau: peržiūrėti prieš siunčiant")
-    hand.press("button", "Išsiųsti (gavėjų: 2)")  # the organisation just admitted has no logo either
+    hand.press("button", "Išsiųsti (gavėjų: 2)")  # The newly admitted organisation has no logo either.
     hand.said("2 laiškai siunčiami.")
 
-    hand.begin()  # import a register of 200 rows
+    hand.begin()  # Import a register of 200 rows.
     hand.press("link", "Nariai")
     hand.press("link", "Importuoti narius")
     file = {"name": "registras.csv", "mimeType": "text/csv", "buffer": REGISTER.encode("cp1257")}
     desk.set_input_files("[name=file]", file)
     hand.press("button", "Tikrinti failą")
-    expect(
-        desk.get_by_text("200 naujų narių")
-    ).to_be_visible()  # the page comes again by itself until the worker is done
+    # The page reloads itself until the worker has finished.
+    expect(desk.get_by_text("200 naujų narių")).to_be_visible()
     hand.press("button", "Importuoti viską")
     expect(desk.get_by_role("heading", name="Nariai importuoti")).to_be_visible()
-    before = hand.presses  # give them people
+    before = hand.presses  # Invite the imported members' contact people.
     hand.press("button", "Pakviesti 100 kontaktinių asmenų")
     hand.said("100 kvietimų siunčiama.")
     assert hand.presses == before + 1
 
-    hand.begin()  # enter a member that the general meeting has admitted
+    hand.begin()  # Add a member that the general meeting has admitted.
     hand.press("link", "Nariai")
     hand.press("link", "Įvesti narį")
     desk.get_by_label("Pavadinimas").fill("Vėjo malūnas")
@@ -117,13 +114,13 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.said("Įvesta: Vėjo malūnas.")
     assert hand.presses == 3
 
-    hand.begin()  # download the year's report
+    hand.begin()  # Download the annual report.
     hand.press("link", "Ataskaitos")
     with desk.expect_download() as download:
         hand.press("button", "Atsisiųsti PDF")
     assert download.value.path().read_bytes().startswith(b"%PDF")
 
-    hand.begin()  # hand over for a holiday
+    hand.begin()  # Hand over to a colleague for a holiday.
     hand.press("link", "Nustatymai")
     hand.press("link", "Kolegos")
     desk.get_by_label("El. pašto adresas").fill("pavaduotoja@example.org")
@@ -138,7 +135,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     assert Member.objects.filter(name__startswith="Žąsis", municipality__name_lt="Šiaulių miestas").count() == 200
     assert "Nariai parodoje" in Post.objects.published().values_list("title_lt", flat=True)
     eventually(lambda: "Jūsų logotipas" in [letter["Subject"] for letter in inbox.to("savininke@example.org")])
-    assert len(inbox.to("brukalas@example.org")) == inbox_before  # who sends spam is told nothing
+    assert len(inbox.to("brukalas@example.org")) == inbox_before  # The spammer is not notified.
 
 
 def test_a_form_of_the_desk_is_sent_once_however_often_its_button_is_pressed(person, coordinator, applicant):

@@ -1,6 +1,6 @@
-"""One page of each kind, on the narrowest phone, with long words that have no blank: nothing is wrong with any.
+"""Crawls one page of each kind on the narrowest phone, with long unbroken words, and checks it for faults.
 
-Everybody follows the links from where they begin.
+Each kind of user follows the links from their start pages.
 """
 
 import re
@@ -28,17 +28,17 @@ from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 WORD = "Nebeprisikiškiakopūsteliaujantiesiems"
 ADDRESS = "labai-ilgas-imones-pavadinimas-kuris-netelpa-i-ekrana.lt"
-# Whose pages lead to all that the applicant and the coordinator may do
+# Applications in these statuses link to every action of the applicant and of the coordinator.
 APPLICANTS = [Status.DRAFT, Status.SUBMITTED, Status.INFORMATION_REQUESTED, Status.REJECTED]
 COORDINATORS = [Status.SUBMITTED, Status.VOTING, Status.APPROVED, Status.REJECTED, Status.CLOSED]
-# A page's own links; what is downloaded is no page.
+# This script returns a page's internal links, excluding downloads.
 LINKS = """[...document.querySelectorAll("a[href]:not([download])")]
   .filter((link) => link.origin === location.origin && !/\\.\\w+$|\\/pdf\\/$/.test(link.pathname))
   .map((link) => link.pathname + link.search)"""
 
 
 def create_records() -> None:
-    """The demo with long words in all that people write, and what waits for an answer."""
+    """Seed the demo, put long words into all user-entered text, and add requests that wait for a decision."""
     call_command("seed_demo", stdout=StringIO())
     applicant, owner = (User.objects.get(email=f"{name}@example.org") for name in ("applicant", "member"))
     texts: dict[str, Any] = {
@@ -81,7 +81,7 @@ def create_records() -> None:
 
 
 def beginnings() -> dict[str, list[str]]:
-    """Where each begins, in the current language, with what no link leads to and what one page shows differently."""
+    """Return each user's start URLs in the current language, including unlinked pages and variants of a page."""
     members, applications = reverse("members:list"), Application.objects.order_by("pk")
     invitation = reverse("invitation", args=[token_of(MemberInvitation.objects.get())])
     owner = User.objects.get(email="member@example.org")
@@ -137,9 +137,9 @@ def beginnings() -> dict[str, list[str]]:
 
 
 def kind(address: str, language: str) -> str:
-    """What pages there are called; in another language than theirs, and where there are none, nothing.
+    """Return the URL's view name, or an empty string if the URL does not resolve in this language.
 
-    The form for a new record is that of an old one.
+    The admin's add and delete views count as the change view.
     """
     with translation.override(language):
         try:
@@ -150,14 +150,14 @@ def kind(address: str, language: str) -> str:
 
 
 def opened(page: Any, language: str, beginnings: list[str], seen: set[str]) -> Iterator[str]:
-    """These pages, and one of each kind that has not been seen and that links lead to."""
+    """Open and yield each start path, and then one linked page of each kind that is not yet in `seen`."""
     paths = list(beginnings)
     for path in paths:
         is_wanted = path in beginnings
         if not is_wanted and kind(path, language) in seen:
             continue
         assert page.goto(path).status in (200, 404), path
-        if not is_wanted and kind(page.url, language) in seen:  # the log-in, say
+        if not is_wanted and kind(page.url, language) in seen:  # It redirected, for example to the log-in page.
             continue
         seen.add(kind(page.url, language))
         yield path
@@ -165,11 +165,11 @@ def opened(page: Any, language: str, beginnings: list[str], seen: set[str]) -> I
 
 
 def test_no_page_has_a_fault(person):
-    """In English the public ones: the words of the others are shorter than their Lithuanian."""
+    """Only public pages are checked in English. On the others, the English text is shorter than the Lithuanian."""
     create_records()
     found: list[Fault] = []
     for language in ("lt", "en"):
-        seen = {"", "my-data", "applications:attachment", "news:file"}  # downloads
+        seen = {"", "my-data", "applications:attachment", "news:file"}  # These are downloads or unknown URLs.
         with translation.override(language):
             everybody, members = beginnings(), reverse("members:list")
         for email, paths in everybody.items():
@@ -182,7 +182,7 @@ def test_no_page_has_a_fault(person):
                 found += faults(page, path)
                 if not email:
                     page.set_viewport_size({"width": 1024, "height": 800})
-                    # Where the filters stand open
+                    # At this width the directory's filters are expanded, so that page gets a full check.
                     found += faults(page, path) if path == members else wide(page)
                     page.set_viewport_size({"width": 320, "height": 800})
             found += [one for one in complaints if "nera-tokio" not in one[0]]

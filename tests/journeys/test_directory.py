@@ -1,4 +1,4 @@
-"""The directory in a browser: quick filters, a true back button, the map by keyboard, all of it without scripts too."""
+"""Browser tests of the directory: live filters, the back button, the map by keyboard, and no JavaScript."""
 
 import re
 
@@ -30,7 +30,7 @@ def test_filters_answer_at_once_and_the_back_button_is_true(page, live_server, m
     box = page.get_by_label("Mokslo ir studijų institucija")
     box.check()
     expect(count).to_have_text("1 narys")
-    # Told to a screen reader, which hears only of changes in a region that stays.
+    # Screen readers announce changes only in a live region that stays in the document.
     page.wait_for_function("window.announced.isConnected && window.announced.textContent === '1 narys'")
     expect(page.get_by_label("Mokslo ir studijų institucija")).to_be_focused()
     expect(page).to_have_url(re.compile("kind=institution"))
@@ -48,7 +48,7 @@ def test_filters_answer_at_once_and_the_back_button_is_true(page, live_server, m
 
 
 def test_filters_by_keyboard_keep_their_place_and_the_focus(page, live_server, transactional_db):
-    """Twelve offers of different weight, so that some stand behind "more choices"."""
+    """There are twelve offers of different frequency, so that some are hidden behind "more choices"."""
     for number in range(21):
         factories.member(offers=[f"žyma {each:02}" for each in range(number % 12, 12)])
     page.goto(f"{live_server.url}/nariai/")
@@ -67,7 +67,7 @@ def test_filters_by_keyboard_keep_their_place_and_the_focus(page, live_server, t
         expect(box).to_be_focused()
         expect(box).to_be_visible()
         assert labels.evaluate_all("labels => labels.map(label => label.htmlFor)") == order
-    for _value in range(2):  # unticked again, the last one leaves them unfolded as well
+    for _value in range(2):  # The list stays expanded even when the last choice is unticked.
         focused = page.locator("input[name=offers]:checked").last
         focused.focus()
         held = focused.get_attribute("value")
@@ -103,7 +103,7 @@ def test_without_scripts(browser, live_server, members):
     page.get_by_label("LED").first.check()
     page.get_by_role("button", name="Rodyti narius").click()
     expect(page.locator(".results-head p")).to_have_text("20 narių")
-    # On a phone the members stand before the filters again, which are told above them.
+    # On a phone the results come back into view, with the selected filters listed above them.
     expect(page.locator(".results-head p")).to_be_in_viewport()
     expect(page.get_by_role("list", name="Pasirinkti filtrai")).to_contain_text("LED")
     context.close()

@@ -1,4 +1,4 @@
-"""The wall of logos in somebody else's page, in a real browser under both sites' policies."""
+"""Browser test of the logo wall embedded in another site, under both sites' content security policies."""
 
 import re
 import threading
@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 class Host(BaseHTTPRequestHandler):
-    """Somebody's site with a policy of its own and the snippet in its page."""
+    """Serves a third-party page that contains the snippet and has its own content security policy."""
 
     server: "HostServer"
 
@@ -27,11 +27,11 @@ class Host(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def log_message(self, *arguments):
-        """No log."""
+        """Suppress the request log."""
 
 
 class HostServer(ThreadingHTTPServer):
-    """The site with the given snippet, which may frame the given address."""
+    """A third-party site that shows `snippet` and whose policy allows frames from the URL `framed`."""
 
     def __init__(self, snippet: str, framed: str) -> None:
         super().__init__(("127.0.0.1", 0), Host)
@@ -53,7 +53,7 @@ def test_the_snippet_works_in_another_site_under_its_policy(page, path, browser,
         tab.goto(f"http://localhost:{server.server_port}/")
         link = tab.frame_locator(f"iframe[src='{live_server.url}{path}']").get_by_role("link", name="Alfa")
         link.wait_for()
-        assert link.evaluate("node => getComputedStyle(node).display") == "flex"  # its style sheet is there
+        assert link.evaluate("node => getComputedStyle(node).display") == "flex"  # The style sheet has loaded.
         assert [fault for fault in faults if "favicon" not in fault] == []
         # Any other page of the portal refuses to be framed.
         server.snippet = f'<iframe src="{live_server.url}/nariai/"></iframe>'

@@ -1,4 +1,4 @@
-"""A training from its announcement to the year's report, with a real worker and mail server."""
+"""Browser test of a training event from announcement to annual report, with a real worker and SMTP server."""
 
 import re
 from datetime import timedelta
@@ -51,24 +51,25 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
 
     phone = person(width=360, java_script_enabled=False)
     visitor = Hand(phone)
-    phone.goto(link("narys0", "Kvietimas"))  # by the email, with one press
+    phone.goto(link("narys0", "Kvietimas"))  # Register from the email, with one click.
     visitor.press("button", "Registruotis")
     expect(phone.get_by_role("status")).to_contain_text("Registracija patvirtinta")
 
-    member = person("narys1@example.org")  # on the page, with a colleague
+    member = person("narys1@example.org")  # Register on the event's page, with a colleague.
     member.goto("/")
     Hand(member).press("link", "Meistrų mokymai")
     member.get_by_label("Kas dalyvaus?").fill("Narys 1\nKolegė")
     Hand(member).press("button", "Registruotis")
     expect(member.get_by_role("status")).to_contain_text("Registracija patvirtinta")
 
-    for who, count in (("narys2", 8), ("narys3", 8)):  # with many colleagues
+    for who, count in (("narys2", 8), ("narys3", 8)):  # Register many colleagues.
         Client().post(link(who, "Kvietimas"), {"names": "\n".join(f"Meistras {who} {one}" for one in range(count))})
 
+    # Ona gets the last place, and Jonas joins the waiting list.
     for guest, button in (
         ("ona", "Registruotis"),
         ("jonas", "Įsirašyti į laukiančiųjų sąrašą"),
-    ):  # the last place, and none
+    ):
         phone.goto("/naujienos/meistru-mokymai/")
         phone.get_by_label("Vardas ir pavardė").fill(guest.title())
         phone.get_by_label("Jūsų el. pašto adresas").fill(f"{guest}@example.org")

@@ -1,6 +1,4 @@
-"""The face in a real browser: nothing jumps while a page loads, the head keeps to its room, and the
-keyboard opens it.
-"""
+"""Browser tests of the site layout: no layout shift while loading, and a header that fits and works by keyboard."""
 
 import pytest
 from django.core.management import call_command
@@ -19,8 +17,8 @@ SHIFT = """() => new Promise((done) => {
   scrollTo(0, document.body.scrollHeight);
   setTimeout(() => done(sum), 400);
 })"""
-# Takes the parts of a page away from its end, and says what moves of those before them: in reverse, what a reader sees
-# while the page arrives.
+# This script removes elements from the end of the page and reports which earlier ones move. That reproduces, in
+# reverse, the layout shifts that a reader sees while the page loads.
 MOVED = """() => {
   const at = (element) => { const { x, y } = element.getBoundingClientRect(); return [x, y]; };
   const there = [...document.querySelectorAll("main :is(section, article, li)")].filter((element) => element.checkVisibility());

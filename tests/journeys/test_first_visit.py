@@ -1,4 +1,4 @@
-"""From the command on the server to work at the desk, on a portal without a cluster and without a mail server."""
+"""Browser test from `create_coordinator` to the desk, on a portal with no cluster and no mail server."""
 
 import pytest
 from playwright.sync_api import expect
@@ -12,7 +12,7 @@ pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_the_first_coordinator_comes_from_the_link_to_the_checklist_without_an_email(bare, person, settings):
-    settings.DEMO = False  # no email leaves, and the desk asks for a second factor
+    settings.DEMO = False  # Outside demo mode no email can be read, and the desk requires a second factor.
     page = person(width=360)
     plug_in_a_device(page)
     page.goto(create()[1])

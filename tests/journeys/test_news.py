@@ -1,4 +1,4 @@
-"""A coordinator writes and publishes a post with a picture in a real browser."""
+"""Browser test of a coordinator writing and publishing a post with a picture."""
 
 import re
 
@@ -19,7 +19,7 @@ PHOTOGRAPH = {
 
 def test_a_post_is_written_with_the_tools_and_read_on_a_phone(person, coordinator):
     desk = person(coordinator.email)
-    refused = []  # by the policy, or by the script itself
+    refused = []  # This collects CSP violations and script errors.
     desk.on("console", lambda message: refused.append(message.text) if message.type == "error" else None)
     desk.on("pageerror", lambda error: refused.append(str(error)))
     desk.goto("/admin/news/post/add/")
@@ -30,7 +30,7 @@ def test_a_post_is_written_with_the_tools_and_read_on_a_phone(person, coordinato
     tools = desk.get_by_role("toolbar").first
     tools.get_by_role("button", name="Numeruotas sąrašas").click()
     expect(text).to_have_value("1. Kaunas\n2. Alytus")
-    # The tools are one stop of the keyboard; the arrows lead to the last of them.
+    # The toolbar is a single tab stop. The left arrow wraps round to its last button.
     tools.get_by_role("button", name="Paryškinti").focus()
     desk.keyboard.press("ArrowLeft")
     desk.keyboard.press("Enter")
@@ -40,7 +40,8 @@ def test_a_post_is_written_with_the_tools_and_read_on_a_phone(person, coordinato
     desk.locator("[name=picture]").set_input_files(PHOTOGRAPH)
     desk.get_by_role("button", name="Paskelbti…").click()
     expect(desk.locator(".errorlist").first).to_contain_text("kas pavaizduota")
-    expect(desk.get_by_role("img", name="Pasirinktas paveikslėlis")).to_be_visible()  # it need not be chosen again
+    # The picture does not have to be uploaded again.
+    expect(desk.get_by_role("img", name="Pasirinktas paveikslėlis")).to_be_visible()
     desk.locator("[name=picture_alt_lt]").fill("Nariai prie stendo")
     desk.get_by_role("button", name="Paskelbti…").click()
     expect(desk.get_by_role("heading", name="Paskelbti")).to_be_visible()

@@ -1,4 +1,4 @@
-"""A member's owner gives it a logo from SVG; the coordinator accepts it; everybody sees it."""
+"""Browser tests of an owner uploading an SVG logo, the coordinator accepting it, and visitors seeing it."""
 
 import pytest
 from playwright.sync_api import expect
@@ -14,7 +14,7 @@ SVG = b"""<?xml version="1.0" encoding="UTF-8"?><!-- Drawn by hand -->
 
 @pytest.fixture
 def opened_by(person):
-    """Opens a path as the person who is logged in."""
+    """Return a function that opens a path as a logged-in user."""
 
     def open_page(who, path):
         page = person(who.email)
@@ -84,7 +84,7 @@ def test_the_browser_asks_before_another_forms_button_loses_what_is_being_writte
     people.get_by_role("button", name="Siųsti kvietimą").click()
     for page, field, button in ((desk, note, save), (people, address, revoke)):
         field.press_sequentially("Petras")
-        for _press in range(2):  # who stays may press it again
+        for _press in range(2):  # After the dialog is dismissed, the button must still work.
             with page.expect_event("dialog") as asked:
                 button.click(no_wait_after=True)
             asked.value.dismiss()

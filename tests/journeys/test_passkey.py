@@ -1,4 +1,4 @@
-"""A passkey in a real browser, with Chromium's own virtual device: created, offered on the log-in page, used there."""
+"""Browser test of creating a passkey and logging in with it, using Chromium's virtual authenticator."""
 
 import pytest
 from playwright.sync_api import expect
@@ -10,7 +10,7 @@ pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def plug_in_a_device(page) -> None:
-    """One with a fingerprint reader, whose owner touches it as soon as it asks."""
+    """Add a virtual authenticator that verifies the user and approves every request immediately."""
     tools = page.context.new_cdp_session(page)
     tools.send("WebAuthn.enable")
     options = {
@@ -37,13 +37,13 @@ def test_a_passkey_is_created_and_then_logs_in_without_a_word(person):
     expect(page.get_by_text("Darbo kompiuteris").first).to_be_visible()
     assert found + faults(page, "passkeys") == []
 
-    # The browser offers it among the addresses that it fills in, and the device's owner takes it at once.
+    # The browser offers the passkey through autofill, and the virtual authenticator accepts it immediately.
     log_in = "/paskyra/login/?next=/paskyra/mano-duomenys/"
     page.context.clear_cookies()
     page.goto(log_in)
     expect(page.get_by_role("heading", name="Mano duomenys")).to_be_visible()
 
-    # Where the browser does not, there is the button.
+    # A browser without passkey autofill can use the button.
     page.add_init_script("PublicKeyCredential.isConditionalMediationAvailable = async () => false")
     page.context.clear_cookies()
     page.goto(log_in)

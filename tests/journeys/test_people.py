@@ -1,6 +1,4 @@
-"""Several people of one organisation: a draft filled in on two devices, an organisation handed over, one person for two
-members.
-"""
+"""Browser tests of several representatives: a shared draft, a handover, and one person for two members."""
 
 import re
 
@@ -18,7 +16,7 @@ pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def link_to(email: str) -> str:
-    """The invitation that was emailed to the address last, as a path."""
+    """Return the path of the latest invitation sent to this email address."""
     mails = OutgoingMail.objects.filter(to=email, key__regex="^(memberinvitation|colleague):")
     mail = required(mails.order_by("pk").last())
     return required(re.search(r"https?://[^/]+(\S*/(kvietimas|invitation)/\S+/)", mail.text))[1]
@@ -41,7 +39,7 @@ def test_two_colleagues_finish_one_draft_on_two_devices(person, applicant):
     other.get_by_role("button", name="Priimti kvietimą").click()
     other.wait_for_url(f"**/prasymai/{draft.pk}/")
 
-    # Both have a page of the draft open; each saves another field.
+    # Both have the draft open, and each saves a different field.
     one.goto(f"/prasymai/{draft.pk}/organisation/")
     other.goto(f"/prasymai/{draft.pk}/activity/")
     other.fill("[name=summary_lt]", "Gaminame detales drauge.")
@@ -81,7 +79,7 @@ def test_an_organisation_is_handed_to_an_invited_person_who_logs_in_with_a_passk
     expect(phone.get_by_role("heading", name="Atkūrimo kodai")).to_be_visible()
     phone.context.clear_cookies()
     phone.goto(link_to(successor.email))
-    # The device's owner takes the passkey as soon as the browser offers it.
+    # The virtual authenticator accepts the passkey as soon as the browser offers it.
     phone.locator("main a[href*='/paskyra/login/?next=']").first.click()
     phone.get_by_label("Vardas").fill("Rasa")
     phone.get_by_label("Pavardė").fill("Raktė")

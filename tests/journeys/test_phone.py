@@ -1,4 +1,4 @@
-"""The way in and the life after it on the narrowest phone: once without scripts, once by the keyboard alone."""
+"""Browser tests of joining and later tasks on the narrowest phone, without JavaScript and by keyboard only."""
 
 from datetime import date, timedelta
 from typing import Any
@@ -21,7 +21,7 @@ from tests.members.test_entrance import NEW, code_for
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 CODE = "301844044"
 
-# What is wrong with a page whatever it is opened with. Enter in a field presses the first button of its form.
+# This script finds faults that matter with any input method. Enter in a field presses the form's first button.
 FAULTS = """() => [
   document.documentElement.scrollWidth > innerWidth ? "wider than the window" : "",
   ...[...document.querySelectorAll("main form:has(input:not([type=hidden], [type=radio], [type=checkbox], [type=file]))")]
@@ -30,19 +30,19 @@ FAULTS = """() => [
     .filter((button) => button.matches("[class*=btn-outline]"))
     .map((button) => `Enter presses ${button.outerHTML}`),
 ].filter(Boolean)"""  # noqa: E501
-# Buttons that do nothing without a script
+# This script finds visible buttons that do nothing without JavaScript.
 DEAD = (
     "() => [...document.querySelectorAll('button[type=button]')].filter((one) => one.checkVisibility()).map((one) =>"
     " one.outerHTML)"
 )
-# Goes past the head of a page that does not say where to begin.
+# This script moves the focus past the header, unless the page sets the focus itself.
 BEGIN = """(main) => {
   const begin = main.querySelector(".error-summary, [autofocus], :target");
   if (!begin) main.focus();
   return document.activeElement === (begin ?? main);
 }"""
-# How far it is from where the keyboard is to the wanted element, or to another of its radio buttons; there, whether
-# that is seen.
+# This script returns the number of Tab presses from the focus to the wanted element or its radio group. Once the focus
+# is there, it reports whether the focus is visible.
 WAY = """(wanted) => {
   const stop = document.activeElement, isOneOf = (one, other) => one.type === "radio" && one.name === other.name && one.form === other.form;
   if (stop !== wanted && !isOneOf(stop, wanted)) {
@@ -62,10 +62,11 @@ WAY = """(wanted) => {
 
 
 class Visitor:
-    """A person on a phone of 320 pixels; every page that opens is looked at."""
+    """A user on a phone that is 320 pixels wide. Every page that opens is checked for faults."""
 
-    options: dict[str, Any] = {"reduced_motion": "reduce"}  # a page that is still scrolling shows no focus
-    activate: Any  # presses what it is given
+    # The focus is not visible while the page is still scrolling.
+    options: dict[str, Any] = {"reduced_motion": "reduce"}
+    activate: Any  # Subclasses define how an element is pressed.
 
     def __init__(self, page) -> None:
         self.page, self.main = page, page.locator("main")
@@ -114,9 +115,9 @@ class WithoutScripts(Visitor):
 
 class ByKeyboard(Visitor):
     def reach(self, target) -> None:
-        """Go from stop to stop, on or back, until the target has the focus."""
+        """Press Tab or Shift+Tab until the target has the focus."""
         wanted = target.element_handle()
-        for _try in range(50):  # a date has stops within
+        for _try in range(50):  # A date input has several tab stops.
             way = wanted.evaluate(WAY)
             if not way["presses"]:
                 assert way["isSeen"], (target, self.page.url)
@@ -126,7 +127,7 @@ class ByKeyboard(Visitor):
         pytest.fail(f"The keyboard does not reach {target} of {self.page.url}")
 
     def look(self) -> None:
-        """Begin where the page puts the focus, else past its head, where its first stop leads."""
+        """Check the page, and start from the element that it focuses or else from the target of its skip link."""
         super().look()
         if not self.main.evaluate(BEGIN):
             expect(self.main.locator(".error-summary, [autofocus], :target").first).to_be_focused()
@@ -140,7 +141,7 @@ class ByKeyboard(Visitor):
         self.page.keyboard.type(text)
 
     def date(self, label: str, day: date) -> None:
-        self.fill(label, f"{day:%m%d%Y}")  # the order of the browser's own language
+        self.fill(label, f"{day:%m%d%Y}")  # The field order follows the browser's interface language.
 
     def choose(self, label: str) -> None:
         target = self.main.get_by_label(label, exact=True)
@@ -154,7 +155,7 @@ class ByKeyboard(Visitor):
 
 @pytest.fixture(params=[WithoutScripts, ByKeyboard])
 def visitor(request, person):
-    """Opens a session of whoever is named."""
+    """Return a function that opens a visitor's session, logged in if an email address is given."""
     return lambda email="": request.param(person(email, 320, **request.param.options))
 
 

@@ -1,4 +1,4 @@
-"""After the log-out, Back shows nothing of what was private: with the browser's back/forward cache on."""
+"""Browser tests that Back shows no private page after logging out, with the back/forward cache enabled."""
 
 import re
 
@@ -10,7 +10,7 @@ from tests.chromium import WHOLE_CHROMIUM
 
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
-# Each page notes, as long as it is shown, whether Back has taken it out of the cache.
+# This script records on each page whether it was restored from the back/forward cache.
 NOTES = """
 addEventListener("pageshow", event => { window.kept = event.persisted })
 addEventListener("pagehide", () => { window.kept = undefined })
@@ -23,7 +23,7 @@ KEPT = """() => new Promise(resolve => {
 
 @pytest.fixture(scope="module")
 def browser(playwright, browser_type_launch_args):
-    """A browser as people have it: playwright's own keeps no page for Back."""
+    """Launch Chromium with the back/forward cache, which Playwright disables by default."""
     browser = playwright.chromium.launch(
         **{**browser_type_launch_args, "executable_path": WHOLE_CHROMIUM},
         ignore_default_args=["--disable-back-forward-cache"],
@@ -33,8 +33,8 @@ def browser(playwright, browser_type_launch_args):
 
 
 def go_back(page) -> bool:
-    """Press Back and wait until its page is shown; whether it came out of the cache."""
-    page.go_back(wait_until="commit")  # what comes out of the cache loads nothing
+    """Press Back, wait for the page, and return whether it came from the back/forward cache."""
+    page.go_back(wait_until="commit")  # A page restored from the cache fires no load event.
     return page.evaluate(KEPT)
 
 
@@ -43,7 +43,7 @@ def test_back_after_the_log_out_shows_nothing_of_the_person(person, log_in, appl
     page.add_init_script(NOTES)
     page.goto("/apie/")
     page.goto("/kaip-prisijungti/")
-    assert go_back(page)  # public pages this browser keeps
+    assert go_back(page)  # Public pages do come from the cache.
     expect(page).to_have_url(re.compile("/apie/$"))
 
     private = page.locator("body", has_text=applicant.email).or_(page.locator("form[action$='/logout/']"))

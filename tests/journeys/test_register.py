@@ -1,4 +1,4 @@
-"""The coordinator brings a register of members from Excel's CSV, from the start page, on a phone without scripts."""
+"""Browser test of importing members from an Excel CSV file, on a phone without JavaScript."""
 
 import pytest
 from playwright.sync_api import expect
@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 def test_a_register_is_imported_from_the_start_page(person):
     coordinator = factories.person(is_staff=True).email
     page, found = person(coordinator, 360, java_script_enabled=False), []
-    beside = person(coordinator, 360)  # the same page, of which only scripts can ask
+    beside = person(coordinator, 360)  # The audit needs JavaScript, so it runs on the same page in a second session.
 
     def look(step: str) -> None:
         beside.goto(page.url)
@@ -23,7 +23,7 @@ def test_a_register_is_imported_from_the_start_page(person):
         content = f"Pavadinimas;Įmonės kodas;Pastabos\r\n{rows}".encode("cp1257")
         page.set_input_files("[name=file]", {"name": "nariai.csv", "mimeType": "text/csv", "buffer": content})
         page.get_by_role("button", name="Tikrinti failą").click()
-        if is_first:  # what is said of the columns holds for the next try
+        if is_first:  # The column mapping is remembered for the next upload.
             expect(page.get_by_label("Pastabos")).to_have_value("")
             look("columns")
             page.get_by_role("button", name="Tikrinti failą").click()

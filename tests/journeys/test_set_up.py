@@ -1,4 +1,4 @@
-"""A bare portal in a real browser: what a stranger finds, and the superuser who opens it."""
+"""Browser test of a portal that is not set up yet: what visitors see, and how the superuser opens it."""
 
 import pytest
 from playwright.sync_api import expect

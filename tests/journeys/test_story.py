@@ -1,6 +1,4 @@
-"""The seed's story in a real browser: an organisation applies, founders vote, the coordinator admits,
-everyone hears.
-"""
+"""Browser test of the main flow: application, founders' vote, admission and announcement."""
 
 import re
 from collections import Counter
@@ -26,7 +24,7 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     founders[0].voter.language = "en"
     founders[0].voter.save()
 
-    # A newcomer's address is all that is asked, and the code goes into the same tab.
+    # A new user enters only an email address, and then the code in the same tab.
     page = person()
     page.goto("/")
     page.get_by_role("link", name="Pradėti prašymą").first.click()
@@ -37,7 +35,7 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     page.get_by_role("button", name="Tęsti").click()
     page.wait_for_url("**/prasymai/naujas/")
 
-    # It applies, step by step; a wrong check digit asks to look again and loses nothing.
+    # The applicant fills in each step. A wrong check digit causes a warning but loses no input.
     save = page.get_by_role("button", name="Išsaugoti ir tęsti", exact=True)
     page.fill("[name=company_code]", "123456789")
     page.fill("[name=first_name]", "Rasa")
@@ -79,7 +77,7 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     expect(page.locator(".status-submitted")).to_be_visible()
     step(desk, pk, "open_voting")
 
-    # The founders vote, one on a phone by the link in its email, the others logged in; the third vote for decides.
+    # One founder votes on a phone by the emailed link, and the others log in. The third vote in favour decides.
     call = eventually(lambda: inbox.to(founders[0].voter.email))[-1].get_body(("plain",)).get_content()
     by_link = required(re.search(r"https?://\S+/ballots/link/\S+", call))[0]
     for number, founder in enumerate(founders[:3]):
@@ -94,13 +92,13 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     late.goto(f"/balsavimai/{pk}/")
     assert late.locator("[name=choice]").count() == 0
 
-    # The coordinator admits, and a second admission is refused.
+    # The coordinator admits the organisation, and a second admission is refused.
     look_at_the_announcement(desk, pk)
     step(desk, pk, "admit")
     desk.goto(f"/admin/applications/application/{pk}/admit/")
     assert desk.locator("button.default").count() == 0
 
-    # Directory, home page, news and both feeds show it; nobody needs an account for that.
+    # The directory, home page, news and both feeds show the new member to anonymous visitors.
     anyone = person()
     for path in ("/nariai/?q=marijampoles", "/nariai/marijampoles-lez/", "/", "/en/", "/en/members/"):
         anyone.goto(path)
@@ -112,22 +110,20 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     assert anyone.request.get("/api/v1/members?q=marijampoles").json()["results"][0]["slug"] == "marijampoles-lez"
     assert anyone.context.cookies() == []
 
-    # Every email came once, each in its recipient's language.
+    # Every email arrived once, in its recipient's language. The founder who voted by the link gets one more.
     voters = [founder.voter.email for founder in founders]
-    expected = Counter(
-        {LEZ: 4, coordinator.email: 3, **dict.fromkeys(voters, 3), voters[0]: 4}
-    )  # who voted by the link
+    expected = Counter({LEZ: 4, coordinator.email: 3, **dict.fromkeys(voters, 3), voters[0]: 4})
     eventually(lambda: len(inbox.mails) >= expected.total())
     assert Counter(to for to, _message in inbox.mails) == expected
     assert len({message["Message-ID"] for _to, message in inbox.mails}) == expected.total()
     languages = {to: {message["Content-Language"] for message in inbox.to(to)} for to in expected}
     assert languages == {**{to: {"lt"} for to in expected}, voters[0]: {"en"}}
-    assert django_settings.EMAIL_URL == ""  # the web process itself sent nothing
-    assert roles_at_work() == {RUNTIME_ROLE}  # the server and the worker own no table
+    assert django_settings.EMAIL_URL == ""  # The web process itself sent nothing.
+    assert roles_at_work() == {RUNTIME_ROLE}  # The server and the worker use the role that owns no tables.
 
 
 def roles_at_work() -> set[str]:
-    """The roles of PostgreSQL that have come to the test's database since the test itself did."""
+    """Return the PostgreSQL roles that connected to the test database after the test did."""
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT DISTINCT usename FROM pg_stat_activity WHERE datname = current_database()"
@@ -138,7 +134,7 @@ def roles_at_work() -> set[str]:
 
 
 def look_at_the_announcement(desk, pk: str) -> None:
-    """The emails of an admission are shown with the words that are typed; nobody is admitted by it."""
+    """Preview the admission emails with custom text, without admitting the organisation."""
     desk.goto(f"/admin/applications/application/{pk}/admit/")
     desk.get_by_text("Pranešimo tekstas tik šiam priėmimui").click()
     desk.fill("[name=text_lt]", "Džiaugiamės!\n\n[Skaityti]({post})")
@@ -150,12 +146,12 @@ def look_at_the_announcement(desk, pk: str) -> None:
 
 
 def step(desk, pk: str, verb: str, **fields: str) -> None:
-    """Take one of the coordinator's steps from the desk: its page says what will happen, the button does it."""
+    """Open the coordinator's step `verb` for the application, fill in `fields` and confirm it."""
     desk.goto(f"/admin/applications/application/{pk}/change/")
     desk.locator(f".desk-steps a[href*='/{verb}/']").click()
     for name, value in fields.items():
         desk.fill(f"[name={name}]", value)
-    for _page in range(2):  # a step that needs words shows its preview after them
+    for _page in range(2):  # A step that takes text shows a preview before the final confirmation.
         desk.locator("#content form button.default, #content form button[type=submit]").first.click()
         desk.wait_for_load_state()
         if f"/{verb}/" not in desk.url:

@@ -1,4 +1,4 @@
-"""A form stops at a date that the browser would send as empty."""
+"""Browser test that a form is not submitted with an invalid date, which the browser would send as empty."""
 
 import pytest
 from django.utils import timezone

@@ -1,6 +1,4 @@
-"""The way in, with its presses and fields counted: from the home page to the first question, and to a submitted
-application.
-"""
+"""Browser tests that count the clicks and fields from the home page to the first question and to submission."""
 
 import re
 
@@ -12,7 +10,7 @@ from tests.members.test_entrance import code_for
 
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 NEW = "nauja@example.org"
-# Of the page's own part, without the names in closed lists
+# This script counts the words of the main content, excluding the options of closed lists.
 WORDS = """() => {
   const count = (one) => one.innerText.split(/\\s+/).filter((word) => /[\\p{L}\\d]/u.test(word)).length;
   const main = document.querySelector("main");
@@ -21,9 +19,7 @@ WORDS = """() => {
 
 
 class Counted:
-    """A page on which each press is counted, each field that is filled in, and the words to read where a button is
-    pressed.
-    """
+    """A page wrapper that counts clicks, filled-in fields and the words on each page where a button is pressed."""
 
     def __init__(self, page) -> None:
         self.page, self.presses, self.fields, self.words = page, 0, 0, 0
@@ -35,7 +31,7 @@ class Counted:
         self.presses += 1
 
     def choose(self, name: str, value: str) -> None:
-        """Opening the list is a press, and choosing another."""
+        """Select an option. This counts as two clicks: one opens the list and one chooses."""
         self.page.select_option(f"[name={name}]", value)
         self.presses += 2
 
@@ -72,7 +68,7 @@ def test_from_the_home_page_to_a_submitted_application(person, coordinator, foun
     way.press("checkbox", "Patvirtinu")
     way.press("button", "Pateikti prašymą")
     expect(page.locator(".status-submitted")).to_be_visible()
-    assert way.presses <= 11  # one of them on the home page
+    assert way.presses <= 11  # One of the clicks is on the home page.
     assert way.words <= 400
 
 
@@ -88,7 +84,8 @@ def test_what_is_typed_is_kept_and_tags_are_chosen_from_what_others_use(person, 
     draft.refresh_from_db()
     assert draft.offers == ["tekinimas", "lazerinis pjovimas"]
     page.locator("[name=summary_lt]").fill("Gaminame ir taisome.")
-    page.get_by_role("button", name="Išsaugoti ir tęsti", exact=True).click()  # before that is kept
+    # Submit before autosave has stored the text.
+    page.get_by_role("button", name="Išsaugoti ir tęsti", exact=True).click()
     page.wait_for_url(re.compile(r"/review/$"))
     draft.refresh_from_db()
     assert draft.summary_lt == "Gaminame ir taisome."

@@ -1,4 +1,4 @@
-"""From a match in the directory to a message, by somebody who has no account."""
+"""Browser test of a visitor without an account going from a match in the directory to sending a message."""
 
 import pytest
 from playwright.sync_api import expect
@@ -19,7 +19,7 @@ def test_a_stranger_writes_to_a_member_that_offers_what_another_looks_for(person
     page = person(width=320)
     page.goto("/nariai/alfa/")
     found = faults(page, "member")
-    page.emulate_media(media="print")  # the contacts come first, and there is nothing to press
+    page.emulate_media(media="print")  # In print, the contact details come first and buttons are hidden.
     assert page.locator(".facts").bounding_box()["y"] < page.get_by_role("heading", name="Pasiūla").bounding_box()["y"]
     expect(page.locator(".btn:visible")).to_have_count(0)
     page.emulate_media(media="screen")

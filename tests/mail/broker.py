@@ -1,4 +1,4 @@
-"""A Valkey server of the test's own, to be killed and restarted."""
+"""A private Valkey server that a test can kill and restart."""
 
 import subprocess
 import sys
@@ -16,7 +16,7 @@ REFUSALS = ("out of memory", "read-only", "full disk")
 
 
 class Broker:
-    """A server on a free port, as a context manager; `stop` kills it, `start` brings it back empty."""
+    """A context manager that runs Valkey on a free port. `stop` kills it, and `start` restarts it empty."""
 
     def __init__(self, folder: Path) -> None:
         self.folder, self.port = folder, free_port()
@@ -38,7 +38,7 @@ class Broker:
         )
         deadline = time.monotonic() + 60
         while time.monotonic() < deadline:
-            # It takes connections before it answers them.
+            # Valkey accepts connections before it is ready to answer commands.
             with suppress(redis.ConnectionError), redis.from_url(self.url) as client:
                 client.ping()
                 return
@@ -47,7 +47,7 @@ class Broker:
 
     @contextmanager
     def refusing(self, why: str) -> Iterator[None]:
-        """Within it the server refuses whatever writes, for one of the REFUSALS; it goes on reading."""
+        """Make the server reject writes, but not reads, inside the block. `why` is one of `REFUSALS`."""
         snapshot = self.folder / "dump.rdb"
         with redis.from_url(self.url) as client:
             if why == "out of memory":
@@ -55,7 +55,7 @@ class Broker:
             elif why == "read-only":
                 client.replicaof("127.0.0.1", "1")
             else:
-                snapshot.mkdir()  # so that no file of that name can be written
+                snapshot.mkdir()  # A directory with the snapshot's name makes saving fail.
                 client.config_set("save", "3600 1")
                 client.bgsave()
                 eventually(lambda: client.info("persistence")["rdb_last_bgsave_status"] == "err")
@@ -69,7 +69,7 @@ class Broker:
                     snapshot.rmdir()
 
     def waiting(self) -> int:
-        """How many tasks wait for a worker."""
+        """Return the number of tasks in the queue."""
         with redis.from_url(self.url) as client:
             return client.llen("portal")
 

@@ -6,8 +6,9 @@ import pytest
 
 @pytest.fixture
 def sink(settings: Any) -> Iterator[Any]:
-    """A mail server that answers as it is told."""
-    from tests.mail.sink import mail_server  # models, which cannot be imported before the services run
+    """Run an SMTP server whose replies the test can set."""
+    # This imports models, which cannot be imported before the services are running.
+    from tests.mail.sink import mail_server
 
     with mail_server(settings) as sink:
         yield sink

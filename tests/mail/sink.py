@@ -1,4 +1,4 @@
-"""An SMTP server that answers as it is told, and emails that wait for it."""
+"""An SMTP server with configurable replies, and helpers for queued emails."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -12,7 +12,7 @@ from tests.processes import MailServer
 
 
 class Sink:
-    """An SMTP server's handler: answers what it was told to, and keeps what it took."""
+    """An SMTP handler that gives the configured replies and stores the emails that it accepts."""
 
     def __init__(self) -> None:
         self.at_sender = self.at_recipient = self.at_data = "250 OK"
@@ -52,13 +52,13 @@ class Sink:
 
     @property
     def recipients(self) -> list[str]:
-        """Whom it has taken emails for, in that order."""
+        """Return the recipients of the accepted emails, in order of arrival."""
         return [recipient for recipients, _content in self.received for recipient in recipients]
 
 
 @contextmanager
 def mail_server(settings: Any) -> Iterator[Sink]:
-    """A server with such a handler while the block runs; the settings name it."""
+    """Run an SMTP server with a `Sink` handler inside the block, and point the settings at it."""
     handler = Sink()
     controller = MailServer(handler)
     controller.start()
@@ -70,7 +70,7 @@ def mail_server(settings: Any) -> Iterator[Sink]:
 
 
 def queued(to: str = "gavejas@example.org", **fields: Any) -> OutgoingMail:
-    """An email that waits, or whatever the fields say."""
+    """Create a queued email. `fields` override the defaults, including the status."""
     number = OutgoingMail.objects.count()
     values = {
         "key": f"test:{number}",
@@ -85,6 +85,6 @@ def queued(to: str = "gavejas@example.org", **fields: Any) -> OutgoingMail:
 
 
 def state(mail: OutgoingMail) -> tuple[str, int]:
-    """Its status and how often it was tried."""
+    """Reload the email and return its status and number of attempts."""
     mail.refresh_from_db()
     return mail.status, mail.attempts

@@ -1,4 +1,4 @@
-"""The coordinator's view of the mail."""
+"""Tests of the outgoing email pages at the desk."""
 
 from datetime import timedelta
 from uuid import uuid4
@@ -55,12 +55,12 @@ def test_sending_again_asks_first_and_names_who_and_what_may_arrive_twice(desk):
         item.refresh_from_db()
     assert [failed.status, uncertain.status, sent.status] == ["queued", "queued", "sent"]
     assert (failed.attempts, failed.message_id) == (0, "<0@example.org>")
-    assert uncertain.claim is None  # its first worker has no say any more
+    assert uncertain.claim is None  # The worker that first claimed it can no longer record a result.
     assert LogEntry.objects.count() == 2
 
 
 def test_staff_do_not_stop_what_may_tell_founders_of_them(desk, coordinator):
-    """It waits for as long as the mail server refuses the sender's address, which staff may change."""
+    """Staff could keep such an email queued by setting a sender address that the mail server rejects."""
     waiting, announcement = mail("queued"), mail("queued", announcement="members")
     numbers = f"{waiting.pk},{announcement.pk}"
     assert waiting.to not in desk.post(f"{LIST}discard/", {"mails": numbers}).content.decode()
@@ -220,7 +220,7 @@ def test_a_test_email_tells_whether_it_left_and_what_the_server_answered(desk, c
 
 
 def test_the_page_of_a_test_email_that_nobody_sends_stands_still_after_a_minute(desk, sink):
-    """It would take away what is being typed, and for ever."""
+    """Otherwise the page would refresh forever and keep clearing what the user is typing."""
     page = f"{LIST}test/"
     desk.post(page)
     OutgoingMail.objects.update(created_at=timezone.now() - timedelta(minutes=1))

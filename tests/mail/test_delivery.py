@@ -1,4 +1,4 @@
-"""Every way in which a mail server can answer, played by a real SMTP server."""
+"""Tests of email delivery against a real SMTP server, for every kind of reply."""
 
 import socket
 import threading
@@ -92,7 +92,7 @@ def test_a_server_that_is_down_costs_no_attempt(settings):
 
 
 def talk(settings, *answers, hang_up, last=b""):
-    """A server of a few lines: answers each command in turn, then hangs up."""
+    """Start a minimal SMTP server that sends `answers` in turn and then closes the connection."""
     listener = socket.create_server(("127.0.0.1", 0))
     settings.EMAIL_URL, settings.EMAIL_HOST = "smtp://x", "127.0.0.1"
     settings.EMAIL_PORT, settings.EMAIL_TIMEOUT = listener.getsockname()[1], 60
@@ -185,7 +185,7 @@ def test_a_run_ends_in_time(sink, settings, monkeypatch):
     queued()
     begun = time.monotonic()
     assert delivery.deliver_due() == 0
-    assert time.monotonic() - begun < 5  # of a run as it is elsewhere
+    assert time.monotonic() - begun < 5  # This is far shorter than a run with the usual time limit.
 
 
 def test_an_address_refused_for_good_is_flagged_until_it_takes_mail_again(sink):
@@ -218,7 +218,7 @@ def test_many_emails_share_one_connection_and_one_content(sink, django_assert_ma
 
 
 def test_the_operators_rate_holds_for_all_workers_together(sink, settings):
-    settings.MAIL_RATE = 600  # ten a second
+    settings.MAIL_RATE = 600  # This is ten emails a second.
     for number in range(6):
         queued(f"g{number}@example.org")
     begun = time.monotonic()
@@ -280,7 +280,8 @@ def test_a_late_outcome_does_not_touch_what_another_worker_has_claimed_since(sin
     mail = queued()
 
     def meanwhile(smtp, one, waiting):
-        OutgoingMail.objects.update(claim=uuid4())  # given up, sent again by hand, and claimed by another worker
+        # Simulate that the email timed out, was resent by hand and was claimed by another worker.
+        OutgoingMail.objects.update(claim=uuid4())
         if late:
             raise late
 
@@ -315,14 +316,15 @@ def test_a_claim_whose_answer_the_database_could_not_give_is_taken_up(sink, monk
         return claimed
 
     monkeypatch.setattr(claims, "claim_first_due", cut_after_the_first)
-    monkeypatch.setattr(claims, "connection", SimpleNamespace(close=lambda: None))  # the test's transaction stays
+    # Closing the connection would end the test's transaction.
+    monkeypatch.setattr(claims, "connection", SimpleNamespace(close=lambda: None))
     assert delivery.deliver_due() == 1
     assert state(mail) == ("sent", 1)
 
 
 @pytest.fixture
 def woken(monkeypatch):
-    """The seconds after which another run was asked for, one number each."""
+    """Return a list that records the delay, in seconds, of each delivery run that is scheduled."""
     from cluster_portal.mail import tasks
 
     seconds = []
@@ -332,7 +334,7 @@ def woken(monkeypatch):
 
 @pytest.fixture
 def short_run(monkeypatch):
-    """Each run ends after one email, and others are due."""
+    """Make each delivery run end after one email while another is still due."""
     monkeypatch.setattr(delivery, "deliver_due", lambda: 1)
     queued()
 
@@ -362,7 +364,7 @@ def test_an_email_whose_worker_died_before_the_clock_was_put_back_becomes_uncert
     left = queued(status="sending", claim=uuid4(), claimed_at=timezone.now() + timedelta(days=400))
     delivery.deliver_due()
     assert state(left)[0] == "sending"
-    OutgoingMail.objects.update(claimed_at=F("claimed_at") - claims.LEASE)  # as time passes
+    OutgoingMail.objects.update(claimed_at=F("claimed_at") - claims.LEASE)  # Simulate the lease running out.
     delivery.deliver_due()
     assert state(left)[0] == "uncertain"
 
@@ -389,6 +391,6 @@ def test_at_a_set_rate_one_run_follows_the_other_and_none_spins(sink, settings, 
     for number in range(5):
         queued(f"g{number}@example.org")
     assert (tasks.deliver(sweep=True), woken) == (1, [10])
-    assert (tasks.deliver(), tasks.deliver(sweep=True), woken) == (0, 0, [10])  # too early
+    assert (tasks.deliver(), tasks.deliver(sweep=True), woken) == (0, 0, [10])  # The next send slot has not come yet.
     Pace.objects.update(next_at=timezone.now())
     assert (tasks.deliver(), woken) == (1, [10, 10])

@@ -1,8 +1,10 @@
-"""Seeded random faults in the middle of 300 emails: none is lost, none is sent twice, and only what was in flight at a
-kill, or in a conversation that broke after its content, is uncertain.
+"""Tests that inject seeded random faults while 300 emails are being delivered.
 
-Everything is real: Celery's worker and two beats, a Valkey of the test's own, PostgreSQL, an SMTP server. Only time is
-helped on: rows are aged in the database, as if the clock had moved.
+No email may be lost or sent twice. An email may become uncertain only if it was in flight when a worker was killed, or
+if the SMTP session broke after its content was sent.
+
+The Celery worker, two beat schedulers, Valkey, PostgreSQL and the SMTP server are all real. Only time is simulated, by
+changing timestamps in the database.
 """
 
 import asyncio
@@ -38,13 +40,13 @@ from tests.mail.broker import REFUSALS, Broker
 from tests.processes import MailServer, broker_at, database_url, eventually, free_port
 
 MAILS = 300
-SCHEDULES = 4  # three faults each: every one of them comes
+SCHEDULES = 4  # Each schedule has three faults, so that together they cover every fault.
 EMAIL_TIMEOUT = 1
-SECONDS = 240  # a schedule takes some five; a machine under load gets more time, not other results
+SECONDS = 240  # A schedule takes about five seconds. The generous limit is for machines under load.
 
 
 class TroubledSink:
-    """Counts the copies that it takes; some addresses meet trouble, each as the schedule says."""
+    """An SMTP handler that counts accepted copies and misbehaves for the recipients that the schedule names."""
 
     def __init__(self):
         self.copies: Counter[str] = Counter()
@@ -100,9 +102,7 @@ TROUBLES = (
 
 @dataclass
 class Break:
-    """A moment at which emails may have been in somebody's hands: their claims, each with the moment at which it was
-    seen.
-    """
+    """A fault that may have interrupted deliveries, with the claims that were active and when each was seen."""
 
     at: float = field(default_factory=time.monotonic)
     claims: dict = field(default_factory=dict)
@@ -114,12 +114,12 @@ class Break:
 
 
 class World:
-    """The processes of a schedule, and the faults that can befall them."""
+    """The processes that a fault schedule runs against, and the faults that can be injected into them."""
 
     def __init__(self, folder: Path):
         self.folder, self.workers = folder, 0
         self.sink = TroubledSink()
-        logging.getLogger("mail.log").setLevel(logging.WARNING)  # aiosmtpd writes a line for every command
+        logging.getLogger("mail.log").setLevel(logging.WARNING)  # aiosmtpd logs every command.
         self.port = free_port()
         self.open_the_mail_server()
         self.broker = Broker(folder)
@@ -166,16 +166,17 @@ class World:
         self.controller.stop(no_assert=True)
 
     def sweep(self):
-        """One tick of a beat; it does not mind that the broker is away."""
+        """Send the sweep task as Celery beat would, ignoring an unavailable broker."""
         with contextlib.suppress(OperationalError, OSError):
             self.app.send_task(
                 "cluster_portal.mail.tasks.deliver", kwargs={"sweep": True}, expires=20, retry=False, ignore_result=True
             )
 
     def note_in_flight(self, killed: int):
-        """What is `sending` just after a kill may have been in the hands of the killed; PostgreSQL may still carry out
-        the last that they asked of it, so it is looked for during a second, and three times even where the machine is
-        so busy that the next look comes later.
+        """Record the emails that a killed process may have been sending.
+
+        PostgreSQL may still execute the process's last statement after the kill. So emails with the status `sending`
+        are collected for one second, and at least three times in case the machine is busy.
         """
         self.kills += killed
         self.in_flight.append(Break())
@@ -191,7 +192,7 @@ class World:
     # Faults
 
     def kill_a_process(self, rng):
-        """One of the worker's two processes; Celery starts another."""
+        """Kill one of the worker's two child processes. Celery replaces it."""
         children = Path(f"/proc/{self.worker.pid}/task/{self.worker.pid}/children").read_text().split()
         if children:
             os.kill(int(rng.choice(children)), signal.SIGKILL)
@@ -220,7 +221,8 @@ class World:
     def take_the_mail_server_away(self, rng):
         before = set(OutgoingMail.objects.filter(status="uncertain").values_list("claim", flat=True))
         self.controller.stop(no_assert=True)
-        self.note_in_flight(2)  # a conversation may break after its content, and that may be recorded by now
+        # An SMTP session may break after the content was sent, and the email may already be marked uncertain.
+        self.note_in_flight(2)
         broken = OutgoingMail.objects.filter(status="uncertain").values_list("claim", flat=True)
         self.in_flight[-1].note(set(broken) - before)
         time.sleep(rng.uniform(0.1, 0.5))
@@ -234,7 +236,7 @@ class World:
             )
 
     def move_the_clock(self, rng):
-        """Forward or back by up to two hours: the same as moving every time in the database."""
+        """Simulate a clock change of up to two hours in either direction by shifting the stored timestamps."""
         step = timedelta(seconds=rng.uniform(-7200, 7200))
         OutgoingMail.objects.filter(status="queued").update(
             due_at=F("due_at") + step, created_at=F("created_at") + step
@@ -255,9 +257,10 @@ class World:
     )
 
     def time_passes(self):
-        """What waits for its next try is due, and the lease of what a kill left behind runs out."""
+        """Make pending retries due, and expire the leases of emails that killed processes had claimed."""
         self.look_who_is_in_flight()
-        tried = Q(attempts__gt=0) | Q(created_at__lte=Now())  # the rest has only been put into the future by the clock
+        # Other emails are in the future only because the clock was moved.
+        tried = Q(attempts__gt=0) | Q(created_at__lte=Now())
         OutgoingMail.objects.filter(tried, status="queued", due_at__gt=Now()).update(due_at=Now())
         now = time.monotonic()
         left = {claim for moment in self.in_flight for claim, at in moment.claims.items() if now - at > 1.5}
@@ -276,7 +279,7 @@ def world(django_db_setup, django_db_blocker, tmp_path_factory):
 
 @pytest.fixture
 def outbox(world, django_db_blocker):
-    """An empty outbox that other processes see too: nothing here is rolled back, so its rows are deleted."""
+    """Provide an empty outbox that other processes can see. Rows are committed, so they are deleted afterwards."""
     with django_db_blocker.unblock():
         yield
         for model in (OutgoingMail, Content, BadAddress, Stoppage):
@@ -330,7 +333,7 @@ def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
     assert {address for address in refused if world.sink.copies[address]} == set()
     assert {address for address in uncertain if world.sink.copies[address] > 1} == set()
     assert world.sink.doubtful <= uncertain
-    # Where the sink itself came too late with its answer, as on a machine that stands still for a second.
+    # The sink itself may answer too late if the machine stalls for a second.
     too_late = OutgoingMail.objects.filter(status="uncertain", error__contains="timed out")
     unexplained = uncertain - world.sink.doubtful - set(too_late.values_list("to", flat=True))
     assert too_late.count() <= 5
@@ -354,9 +357,10 @@ def test_a_worker_outlives_a_broker_that_refuses_to_write(world, outbox):
         log = world.folder / f"worker-{world.workers}.log"
         seen = log.stat().st_size
         with redis.from_url(world.broker.url) as client:
-            eventually(lambda client=client: client.info("clients")["blocked_clients"])  # the worker waits for a task
+            # Wait until the worker is listening for a task.
+            eventually(lambda client=client: client.info("clients")["blocked_clients"])
         os.kill(world.worker.pid, signal.SIGSTOP)
-        world.sweep()  # handed to the worker, which writes into the broker that it has it
+        world.sweep()  # The worker receives this task and must write to the broker that it has it.
         with world.broker.refusing(why):
             os.kill(world.worker.pid, signal.SIGCONT)
             eventually(lambda log=log, seen=seen: b"broker lost" in log.read_bytes()[seen:])
@@ -403,7 +407,7 @@ def test_an_admission_is_answered_in_time_while_the_broker_is_away(
 ):
     from tests import factories
 
-    # Three times, since a busy machine may hold up one of them by itself; each must be queued whole.
+    # Try three times, because a busy machine may delay any one attempt. Each must queue all its emails.
     applications = [factories.approved(applicant, coordinator, founders) for _time in range(3)]
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     seconds = []

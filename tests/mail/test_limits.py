@@ -1,4 +1,4 @@
-"""A provider's sending limit makes emails wait, and is told apart from the refusals that waiting does not cure."""
+"""Tests that a provider's sending limit delays emails and is distinguished from permanent rejections."""
 
 import pytest
 from django.utils import timezone

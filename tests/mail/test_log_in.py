@@ -1,4 +1,4 @@
-"""When the mail server refuses the log-in, the installer, the doctor and the desk show its reason, but no password."""
+"""Tests that the installer, the doctor and the desk show why an SMTP log-in failed, but never the password."""
 
 from base64 import b64encode
 

@@ -1,4 +1,7 @@
-"""Versions 1.0.0 and 1.1.0 wrote only the key of an email. The database fills the columns by which it is found now."""
+"""Tests of emails written by versions 1.0.0 and 1.1.0, which store only the key.
+
+The database derives the lookup columns from that key.
+"""
 
 from importlib import import_module
 
@@ -10,7 +13,7 @@ from cluster_portal.mail.models import OutgoingMail
 
 pytestmark = pytest.mark.django_db
 
-# The series and the kind of each occasion
+# This maps each key's occasion to the expected series and kind.
 STORED = {
     "application:3:draft_reminder": ("application:3", "draft_reminder"),
     "application:3:please_vote:1-2027-01-04T09:00:00+00:00": ("application:3", "please_vote"),

@@ -1,4 +1,4 @@
-"""A person's last email about an event, a call or an application is the true one, whatever the mail server does."""
+"""Tests that a person's last email about an event, call or application is up to date, even after SMTP failures."""
 
 from copy import copy
 from email import message_from_bytes, policy
@@ -46,7 +46,7 @@ def event(clock_in_may):
 
 
 def deliver(sink, answer="250 OK"):
-    """Send what is due, and then what was deferred."""
+    """Send the due emails with this SMTP reply. If the reply is a success, also send the deferred ones."""
     sink.at_data = answer
     delivery.deliver_due()
     if answer == "250 OK":
@@ -135,7 +135,7 @@ def test_a_failed_confirmation_can_be_sent_again_and_is_wiped_then(sink, event, 
     register(event, "ona", language="en")
     deliver(sink, REFUSED)
     mail = OutgoingMail.objects.get(status="failed")
-    settings.DEMO = True  # the desk of a demo asks for no second factor
+    settings.DEMO = True  # In demo mode the desk does not require a second factor.
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     assert event.online_url in mail.text
     for page in ("change", "html"):

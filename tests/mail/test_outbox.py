@@ -1,4 +1,4 @@
-"""Queueing: who is mailed, once, in which language, and with what reserve towards the broker."""
+"""Tests of queueing emails: recipients, deduplication, language and tolerance of an unavailable broker."""
 
 import os
 import signal
@@ -90,7 +90,7 @@ def test_one_transaction_wakes_a_worker_once(application, django_capture_on_comm
 
 
 def quickest_wake_up() -> float:
-    """The seconds of the quickest of three: a busy machine may hold up one by itself."""
+    """Return the shortest of three wake-up times in seconds, because a busy machine may delay any one of them."""
     seconds = []
     for _time in range(3):
         begun = time.monotonic()

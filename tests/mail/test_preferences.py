@@ -1,4 +1,4 @@
-"""Who gets which announcement: one's own choice, and leaving with one click."""
+"""Tests of announcement preferences and one-click unsubscribing."""
 
 import re
 from email import message_from_bytes, policy
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def announce(applicant):
-    """Announces a new member to the addresses given, and returns the emails."""
+    """Return a function that announces a new member to the given email addresses and returns the emails."""
     from tests import factories
 
     member = factories.member("Alfa")

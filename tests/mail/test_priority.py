@@ -1,4 +1,4 @@
-"""Whose turn it is: what a person waits for goes first, whatever the rate."""
+"""Tests that urgent emails, which a person is waiting for, are sent first regardless of the rate limit."""
 
 import asyncio
 import re
@@ -61,7 +61,7 @@ def test_a_code_does_not_wait_for_the_rate_but_the_others_wait_for_it(sink, sett
     announcement, code = queued(), log_in_code()
     assert delivery.deliver_due() == 1
     assert (state(announcement)[0], state(code)[0]) == ("queued", "sent")
-    assert Pace.objects.get().next_at > timezone.now() + timedelta(seconds=100)  # the next moment but one
+    assert Pace.objects.get().next_at > timezone.now() + timedelta(seconds=100)  # The code used up a send slot.
 
 
 @pytest.mark.parametrize("rate", [0, 6])
@@ -79,7 +79,7 @@ def test_however_many_codes_strangers_ask_for_every_fifth_place_is_the_others_an
         return
     delivery.deliver_due()
     assert len(sink.recipients) == pace.MAX_SLOTS_EARLY + 1
-    for _turn in range(4):  # a moment of the rate later each time
+    for _turn in range(4):  # Each turn advances time by one send slot.
         Pace.objects.update(next_at=F("next_at") - pace.interval())
         delivery.deliver_due()
     assert len(sink.recipients) == pace.MAX_SLOTS_EARLY + 5

@@ -1,4 +1,4 @@
-"""Who gets mail: nobody whose account is closed, and one person one email, however many members the person acts for."""
+"""Tests that closed accounts get no email, and that a representative of several members gets only one."""
 
 import pytest
 from allauth.account.models import EmailAddress

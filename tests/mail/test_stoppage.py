@@ -1,4 +1,4 @@
-"""A server that takes nothing from us: the emails wait, the desk is told, and none fails for what is not its fault."""
+"""Tests of a mail server that rejects everything: emails stay queued instead of failing, and the desk shows it."""
 
 from collections import Counter
 
@@ -18,7 +18,7 @@ def statuses():
 
 
 def wait():
-    """The pause is over."""
+    """Make all queued emails due, as if the pause had ended."""
     OutgoingMail.objects.filter(status="queued").update(due_at=timezone.now())
 
 
@@ -43,7 +43,7 @@ def test_what_is_refused_to_us_fails_no_mail_and_leaves_when_it_is_over(sink, an
     vars(sink).update(answers)
     for _turn in range(6):
         delivery.deliver_due()
-        assert delivery.due().count() == 0  # no second one is tried before the pause is over
+        assert delivery.due().count() == 0  # No other email is tried during the pause.
         wait()
     assert (statuses(), BadAddress.objects.count(), sink.received) == ({"queued": 20}, 0, [])
     assert Stoppage.objects.get().answer in answers.values()
@@ -70,7 +70,8 @@ def test_pauses_grow_to_two_minutes():
 
 
 def test_a_log_in_that_the_server_refuses_is_told_in_its_words(sink, settings):
-    settings.EMAIL_HOST_USER, settings.EMAIL_HOST_PASSWORD = "portal", "wrong"  # the sink offers no log-in
+    # The sink does not support authentication.
+    settings.EMAIL_HOST_USER, settings.EMAIL_HOST_PASSWORD = "portal", "wrong"
     mail = queued()
     assert delivery.deliver_due() == 0
     assert state(mail) == ("queued", 0)

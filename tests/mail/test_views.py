@@ -1,4 +1,4 @@
-"""The demo's page of emails, and the coordinator's view of the outbox."""
+"""Tests of the demo's email page and of the coordinator's view of the outbox."""
 
 import pytest
 from django.utils import timezone

@@ -1,4 +1,4 @@
-"""What goes over the wire, against an SMTP server that refuses a line of more than 998 octets."""
+"""Tests of how emails are encoded, against an SMTP server that rejects lines longer than 998 octets."""
 
 import re
 
@@ -32,14 +32,14 @@ LINE_ENDS = {
     "LS": "\u2028",
     "PS": "\u2029",
 }
-ENDLESS = "ąžuolynas" * 300  # 3,300 octets and no place to break
+ENDLESS = "ąžuolynas" * 300  # This is 3,300 octets with no place for a line break.
 MANY_LETTERS = "a@" + "".join(f"{'ąčęėįšųūž' * 3}{n}." for n in range(6)) + "lt"
-LONGEST_ADDRESS = f"{'a' * 64}@{'b' * 63}.{'c' * 63}.{'d' * 58}.lt"  # 254 characters
+LONGEST_ADDRESS = f"{'a' * 64}@{'b' * 63}.{'c' * 63}.{'d' * 58}.lt"  # This has the maximum length of 254 characters.
 
 
 @pytest.fixture
 def inbox(settings):
-    """What a real server took; aiosmtpd refuses what is longer than a line may be."""
+    """Provide the inbox of a real SMTP server. aiosmtpd rejects lines that are too long."""
     inbox = Inbox()
     with smtp_server(inbox) as url:
         settings.EMAIL_URL, settings.EMAIL_HOST, settings.EMAIL_PORT = url, "127.0.0.1", int(url.rpartition(":")[2])
@@ -60,7 +60,7 @@ def ask(question, words=None, name="Alfa", to="gavejas@example.org", **options):
 
 
 def delivered(inbox):
-    """The text and the HTML of the one email, as the server took them, and its subject."""
+    """Deliver the only email and return its text, HTML and subject as the server received them."""
     assert (delivery.deliver_due(), OutgoingMail.objects.get().error) == (1, "")
     [(_recipient, message)] = inbox.mails
     text, html = (message.get_body((kind,)).get_content().replace("\r\n", "\n") for kind in ("plain", "html"))
@@ -80,7 +80,7 @@ def test_the_coordinators_own_words_have_line_ends_of_every_kind(inbox, end):
     ask("Kiek?", Words("Tema", end.join([*QUESTIONS, "{question}"])))
     text, html, _subject = delivered(inbox)
     assert "\n\n".join([*QUESTIONS, "Kiek?"]) in text
-    assert re.findall("<p>(.*?)</p>", html)[1:] == [*QUESTIONS, "Kiek?"]  # the first one is the greeting
+    assert re.findall("<p>(.*?)</p>", html)[1:] == [*QUESTIONS, "Kiek?"]  # The first paragraph is the greeting.
 
 
 def test_answers_go_to_whom_the_email_is_from_and_a_pdf_comes_with_it(inbox):

@@ -1,4 +1,4 @@
-"""The words of the emails: how they are written, checked and laid out, and that the default ones hold."""
+"""Tests of email wording: its syntax, validation and layout, and that the default texts are valid."""
 
 import re
 from dataclasses import replace
@@ -39,17 +39,17 @@ def test_every_default_email_keeps_the_rules_and_is_whole(template, language):
     assert faults(kind, *default_words(kind, language)) == []
     mail = example(kind, language, default_words(kind, language))
     assert mail["subject"] == mail["subject"].strip() != ""
-    assert ".." not in mail["text"]  # Lithuanian dates end in a full stop: none stands at the end of a sentence
+    assert ".." not in mail["text"]  # Lithuanian dates end in a full stop, so a date must not end a sentence.
     for part in (mail["text"], mail["html"]):
         assert "{" not in re.sub("<style>.*", "", part)
-        assert ".." not in part  # a date in Lithuanian brings a full stop of its own
+        assert ".." not in part
         assert {"lt": "Gamybos inovacijų slėnio klasteris", "en": "Production Innovation Valley cluster"}[
             language
         ] in part
         assert settings.SITE_URL in part
     assert not re.search(r"<(script|img|link|iframe|object|form)\b|url\(|@import|\bon\w+=", mail["html"])
     assert f'<html lang="{language}">' in mail["html"]
-    assert max(map(len, mail["html"].splitlines())) < 998  # RFC 5322, 2.1.1
+    assert max(map(len, mail["html"].splitlines())) < 998  # This is the line length limit of RFC 5322, section 2.1.1.
 
 
 def test_every_email_template_is_of_a_kind_that_the_coordinator_can_edit():
@@ -103,7 +103,8 @@ def test_paragraphs_links_and_quotations():
     assert "<p>One<br>two</p>" in mail["html"]
     assert mail["html"].count('href="https://example.org/a?b=1&amp;c=2"') == 2
     assert "<p>A</p><p>B</p>" in mail["html"]
-    assert "\n\n> A\n> \n> B\n\n123\n" in mail["text"]  # nobody's words can pass for the portal's own
+    # User text is quoted so that it cannot pass for the portal's text.
+    assert "\n\n> A\n> \n> B\n\n123\n" in mail["text"]
 
 
 @pytest.mark.django_db
@@ -218,7 +219,7 @@ def test_codes_and_links_stay_out_of_the_subject_which_staff_read(template, name
         ("https://evil.example/?{vote}", False),
         ("evil.example/{vote}", False),
         ("{vote}.evil.example", False),
-        ("{organisation}{vote}", False),  # an applicant may have called it https://evil.example/
+        ("{organisation}{vote}", False),  # An applicant could name the organisation https://evil.example/.
         ("({vote}).", True),
         ("[{organisation}]({vote})", True),
     ],

@@ -1,7 +1,7 @@
-"""Made-up but plausible Lithuanian organisations and news, over which the search's table of queries is run.
+"""Fictional but plausible Lithuanian organisations and news posts for the search tests.
 
-The first ones are written by hand: name | legal name | kind | municipality | offers | seeks | summary (Lithuanian) |
-summary (English). The rest fill the house with look-alikes, the same ones every time.
+The first organisations are written by hand, one to a line: name | legal name | kind | municipality | offers | seeks |
+Lithuanian summary | English summary. The rest are similar ones that are generated deterministically.
 """
 
 from members.models import Area, Member
@@ -148,7 +148,7 @@ Lietuvos ir Taivano partnerystė|Partnership of Lithuania and Taiwan|Pasirašyta
 
 
 def rows() -> list[list[str]]:
-    """name, legal name, kind, municipality's number, offers, seeks, summaries of every organisation."""
+    """Return one row for each organisation: name, legal name, kind, municipality number, offers, seeks, summaries."""
     written = [line.split("|") for line in HAND.strip().split("\n")]
     filled = []
     for number in range(220):
@@ -159,7 +159,7 @@ def rows() -> list[list[str]]:
 
 
 def settle() -> None:
-    """Put all of them, and the news, into the database."""
+    """Save all the organisations and news posts to the database."""
     areas = list(Area.objects.order_by("position"))
     members = []
     for number, row in enumerate(rows(), 1):
@@ -181,7 +181,7 @@ def settle() -> None:
         )
     made = Member.objects.bulk_create(members)
     through = Member.areas.through
-    # The first seven members take one area each, so that an area's words have an owner in the table.
+    # The first seven members get one area each, so that a search for an area's name has one expected result.
     through.objects.bulk_create([through(member=member, area=area) for member, area in zip(made, areas, strict=False)])
     for number, line in enumerate(POSTS.strip().split("\n"), 1):
         title_lt, title_en, summary_lt, summary_en = line.split("|")

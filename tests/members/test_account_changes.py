@@ -1,5 +1,6 @@
-"""An account is not taken over by a session left open: every change asks who it is, and the address from before can
-stop it.
+"""Tests that a session left open is not enough to take over an account.
+
+Every change requires reauthentication, and can be undone by a link sent to the previous email address.
 """
 
 import re
@@ -42,7 +43,7 @@ def is_in(client: Client) -> bool:
 
 
 def stop_link(what: str, to: str = OLD) -> str:
-    """The link of the one email that tells this address of this change."""
+    """Return the path of the undo link in the one email that notifies `to` of the change `what`."""
     mail = OutgoingMail.objects.get(to=to, key__contains=f"/{what}:")
     return required(re.search(r"https?://[^/\s]+(/\S*(?:atsaukti-pakeitima|stop-change)/\S+)", mail.text))[1]
 
@@ -91,12 +92,13 @@ def test_who_has_no_password_logs_in_again_before_a_change(person):
     thief.post(again["Location"], {"email": OLD, "next": reverse("account_set_password")})
     code = required(re.search(r"^[A-Z0-9]{3,}-?[A-Z0-9]+$", OutgoingMail.objects.get().text, re.M))[0]
     thief.post(reverse("account_confirm_login_code"), {"code": code})
-    assert thief.get(reverse("account_set_password")).status_code == 200  # it is the owner, who has the mailbox
+    # Access to the mailbox counts as proof of owning the account.
+    assert thief.get(reverse("account_set_password")).status_code == 200
 
 
 def test_other_sessions_end_and_the_present_one_stays(person):
     present, other, stranger = Client(), logged_in(person), logged_in(factories.person())
-    waiting = Client()  # for a code, after the right password
+    waiting = Client()  # This client has requested a log-in code and has not entered it yet.
     waiting.post(reverse("account_request_login_code"), {"email": OLD})
     assert waiting.get(reverse("account_confirm_login_code")).status_code == 200
     confirm_access(present, person)
@@ -109,7 +111,7 @@ def test_other_sessions_end_and_the_present_one_stays(person):
 
 @pytest.fixture
 def taken_over(person):
-    """Somebody who knows the password has made the account theirs; the thief's client."""
+    """Take over the account as a thief who knows the password, and return the thief's client."""
     Subscription.objects.choose(OLD, "members", False, "lt")
     thief = Client()
     confirm_access(thief, person)
@@ -133,7 +135,7 @@ def test_the_address_from_before_takes_the_account_back(taken_over, person, clie
     for look in (client.get, client.head):
         assert look(address, follow=True).status_code == 200
     person.refresh_from_db()
-    assert person.email == NEW  # looking changes nothing
+    assert person.email == NEW  # A GET request changes nothing.
     page = client.post(address, follow=True)
     assert "Pakeitimas atšauktas" in page.content.decode()
 
@@ -152,7 +154,7 @@ def test_the_address_from_before_takes_the_account_back(taken_over, person, clie
     person.refresh_from_db()
     assert person.check_password("savas-slenis-88") is True
 
-    # The thief's own links undo nothing of it.
+    # The undo links that were sent to the thief cannot reverse the recovery.
     client.post(stop_link("password_changed", to=NEW))
     person.refresh_from_db()
     assert (person.email, person.has_usable_password()) == (OLD, True)
@@ -170,7 +172,8 @@ def test_the_address_from_before_is_told_of_each_step_and_any_of_the_emails_take
     assert (person.email, person.has_usable_password()) == (OLD, False)
 
 
-@pytest.mark.parametrize("is_confirmed", [True, False])  # by its owner, who logged in by a code as ever
+# True means that the new account has verified the email address and logged in.
+@pytest.mark.parametrize("is_confirmed", [True, False])
 def test_an_address_that_somebody_has_signed_up_with_meanwhile_is_given_back_too(
     taken_over, person, client, is_confirmed
 ):
@@ -190,7 +193,7 @@ def test_an_address_that_is_another_accounts_is_not_taken_from_it(taken_over, pe
     EmailAddress.objects.create(user=other, email=OLD, primary=True, verified=why != "representative")
     if why == "applicant":
         factories.application(other)
-    elif why == "representative":  # whom the coordinator has added, and who was not in yet
+    elif why == "representative":  # The coordinator added this person, who has not logged in yet.
         Representative.objects.create(member=factories.member(), user=other, role=Representative.Role.OWNER)
     page = client.post(stop_link("email_changed"))
     assert (page.status_code, "priklauso kitai paskyrai" in page.content.decode()) == (409, True)

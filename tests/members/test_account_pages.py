@@ -1,4 +1,4 @@
-"""The pages of an account: what was wrong is said once and first, and nothing is offered that does nothing."""
+"""Tests that account pages show each error once, at the top, and offer no controls that do nothing."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""Accounts: what strangers learn of them, and what their owners are told."""
+"""Tests of what strangers can learn about accounts and which notifications account owners receive."""
 
 import re
 import time
@@ -28,13 +28,13 @@ pytestmark = pytest.mark.django_db
 
 
 def confirm_access(client, user, start="/paskyra"):
-    """Log in, and show by the password who it is, as for every change to the account."""
+    """Log in and reauthenticate with the password, as every change to an account requires."""
     client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
     client.post(f"{start}/reauthenticate/", {"password": factories.PASSWORD})
 
 
 def link(mail):
-    """The path of the first link to the account pages in the email."""
+    """Return the path of the email's first link to an account page."""
     return required(re.search(r"https?://[^/\s]+(/\S*(?:paskyra|account)/\S+)", mail.text))[1]
 
 
@@ -125,7 +125,7 @@ BROWSER = {"User-Agent": "Mozilla/5.0 <b>&", "Accept-Language": "lt"}
 
 
 def notice(to):
-    """The one security notice that went to this address."""
+    """Check and return the only security notice that was sent to this email address."""
     (mail,) = [mail for mail in OutgoingMail.objects.filter(to=to) if mail.key.split(":")[0] not in ASKED_FOR]
     assert mail.confidential is True
     for part in (mail.subject, mail.text, mail.html):
@@ -139,7 +139,8 @@ ASKED_FOR = ("account/email/email_confirmation", "account/email/password_reset_k
 def test_the_packages_speak_the_portals_english(client):
     english = polib.pofile("cluster_portal/locale/en/LC_MESSAGES/django.po")
     lithuanian = {entry.msgid for entry in polib.pofile("cluster_portal/locale/lt/LC_MESSAGES/django.po")}
-    assert [entry.msgid for entry in english if entry.msgid not in lithuanian] == []  # so it is a text that people meet
+    # Each English override must belong to a message that the portal really shows.
+    assert [entry.msgid for entry in english if entry.msgid not in lithuanian] == []
     for path in ("/en/account/login/", "/en/account/password/reset/", "/en/account/login/code/"):
         page = client.get(path).content.decode()
         assert re.findall(r"(?i)sign[- ]?(?:in|up|out)\b|\be-mail\b", re.sub(r"<[^>]*>", "", page)) == []
@@ -189,7 +190,7 @@ def test_the_time_of_a_change_is_the_readers():
 
 
 def offered(client) -> dict[str, list[str]]:
-    """Which steps the page of addresses offers, by address."""
+    """Return the actions that the email management page offers for each email address."""
     page = markup(client.get("/paskyra/email/"))
     forms = re.findall(r'<form [^>]*class="toolbar">.*?</form>', page, re.S)
     return {
@@ -252,7 +253,7 @@ BOTH = pytest.mark.parametrize(("language", "start"), [("lt", "/paskyra"), ("en"
 
 
 def follow(client, mail) -> str:
-    """Open the email's link and confirm; the address asked for in the end."""
+    """Open the email's link, confirm, and return the URL of the final redirect."""
     address = client.get(link(mail)).url
     assert client.get(address).status_code == 200
     return client.post(address).url
@@ -279,8 +280,8 @@ def test_an_address_is_changed_once_the_new_one_is_confirmed(client, language, s
     )
     client.post(f"{start}/email/", {"action_primary": "", "email": "nauja@example.org"})
     user.refresh_from_db()
-    assert user.email == "sena@example.org"  # not before it is confirmed
-    assert follow(client, mail) == f"{start}/email/"  # where it can be made the primary one
+    assert user.email == "sena@example.org"  # The email address does not change before it is confirmed.
+    assert follow(client, mail) == f"{start}/email/"  # On this page it can be made the primary address.
     client.post(f"{start}/email/", {"action_primary": "", "email": "nauja@example.org"})
     user.refresh_from_db()
     assert user.email == "nauja@example.org"
@@ -304,7 +305,7 @@ def test_the_second_step_is_set_up_asked_for_and_has_recovery_codes(client, lang
     from allauth.mfa.recovery_codes.internal.auth import RecoveryCodes
     from allauth.mfa.totp.internal.auth import format_hotp_value, hotp_value, yield_hotp_counters_from_time
 
-    # A code holds for half a minute, which may end between its making and its use.
+    # Freeze time, because the 30 seconds of a TOTP code could end between generating and using it.
     now = time.time()
     monkeypatch.setattr("allauth.mfa.totp.internal.auth.time", SimpleNamespace(time=lambda: now))
 
@@ -316,7 +317,8 @@ def test_the_second_step_is_set_up_asked_for_and_has_recovery_codes(client, lang
     client.post(f"{start}/login/", log_in)
     page = client.get(f"{start}/2fa/totp/activate/")
     secret = page.context["form"].secret
-    assert f'<code class="user-select-all text-break">{secret}</code>' in markup(page)  # to copy on a phone
+    # The secret is shown as text so that it can be copied on a phone.
+    assert f'<code class="user-select-all text-break">{secret}</code>' in markup(page)
     assert client.post(f"{start}/2fa/totp/activate/", {"code": "000000"}).status_code == 200
     assert client.post(f"{start}/2fa/totp/activate/", {"code": code(secret)}).url == f"{start}/2fa/recovery-codes/"
     recovery = Authenticator.objects.get(user=user, type="recovery_codes")
@@ -327,7 +329,7 @@ def test_the_second_step_is_set_up_asked_for_and_has_recovery_codes(client, lang
     assert asked.url == f"{start}/2fa/authenticate/"
     page = markup(client.get(asked.url))
     assert (f'<html lang="{language}">' in page, words in page) == (True, True)
-    assert client.get(reverse("my-details")).status_code == 302  # not in yet
+    assert client.get(reverse("my-details")).status_code == 302  # The user is not logged in yet.
     one = RecoveryCodes(recovery).get_unused_codes()[0]
     assert one in listed
     assert client.post(asked.url, {"code": one}).status_code == 302
@@ -344,7 +346,7 @@ def test_the_second_step_is_set_up_asked_for_and_has_recovery_codes(client, lang
     ],
 )
 def test_who_tries_too_often_is_asked_kindly_to_wait(language, start, path, data, times):
-    # Each time as a new visitor: who waits for a code is led to where it is entered.
+    # Use a new client each time, because a client with a pending code is redirected to the code form.
     answers = [Client().post(start + path, data) for _time in range(times)]
     assert 429 not in [answer.status_code for answer in answers[:-1]]
     page = markup(answers[-1])

@@ -1,4 +1,4 @@
-"""An address is nobody's before it is confirmed: entering another's gains nothing, and causes few emails."""
+"""Tests that adding someone else's email address without verifying it gains nothing and causes few emails."""
 
 import pytest
 from allauth.account.models import EmailAddress
@@ -20,7 +20,7 @@ OWNER = "nauja@example.org"
 
 @pytest.fixture
 def claimed():
-    """Somebody has added the address of another to their account, and cannot confirm it."""
+    """Add another person's email address to an account whose owner cannot verify it."""
     thief = Client()
     confirm_access(thief, factories.person("vagies@example.org"))
     thief.post(reverse("account_email"), {"action_add": "", "email": OWNER})
@@ -28,7 +28,7 @@ def claimed():
 
 
 def test_an_address_that_another_account_only_claims_is_free(claimed):
-    assert not people_with(OWNER).exists()  # the desk may add the person
+    assert not people_with(OWNER).exists()  # The coordinator can therefore still add the real owner.
     Client().post(reverse("account_reset_password"), {"email": OWNER})
     assert not OutgoingMail.objects.filter(to=OWNER, key__contains="password_reset_key").exists()
     assert str(by_code(OWNER).get(reverse("my-details")).wsgi_request.user) == OWNER

@@ -1,4 +1,4 @@
-"""The registers in the admin: who may change whom, what a step says and does, what the export gives."""
+"""Tests of the member and user admin: permissions, steps and the export."""
 
 import csv
 import io
@@ -39,7 +39,7 @@ NO_PEOPLE = {"representatives-TOTAL_FORMS": 0, "representatives-INITIAL_FORMS": 
 
 @pytest.fixture
 def desk(client, coordinator):
-    """The coordinator's browser."""
+    """Return a client that is logged in as the coordinator."""
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     return client
 
@@ -59,7 +59,7 @@ def person_data(user: User, **changes) -> dict:
 
 
 def record(client, member: Member, **changes) -> dict:
-    """The member's record as the coordinator's browser would send it back."""
+    """Return the POST data of the member's admin form, with `changes` applied."""
     form = client.get(page("member_change", member.pk)).context["adminform"].form
     kept = {name: form[name].value() for name in form.fields if name not in ("logo", "offers", "seeks")}
     return {name: value for name, value in kept.items() if value is not None} | NO_PEOPLE | changes
@@ -287,7 +287,8 @@ def test_a_person_is_anonymised_and_the_record_stays(desk, coordinator, founders
     assert (voter.is_active, voter.has_usable_password()) == (False, False)
     assert Vote.objects.get().voter == voter
     assert EmailAddress.objects.filter(user=voter).count() == 0
-    mails = OutgoingMail.objects.filter(to=voter.email)  # the call to vote, and that a voter is gone
+    # One email is the call to vote, and the other says that a voter is gone.
+    mails = OutgoingMail.objects.filter(to=voter.email)
     assert [(mail.text, mail.html, mail.status) for mail in mails] == [("", "", "discarded")] * 2
     assert not mails.filter(key__contains="aedilis@").exists()
     assert desk.post(page("user_change", voter.pk), person_data(voter)).status_code == 403
@@ -348,7 +349,7 @@ def test_sessions_that_have_run_out_are_forgotten(db):
 
 
 def exported(desk, question: str = "") -> bytes:
-    """The list as a CSV file for programs."""
+    """Return the member list exported as machine-readable CSV. `question` is the URL's query string."""
     chosen = {"what": "members", "words": "machine", "ending": "csv"}
     return b"".join(desk.post(page("member_export") + question, chosen))
 
@@ -392,7 +393,7 @@ def test_the_export_can_be_imported_again_without_a_change(desk, tmp_path):
         member.areas.set(Area.objects.all()[: number % 3])
     for place in places:
         factories.member(f"Narys {place.code}", municipality=place)
-    # A code whose check digit is wrong was confirmed when the member applied.
+    # This member confirmed a code with a wrong check digit when it applied.
     factories.member("Patvirtintas", company_code="301844045", vat_code="LT119511516")
     before: list[dict[str, Any]] = list(map(dict, Member.objects.order_by("pk").values()))
     content = exported(desk)
@@ -514,7 +515,7 @@ REFUSALS = {
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("what", REFUSALS)
 def test_two_who_save_the_same_thing_at_once_are_both_answered(what, coordinator, transactional_db):
-    """The second is told that it is there already; the database is not left to say so."""
+    """The second request gets a validation error about the duplicate instead of a database error."""
     forms = []
     for name in ("Alfa", "Beta"):
         desk = Client()

@@ -1,4 +1,4 @@
-"""The API of the directory."""
+"""Tests of the member directory's API."""
 
 import json
 

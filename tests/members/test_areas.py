@@ -1,4 +1,4 @@
-"""Areas of activity at the desk: added, renamed, put in order, and removed when nothing uses them."""
+"""Tests of adding, renaming, reordering and deleting areas of activity at the desk."""
 
 import pytest
 from django.urls import reverse
@@ -29,7 +29,7 @@ def delete(area: Area) -> str:
 
 
 def record(desk, area: Area, **changes) -> dict:
-    """The page's form as it is, with changes."""
+    """Return the POST data of the area's admin form, with `changes` applied."""
     form = desk.get(change(area)).context["adminform"].form
     return {name: form[name].value() or "" for name in form.fields} | changes
 
@@ -122,9 +122,7 @@ def test_an_area_that_nothing_uses_is_removed_and_its_history_stays(desk, coordi
     assert (event.name_lt, event.pgh_context.metadata["user"]) == (area.name_lt, coordinator.pk)
     assert f'value="{area.slug}"' not in desk.get("/nariai/").content.decode()
     of_a_member = Member._meta.get_field("areas")
-    assert (
-        in_words(of_a_member, [area.pk, other.pk]) == f"(pašalinta); {other.name_lt}"
-    )  # in the history of its members
+    assert in_words(of_a_member, [area.pk, other.pk]) == f"(pašalinta); {other.name_lt}"
 
 
 @pytest.mark.django_db(transaction=True)

@@ -1,4 +1,7 @@
-"""Certificates of membership: numbered, one a member, valid as long as the membership is and they are not revoked."""
+"""Tests of membership certificates.
+
+Certificates are numbered and each member has one. A certificate is valid until it is revoked or the membership ends.
+"""
 
 from datetime import date, timedelta
 from io import BytesIO

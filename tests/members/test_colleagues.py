@@ -1,4 +1,4 @@
-"""Letting a colleague in to the desk, for a time or for good, and ending it."""
+"""Tests of giving a colleague temporary or permanent access to the desk, and of ending that access."""
 
 from datetime import timedelta
 from typing import Any

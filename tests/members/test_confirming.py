@@ -1,5 +1,6 @@
-"""The yearly confirmation: asked for by email, given with one press, and shown to the coordinator where
-nobody answers.
+"""Tests of the yearly confirmation of a member's details.
+
+It is requested by email and given with one click. The coordinator sees which members have not answered.
 """
 
 from concurrent.futures import ThreadPoolExecutor
@@ -22,7 +23,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def member():
-    """Old enough to be asked."""
+    """Return a member that was created long enough ago to be asked for confirmation."""
     member = factories.member("Alfa", website="https://alfa.example.org")
     Member.objects.update(created_at=timezone.now() - timedelta(days=400))
     return member
@@ -61,7 +62,7 @@ def test_an_owner_is_asked_once_and_reminded_twice_and_then_the_coordinator_sees
 
 
 def test_only_who_was_not_confirmed_for_a_year_and_has_an_owner_is_asked(member):
-    assert ask_owners() == 0  # nobody to ask
+    assert ask_owners() == 0  # The member has no owner yet.
     Representative.objects.create(member=member, user=factories.person(), role="owner")
     Member.objects.update(confirmed_on=timezone.localdate() - timedelta(days=300))
     assert ask_owners() == 0

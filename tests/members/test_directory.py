@@ -1,4 +1,4 @@
-"""The directory's pages and the member's own form."""
+"""Tests of the directory pages and of the form in which a member edits its details."""
 
 import pytest
 from django.core.paginator import Paginator

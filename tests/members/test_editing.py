@@ -1,4 +1,4 @@
-"""A member's people edit its page: the coordinator is told, nobody overwrites another, the record remembers."""
+"""Tests of representatives editing their member's page: notifications, concurrent edits and history."""
 
 import io
 import json
@@ -32,7 +32,7 @@ def member(db):
 
 @pytest.fixture
 def people(member):
-    """The member's owner and its editor."""
+    """Return the member's owner and editor."""
     found = [factories.person("ona@example.org", first_name="Ona"), factories.person("petras@example.org")]
     for user, role in zip(found, ["owner", "editor"], strict=True):
         Representative.objects.create(member=member, user=user, role=role)
@@ -40,7 +40,7 @@ def people(member):
 
 
 def opened(client, user, page=PAGE) -> dict:
-    """What the browser would send back from the page as `user` has it open."""
+    """Log in as `user`, open the page, and return the POST data of its unchanged form."""
     client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
     form = client.get(page).context["form"]
     return {
@@ -77,7 +77,7 @@ def test_the_coordinators_staff_are_told_what_was_changed_each_in_their_language
         assert "lazeriai" in mail.html
         assert "Ona" in mail.text
         assert reverse("admin:members_member_change", args=[member.pk]) in mail.text
-        assert "alfa.example.org" not in mail.text  # the website was not changed
+        assert "alfa.example.org" not in mail.text  # The website was not changed.
 
 
 def test_saving_without_a_change_emails_nobody(client, member, people, coordinator):
@@ -143,7 +143,7 @@ def test_a_suspension_meanwhile_is_not_undone_by_a_members_edit(client, member, 
 
 @pytest.mark.parametrize("at_the_desk", [False, True])
 def test_nobody_waits_at_a_lock_while_a_logo_is_made_small(client, people, coordinator, at_the_desk, monkeypatch):
-    """It takes seconds; the desk and the members' people lock the whole table to save."""
+    """Resizing takes seconds, and saving a member locks the whole table, so resizing must come before the lock."""
     locks = []
 
     def scaled(*arguments) -> bytes:
@@ -243,7 +243,7 @@ def test_a_person_keeps_their_own_name_and_language(client, applicant):
 def test_details_that_are_no_details_are_refused(client, applicant, change):
     page = reverse("my-details")
     data = {"first_name": "Asta", "last_name": "Naujė", "language": "en", "is_staff": "on", "email": "x@y.lt"}
-    assert client.post(page, data).status_code == 302  # to the log-in
+    assert client.post(page, data).status_code == 302  # An anonymous user is redirected to the log-in page.
     opened(client, applicant, page)
     assert client.post(page, data | change).status_code == 200
     client.post(page, data)

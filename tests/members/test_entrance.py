@@ -1,4 +1,7 @@
-"""The way in by a code: who has an account logs in, who has none gets one, and nobody else learns which it was."""
+"""Tests of logging in with an emailed code.
+
+An unknown email address gets a new account. Nobody else can tell whether the account already existed.
+"""
 
 import re
 import threading
@@ -23,17 +26,17 @@ NEW = "nauja@example.org"
 
 
 def code_in(text: str) -> str:
-    """The code on a line of its own in the text of an email."""
+    """Return the code that is on a line by itself in the text of an email."""
     return required(re.search(r"^([A-Z0-9]{3,}-?[A-Z0-9]+)\r?$", text, re.M))[1]
 
 
 def code_for(address: str) -> str:
-    """The code in the last email to the address."""
+    """Return the code in the latest email to this email address."""
     return code_in(OutgoingMail.objects.filter(to=address).latest("pk").text)
 
 
 def by_code(address: str, client: Client | None = None, after: str = "") -> Client:
-    """Whoever reads the mailbox gets in."""
+    """Log in with an emailed code and return the client. `after` is the URL to go to next."""
     client = client or Client()
     client.post(ASK, {"email": address, "next": after})
     client.post(ENTER, {"code": code_for(address), "next": after})
@@ -46,7 +49,7 @@ def is_in(client: Client) -> bool:
 
 def test_an_address_without_an_account_gets_one_once_the_code_has_come_back(client):
     assert client.post(ASK, {"email": "Nauja@Example.org"}).url == ENTER
-    assert User.objects.count() == 0  # a stranger's address is not kept
+    assert User.objects.count() == 0  # No account is created before the code is entered.
     assert client.post(ENTER, {"code": code_for(NEW)}).url == reverse("applications:list")
     user = User.objects.get()
     assert (user.email, user.language, user.has_usable_password()) == (NEW, "lt", False)

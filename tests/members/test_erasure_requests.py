@@ -1,4 +1,4 @@
-"""Asking for one's data to be erased: by a button, until the coordinator has done it."""
+"""Tests of a request to erase personal data, from the user's click to the coordinator's decision."""
 
 from datetime import date
 
@@ -67,7 +67,7 @@ def test_what_is_in_the_way_is_said_to_both(client, coordinator, applicant):
 
 
 def said_of_roles(client, coordinator, person) -> list[list[str]]:
-    """What the pages of the person who asks and of the coordinator say of the roles, and of what is in the way."""
+    """Return what the requester's page and the coordinator's page say about roles and obstacles to erasure."""
     found = []
     for reader, page in ((person, ASK), (coordinator, erasing(person))):
         log_in(client, reader)
@@ -139,7 +139,7 @@ def test_erasing_ends_the_request_and_its_last_email_is_forgotten(client, coordi
     assert outcomes() == ["erased"]
     last = OutgoingMail.objects.get(to=applicant.email)
     assert last.subject == "Jūsų duomenys ištrinti"
-    erasure.forget_told()  # it waits to be sent
+    erasure.forget_told()  # The last email is still queued, so it must not be erased yet.
     last.refresh_from_db()
     assert (last.to, last.status) == (applicant.email, "queued")
     OutgoingMail.objects.filter(pk=last.pk).update(status="sent", sent_at=timezone.now())
@@ -185,7 +185,7 @@ def test_who_takes_it_back_while_the_coordinators_page_is_open_is_not_erased(cli
     refused = client.post(erasing(applicant), opened)
     assert "asmuo savo prašymą atšaukė. Duomenys neištrinti." in refused.content.decode()
     assert (User.objects.get(pk=applicant.pk).email, draft.applicant.applications.count()) == (applicant.email, 1)
-    # The coordinator decides it unasked.
+    # The coordinator can erase the person without a request.
     assert client.post(erasing(applicant), filled_in(refused)).status_code == 302
     assert User.objects.get(pk=applicant.pk).is_erased
     again = client.post(erasing(applicant), opened, follow=True)

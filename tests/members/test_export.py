@@ -1,4 +1,4 @@
-"""The lists as files: what the API says, in a few statements; harmless in a spreadsheet."""
+"""Tests that exported member lists match the API, need few queries and are safe to open in a spreadsheet."""
 
 import csv
 import io
@@ -56,7 +56,7 @@ def test_a_file_of_many_members_takes_as_many_statements_as_one_of_few(client, k
             text = sent(client, f"/nariai/export.{kind}")
         counts.append(len(queries))
         assert text.count("LED") == Member.objects.count()
-    assert counts[0] == counts[1] <= 6  # two of them begin and end a transaction
+    assert counts[0] == counts[1] <= 6  # Two of the queries only begin and end a transaction.
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ def test_who_comes_when_too_many_are_served_is_told_when_to_come_again(client, p
 
 
 def test_nginx_limits_how_often_one_client_asks_for_what_is_made_each_time(client):
-    """By GET, which alone is answered: forms have another limit."""
+    """These views must accept only GET, because nginx applies a different rate limit to form submissions."""
     site = (settings.BASE_DIR / "deploy/nginx/portal.conf").read_text()
     places = dict(re.findall(r"^location (?:~ )?(\S+) \{\n +limit_req zone=(\w+) ", site, re.M))
     [files] = [place for place, zone in places.items() if zone == "client_files"]
@@ -118,7 +118,7 @@ def test_so_many_at_once_so_many_wait_and_nobody_more(monkeypatch):
         with ExitStack() as working:
             for _number in range(2):
                 working.enter_context(limit.slot())
-            with pytest.raises(Busy), limit.slot():  # it waited in vain, and left its place
+            with pytest.raises(Busy), limit.slot():  # The wait times out and frees its place in the queue.
                 pass
         with limit.slot():
             pass

@@ -1,5 +1,6 @@
-"""Who adds a field to a member is told of every place that lacks it: put it there, or here among what that place leaves
-out.
+"""Checks that every field of `Member` appears in all the places that list its fields.
+
+If this fails after you add a field, add the field to the place named, or to that place's exclusions in `places()`.
 """
 
 import re
@@ -18,7 +19,7 @@ from members.organisation.forms import ProfileForm, RecordForm
 from members.organisation.views import TEXTS
 from members.privacy.tables import OF_MEMBER
 
-# Made by the portal or the database, or the outcome of a step
+# These fields are set by the portal, by the database or by a step.
 WORKED_OUT = {
     "id",
     "slug",
@@ -38,7 +39,7 @@ WORKED_OUT = {
     "former_names",
     "search_vector",
 }
-CONTACT = {"contact_name", "contact_email", "contact_phone"}  # a person's, which no public page shows
+CONTACT = {"contact_name", "contact_email", "contact_phone"}  # These are personal data, which no public page shows.
 DESCRIPTIONS = {"description_lt", "description_en"}
 SUMMARIES = {"summary_lt", "summary_en"}
 NO_COLUMN = {"logo", "takes_messages"}
@@ -53,12 +54,12 @@ def named_in(path: str, pattern: str) -> list[str]:
 
 
 def places() -> dict[str, tuple]:
-    """By place: the fields that it has, and those that it leaves out on purpose."""
+    """Map each place to the fields that it lists and the fields that it omits on purpose."""
     download = {excerpt.key: excerpt.fields.replace("__name_lt", "").split() for excerpt in OF_MEMBER}
     return {
         "members/desk/admin.py: fieldsets": (
             flatten_fieldsets(admin.site._registry[Member].fieldsets),
-            {"name"},  # which is changed by renaming
+            {"name"},  # The name is changed by the rename step.
         ),
         "members/desk/merging.py: FIELDS": (merging.FIELDS, {"takes_messages"}),
         "members/organisation/forms.py: ProfileForm, or RecordForm for what the coordinator must accept": (
@@ -84,7 +85,7 @@ def places() -> dict[str, tuple]:
         ),
         "templates/members/detail.html": (
             named_in("templates/members/detail.html", r"member\.(?:get_)?(\w+?)(?:_display)?\b"),
-            {"kind", "municipality", "areas", *CONTACT},  # the first three are shown, by other names
+            {"kind", "municipality", "areas", *CONTACT},  # The first three are shown through other variables.
         ),
         "templates/members/confirm_organisation.html": (
             named_in("templates/members/confirm_organisation.html", r"member\.(\w+)"),

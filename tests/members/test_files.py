@@ -1,4 +1,4 @@
-"""Members by files at the desk: imported from what people have, downloaded as the list shows them, both recorded."""
+"""Tests of importing and exporting members at the desk, and of how both are logged."""
 
 import csv
 import io
@@ -29,24 +29,24 @@ PAGE = "/admin/members/transfer/import/"
 
 @pytest.fixture
 def desk(client, coordinator):
-    """The coordinator's browser."""
+    """Return a client that is logged in as the coordinator."""
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     return client
 
 
 def choose(desk, content: bytes | str, name: str = "nariai.csv") -> Any:
-    """Choose the file; the answer is the page that comes next."""
+    """Upload a file for import and return the page that follows."""
     file = SimpleUploadedFile(name, content.encode() if isinstance(content, str) else content)
     return desk.post(PAGE, {"file": file, "choose": ""}, follow=True)
 
 
 def press(desk, page) -> Any:
-    """Press the button of the page with the changes."""
+    """Confirm the import that `page` previews."""
     return desk.post(PAGE, {"import": page.context["seen"]}, follow=True)
 
 
 def workbook(*rows, before: str = "") -> bytes:
-    """A workbook with the rows in its only sheet, or in the second where the first has something `before` them."""
+    """Return an XLSX file with these rows. With `before`, the first sheet has that text and the second the rows."""
     book = Workbook()
     if before:
         book.active.append([before])
@@ -174,8 +174,10 @@ def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_ar
     assert "1 eilutė neimportuojama" in text(page)
     imported = press(desk, page)
     assert Member.objects.count() == 4
-    assert "Neteisingas kodo „301844045“" in text(imported)  # still there to be corrected
-    fixed = choose(desk, "Pavadinimas;Įmonės kodas\nPaskutinis;301844044\n")  # on the same page
+    # The invalid row is still shown, so that it can be corrected.
+    assert "Neteisingas kodo „301844045“" in text(imported)
+    # The corrected file is uploaded on the same page.
+    fixed = choose(desk, "Pavadinimas;Įmonės kodas\nPaskutinis;301844044\n")
     assert "1 naujas narys" in text(fixed)
 
 
@@ -195,7 +197,7 @@ def test_an_imported_address_of_a_contact_person_ends_the_invitation_to_the_old_
 
 
 def test_nobody_joins_after_having_left(desk):
-    """Neither by a file nor by a merge."""
+    """Neither an import nor a merge may put the joining date after the leaving date."""
     member, other = (
         factories.member(name, joined_on=day)
         for name, day in (("Alfa", date(2020, 1, 1)), ("Alfa UAB", date(2025, 1, 1)))
@@ -250,12 +252,10 @@ def test_unknown_columns_are_matched_by_hand_or_left_out(desk):
     assert "Praleidžiami stulpeliai: Pastabos" in text(page)
     press(desk, page)
     assert Member.objects.values_list("name", "company_code").get() == ("Alfa", "301844044")
-    again = choose(desk, "Klientas;Pastabos;Kodas\nBeta;;121215434\n")  # what was said of the titles still holds
+    again = choose(desk, "Klientas;Pastabos;Kodas\nBeta;;121215434\n")  # The column mapping is remembered.
     assert [change[1] for change in again.context["upload"].outcome["changes"]] == ["Beta"]
     desk.post(PAGE, {"discard": ""})
-    assert '<a href="?columns">' in text(
-        choose(desk, "Klientas;Pastabos;Kodas\nBeta;;1\n")
-    )  # also where no row is good
+    assert '<a href="?columns">' in text(choose(desk, "Klientas;Pastabos;Kodas\nBeta;;1\n"))
 
 
 def test_the_contacts_in_an_offices_list_are_the_contact_persons_and_not_public(desk, client):
@@ -308,7 +308,7 @@ def test_who_says_which_column_is_which_sees_what_is_not_public(desk):
 
 
 def bomb() -> bytes:
-    """A workbook of some dozen kilobytes with a text of 40 million letters in its only cell."""
+    """Return a zip bomb: a workbook of a few dozen kilobytes whose one data cell has 40 million characters."""
     packed = io.BytesIO()
     with zipfile.ZipFile(io.BytesIO(workbook(["name"], ["BOMB"]))) as book, zipfile.ZipFile(packed, "w", 8) as out:
         for name in book.namelist():
@@ -340,7 +340,7 @@ def test_what_is_no_table_of_members_is_refused_in_words(desk, content, said):
 
 
 def test_rows_and_columns_that_a_spreadsheet_has_left_empty_take_no_memory():
-    """A million of them are in a file of some megabytes."""
+    """A file of a few megabytes can contain a million empty rows or columns."""
     tracemalloc.start()
     table = read_table(b"name;kind\n" + b";;;;\n" * 300_000 + b"Alfa;company" + b";" * 1_000_000)
     _now, most = tracemalloc.get_traced_memory()
@@ -381,7 +381,7 @@ def test_what_has_changed_since_it_was_shown_is_shown_again(desk):
 
 
 def test_of_two_presses_of_the_button_the_first_counts(desk, coordinator, monkeypatch):
-    """Both requests read the file before there is any."""
+    """Both requests parse their file before either has saved an `Upload`."""
 
     def read_twice(content: bytes) -> Any:
         monkeypatch.undo()

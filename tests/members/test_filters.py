@@ -1,6 +1,4 @@
-"""The filters of a directory with many members, the table of offers and needs, the map; and how little of it a few
-need.
-"""
+"""Tests of the directory's filters, table of offers and needs, and map, with many members and with few."""
 
 import random
 import re
@@ -22,7 +20,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def mixed():
-    """Forty members of all sorts, the same every time."""
+    """Create forty varied members from a fixed random seed."""
     chance = random.Random(5)
     areas = list(Area.objects.all()[:3])
     for number in range(40):
@@ -43,9 +41,7 @@ FACETS = {"municipality": "place", "county": "place"}
 
 
 def test_each_choice_leads_to_members_and_no_other_does(client, mixed):
-    """Whatever is chosen already: what a filter offers is what finds somebody in the place of its own
-    present choice.
-    """
+    """A filter offers exactly the values that would find members if they replaced its current selection."""
     for query in (
         "",
         "?q=gamyba",
@@ -94,7 +90,7 @@ def test_of_equally_common_offers_those_looked_for_come_first():
 
 
 def choices(client, query: str) -> list[tuple[str, bool]]:
-    """The choices of offers as the page shows them: (value, whether it is ticked)."""
+    """Return the choices of the offers filter as (value, is ticked) pairs."""
     found = next(each for each in client.get(f"/nariai/{query}").context["filters"] if each.name == "offers")
     return [(choice.value, choice.value in found.chosen) for choice in found.choices]
 

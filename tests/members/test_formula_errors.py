@@ -1,4 +1,7 @@
-"""An imported cell with a formula error erases nothing, and a workbook with a password is refused for that reason."""
+"""Tests of importing workbooks that have formula errors or a password.
+
+A cell with a formula error must not erase data. A workbook with a password is rejected with that reason.
+"""
 
 from datetime import date
 

@@ -1,6 +1,4 @@
-"""Who is a founder and who coordinates, changed at the desk: what it says, what it does to votes, what it leaves
-behind.
-"""
+"""Tests of changing the founders and the coordinating member at the desk: messages, votes and history."""
 
 import re
 from threading import Barrier, Thread
@@ -50,7 +48,7 @@ def test_a_new_founder_votes_on_what_is_put_to_the_vote_later(desk, coordinator,
     question = desk.get(address).content.decode()
     assert "pateiktas balsuoti nuo šiol" in question
     assert "Jau vykstantys balsavimai nesikeičia" in question
-    assert Member.objects.get(pk=member.pk).is_founder is False  # a look changes nothing
+    assert Member.objects.get(pk=member.pk).is_founder is False  # A GET request changes nothing.
 
     assert "Narys tapo steigėju." in desk.post(address, follow=True).content.decode()
     voter = factories.person()
@@ -117,7 +115,7 @@ def test_the_pages_and_the_open_data_name_founders_and_coordinator_as_they_are_n
     member, present = factories.member("Naujoji"), founders[2]
 
     def founders_named() -> tuple[bool, bool, bool]:
-        """Whether the page about the cluster, the directory's filter and the API have the member among the founders."""
+        """Return whether the about page, the directory's filter and the API each list the member as a founder."""
         about = markup(desk.get("/apie/")).split('id="founders"')[1].split("</section>")[0]
         chosen = desk.get("/api/v1/members", {"role": "founder"}).json()["results"]
         return (
@@ -127,7 +125,7 @@ def test_the_pages_and_the_open_data_name_founders_and_coordinator_as_they_are_n
         )
 
     def coordinating() -> list[bool]:
-        """Whether the pages that name the coordinator name the member."""
+        """Return whether each page that names the coordinator names this member."""
         named = f'<dt>Koordinatorius</dt><dd><a href="/nariai/{member.slug}/"'
         return [named in markup(desk.get(path)) for path in ("/apie/", "/asmens-duomenys/")]
 
@@ -168,7 +166,7 @@ def test_each_step_is_told_before_it_is_taken_and_one_that_cannot_be_has_no_butt
         assert headings[language][not may] in main
         assert headings[language][may] not in main
         assert main.count('class="button default"') == may
-        assert f'<a href="{record(who)}">' in main  # the way back
+        assert f'<a href="{record(who)}">' in main  # The page links back to the member's record.
         assert who.name in main
         with translation.override("en"):
             title = str(STEPS[name].title)
@@ -212,7 +210,7 @@ def test_of_two_who_appoint_at_once_one_comes_after_the_other(founders):
 
 
 def test_the_steps_name_the_member_in_lithuanian(desk, founders):
-    """A sentence of the list stands alone: „jis“ would have no noun before it."""
+    """Each list item is read on its own, so the pronoun „jis“ would have no noun to refer to."""
     member = factories.member("Naujoji")
     for one, name in ((member, "found"), (founders[0], "end-founding"), (founders[0], "coordinate")):
         page = markup(desk.get(step(one, name)))

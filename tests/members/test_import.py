@@ -1,4 +1,4 @@
-"""Importing members, making synthetic ones, and the codes of organisations."""
+"""Tests of importing members, generating synthetic members and validating organisation codes."""
 
 import os
 import re
@@ -311,7 +311,7 @@ def test_an_update_leaves_the_columns_that_the_file_has_not(tmp_path):
     member.refresh_from_db()
     assert (member.website, member.is_founder, member.status) == ("https://a.example.org/", True, "suspended")
     assert (member.employees, member.areas.count(), member.updated_at > changed) == (5, 3, True)
-    assert member.events.count() == 2  # the history has it
+    assert member.events.count() == 2  # The update is recorded in the history.
 
 
 def test_of_two_members_with_one_name_none_is_guessed(tmp_path):
@@ -376,7 +376,7 @@ def test_what_synthetic_members_offer_has_english_names_and_is_found_by_them(cli
     call_command("make_members", 60, stdout=StringIO())
     assert [tag.name_lt for tag in Tag.objects.all() if not tag.name_en] == []
     mine.refresh_from_db()
-    assert mine.offers == ["matavimai"]  # what people have named stays
+    assert mine.offers == ["matavimai"]  # Offers that people entered are left unchanged.
     cutters = Member.objects.filter(offers=["lazerinis pjovimas"])
     assert cutters.count() > 0
     assert set(cutters) <= set(Member.objects.search("laser cutting"))
@@ -458,7 +458,7 @@ def test_municipalities_by_their_usual_names(text, code):
     assert (place.code if place else None) == code
 
 
-# What people and spreadsheets leave in a file (tests/cases)
+# Untidy files as people and spreadsheets produce them (see tests/cases)
 
 
 @pytest.mark.parametrize("name", ["sep-line", "short-row", "trailing-empty-columns"])

@@ -1,4 +1,4 @@
-"""A member leaves: its owner announces it, the coordinator ends the membership."""
+"""Tests of a member leaving: its owner gives notice, and the coordinator ends the membership."""
 
 from datetime import timedelta
 
@@ -24,7 +24,7 @@ def member():
 
 @pytest.fixture
 def people(member):
-    """The member's owner and its editor."""
+    """Return the member's owner and editor."""
     found = [factories.person("ona@example.org", first_name="Ona"), factories.person("petras@example.org")]
     for user, role in zip(found, ["owner", "editor"], strict=True):
         Representative.objects.create(member=member, user=user, role=role)
@@ -70,9 +70,7 @@ def test_an_owner_announces_it_everybody_is_told_and_the_coordinator_ends_the_me
 
 
 def confirm(client, coordinator, member, day):
-    """What the coordinator answers on the member's page of this step, with the announced reason; the page
-    that follows.
-    """
+    """End the membership as the coordinator, with the reason from the notice, and return the next page's HTML."""
     step = reverse("admin:members_member_end", args=[member.pk])
     reason = signed(client, coordinator).get(step).context["step"]["reason"].value()
     return client.post(step, {"day": day, "reason": reason, "tells": "on"}, follow=True).content.decode()
@@ -147,7 +145,7 @@ def test_a_member_that_stays_while_the_coordinators_page_is_open_is_not_ended(
         ]
     }
     assert (Member.objects.get().status, MembershipStep.objects.count()) == ("active", 0)
-    announce(client, people[0], days=60)  # another announcement than the page has shown
+    announce(client, people[0], days=60)  # This notice differs from the one that the coordinator's page showed.
     assert "pakeitė savo prašymą" in signed(client, coordinator).post(step, opened).content.decode()
     assert Departure.objects.filter(confirmed_day=None).count() == 2
 

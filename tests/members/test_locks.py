@@ -1,6 +1,4 @@
-"""Whoever saves a member waits for the table of members before any row is locked: nobody waits for one that waits for
-them.
-"""
+"""Tests that saving a member locks the members table before any row, which prevents deadlocks."""
 
 from collections.abc import Callable
 from typing import Any
@@ -17,7 +15,7 @@ from tests import factories
 from tests.processes import after
 
 pytestmark = pytest.mark.django_db(transaction=True)
-Act = tuple[models.Model, Callable[[], Any]]  # a row that it writes, and what writes it
+Act = tuple[models.Model, Callable[[], Any]]  # This pairs a row with a function that writes to it.
 
 
 def status(member: Member) -> Act:
@@ -29,7 +27,7 @@ def part(member: Member) -> Act:
 
 
 def posted(member: Member, address: str, person: Any, **rows: str) -> Act:
-    """The page's form, sent as it was opened."""
+    """Open the form at the URL `address`, and return the member and a function that submits the form."""
     client = Client()
     client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
     page = client.get(address).context

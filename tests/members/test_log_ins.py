@@ -1,4 +1,4 @@
-"""Log-ins: how often one may try, devices that were in before, and what is recorded."""
+"""Tests of log-in rate limits, known devices and the log-in history."""
 
 import re
 
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.django_db
 def log_in(
     address: str, password: str = factories.PASSWORD, ip: str = "192.0.2.1", client: Client | None = None
 ) -> bool:
-    """Whether one gets in; without a client of its own the browser is a new one."""
+    """Try to log in and return whether it succeeded. Without `client`, a new client is used."""
     answer = (client or Client()).post("/paskyra/login/", {"login": address, "password": password}, REMOTE_ADDR=ip)
     return answer.status_code == 302
 
@@ -32,12 +32,13 @@ def ask_for_code(address: str, ip: str, client: Client | None = None) -> bool:
 
 
 def test_wrong_passwords_of_strangers_shut_nobody_out_and_are_slowed_down(applicant):
-    for number in range(1, 6):  # as one in five places has done
+    for number in range(1, 6):  # Five strangers guess once each, from different IP addresses.
         assert not log_in(applicant.email, "spejimas", f"203.0.113.{number}")
     assert log_in(applicant.email)
     for number in range(1, 26):
         log_in(applicant.email, "spejimas", f"203.0.113.{number}")
-    # Each stranger has one try now, even a right one; the owner's first one is heard.
+    # Each IP address has one attempt left. A second fails even with the right password, but the owner's first attempt
+    # succeeds.
     assert not log_in(applicant.email, "spejimas", "198.51.100.1")
     assert not log_in(applicant.email, ip="198.51.100.1")
     assert log_in(applicant.email)
@@ -69,12 +70,12 @@ def test_a_device_that_was_in_before_is_let_in_whatever_its_neighbours_do(applic
     assert log_in(applicant.email, client=at_home)
     at_home.post("/paskyra/logout/")
 
-    other = factories.person("kita@example.org")  # whom the cookie says nothing of
+    other = factories.person("kita@example.org")  # The device cookie does not apply to this account.
     for _ in range(5):
         log_in(other.email, "spejimas")
     assert not log_in(other.email, client=at_home)
 
-    applicant.set_password("trys-arkliai")  # a new password: the device has to prove itself again
+    applicant.set_password("trys-arkliai")  # A new password invalidates the device cookie.
     applicant.save()
     assert not log_in(applicant.email, "trys-arkliai", client=at_home)
 
@@ -171,7 +172,7 @@ def test_too_many_tries_are_one_line_an_hour(applicant):
     ],
 )
 def test_the_time_of_an_answer_does_not_tell_who_has_an_account(path, data, monkeypatch):
-    """Hashing passwords is what takes long: as many are hashed whether or not the address has an account."""
+    """Password hashing dominates the response time, so the number of hashes must not depend on the account."""
     factories.person("yra@example.org")
     factories.person("uzdaryta@example.org", is_active=False)
     codes = factories.person("kodais@example.org")

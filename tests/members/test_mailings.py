@@ -1,6 +1,4 @@
-"""The coordinator's emails to members: who gets one and who does not, in which language, once, and what is
-asked first.
-"""
+"""Tests of the coordinator's mailings to members: recipients, language, confirmation and sending only once."""
 
 import pytest
 from django.urls import reverse
@@ -31,19 +29,19 @@ def owner(address: str, *members: Member, **fields) -> User:
 
 
 def write(desk, members: list[Member], **typed) -> str:
-    """Chosen in the list of members, written, saved: the address of the page that sends it."""
+    """Select the members in the admin list, save a mailing to them, and return the URL of its send page."""
     chosen = {"action": "write", "_selected_action": [member.pk for member in members]}
     page = desk.post(reverse("admin:members_member_changelist"), chosen).url
     return desk.post(page, {**TYPED, **typed}).url
 
 
 def send(desk, page: str):
-    """Press the button of the page as it is shown."""
+    """Open the send page and submit it."""
     return desk.post(page, {"send": desk.get(page).context["seen"]}, follow=True)
 
 
 def sent() -> dict[str, str]:
-    """Who was sent an email, and its subject."""
+    """Map each recipient of a mailing to the subject of their email."""
     return dict(OutgoingMail.objects.filter(topic__startswith="mailing:").values_list("to", "subject"))
 
 

@@ -1,4 +1,4 @@
-"""A member's own page, its picture, what programs read of it, the list as data, and the search over everything."""
+"""Tests of a member's public page, its preview image and metadata, the list as data, and the site-wide search."""
 
 import csv
 import io
@@ -41,7 +41,7 @@ def test_partners_are_named_with_the_reason(client):
 
 def test_a_post_has_one_day_on_every_page(client):
     member = factories.member("Alfa")
-    at_night = datetime(2026, 11, 25, 22, 30, tzinfo=UTC)  # half past midnight in Vilnius
+    at_night = datetime(2026, 11, 25, 22, 30, tzinfo=UTC)  # This is 00:30 on the next day in Vilnius.
     Post.objects.create(slug="alfa", title_lt="Alfa", member=member, status="published", published_at=at_night)
     for path in ("/nariai/alfa/", "/naujienos/", "/naujienos/alfa/"):
         assert re.findall(r'<time datetime="(2026-11-2\d)', markup(client.get(path))) == ["2026-11-26"], path
@@ -87,7 +87,7 @@ def test_an_old_address_leads_to_the_new_one(client):
         assert response["Cache-Control"] == "no-cache"
     assert client.get("/en/members/alfa/")["Location"] == "/en/members/gama/"
     with pytest.raises(IntegrityError), transaction.atomic():
-        factories.member("Kita", slug="alfa")  # it stays the first one's for ever
+        factories.member("Kita", slug="alfa")  # A former slug stays reserved for its member.
     assert factories.member("Alfa").slug == "alfa-2"
     assert client.get("/api/v1/members/beta")["Location"] == "/api/v1/members/gama"
     Member.objects.filter(pk=member.pk).update(status="former")
@@ -150,8 +150,8 @@ def test_no_line_of_the_picture_goes_through_words_or_out_of_it(client):
         picture = file.convert("RGB")
     paper = (250, 251, 249)
     margin = [y for y in range(630) if picture.getpixel((40, y)) != paper]
-    assert 5 <= len(margin) <= 20  # the lines, which cross it, and nothing else: no text sticks out
-    assert (min(margin), max(margin)) == (462, 500)  # between the summary and the place
+    assert 5 <= len(margin) <= 20  # Only the decorative lines cross the margin. No text does.
+    assert (min(margin), max(margin)) == (462, 500)  # The lines run between the summary and the location.
     assert {picture.getpixel((x, 629)) for x in range(1200)} == {paper}
     assert {picture.getpixel((1160, y)) for y in range(505, 630)} == {paper}
 

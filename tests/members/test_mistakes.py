@@ -1,6 +1,4 @@
-"""An organisation that was entered by mistake leaves the register as if it had never been there, but for
-its history.
-"""
+"""Tests of removing an organisation that was entered by mistake. Only its history remains."""
 
 from datetime import date
 

@@ -1,4 +1,4 @@
-"""What the portal keeps of people: the download of one's data, and that it and erasing cover every table."""
+"""Tests of the personal data download, and that both the download and erasure cover every table."""
 
 import json
 from io import BytesIO
@@ -29,7 +29,7 @@ OF_PEOPLE = ("contact", "person", "phone", "email")
 
 
 def looks_like_a_person(field) -> bool:
-    """Whether the field may name somebody: an account, an email or IP address, a name, or anything at all (JSON)."""
+    """Return whether the field could identify a person: a user, an email or IP address, a name, or any JSON."""
     if field.is_relation:
         return getattr(field, "related_model", None) is User
     if isinstance(field, models.EmailField | models.GenericIPAddressField | models.JSONField):
@@ -39,7 +39,7 @@ def looks_like_a_person(field) -> bool:
 
 
 def names_people(model) -> bool:
-    """Whether a row may name somebody; a history does when its record does."""
+    """Return whether the model's rows could identify a person. A history model follows the model it tracks."""
     fields = [*model._meta.local_fields, *model._meta.private_fields]
     if any(isinstance(field, GenericForeignKey) or looks_like_a_person(field) for field in fields):
         return True
@@ -48,7 +48,7 @@ def names_people(model) -> bool:
 
 
 def forgotten(found) -> list[str]:
-    """The models that may name people and are in neither list."""
+    """Return the models that could identify people but are not in `TABLES` or `WITHOUT_PERSONAL_DATA`."""
     known = {kept.model for kept in TABLES} | set(WITHOUT_PERSONAL_DATA)
     real = [model for model in found if model._meta.managed and not model._meta.proxy]
     return sorted(model._meta.label for model in real if names_people(model) and model._meta.label not in known)
@@ -72,7 +72,7 @@ def test_every_table_that_names_people_is_in_the_download_and_in_the_erasing():
     assert not missing, WHAT_TO_DO.format(models=", ".join(missing))
 
 
-@isolate_apps()  # with an app of its own its `ready` would run again
+@isolate_apps()  # No app label is passed, because that app's `ready()` would run again.
 def test_a_table_that_is_left_out_is_named():
     def table(name: str, **fields):
         of_members = type("Meta", (), {"app_label": "members"})
@@ -115,7 +115,7 @@ NAME, ADDRESS = "Nepakartojama", "zygimante@example.org"
 
 @pytest.fixture
 def somebody(db, coordinator, founders):
-    """A person who has left traces in many tables."""
+    """Return a person whose data is in many tables."""
     person = factories.person(ADDRESS, first_name="Žygimantė", last_name=NAME)
     contact = {"contact_name": f"Žygimantė {NAME}", "contact_email": ADDRESS, "contact_phone": "+37061234567"}
     member = factories.member("Alfa", **contact)
@@ -129,7 +129,7 @@ def somebody(db, coordinator, founders):
 
 
 def downloaded(client, address="/paskyra/mano-duomenys/atsisiusti/"):
-    """The JSON file's content, and the PDF."""
+    """Download the personal data archive and return its parsed JSON and its PDF."""
     answer = client.get(address)
     assert (answer.status_code, answer["Content-Type"]) == (200, "application/zip")
     archive = ZipFile(BytesIO(answer.content))
@@ -192,7 +192,7 @@ def test_a_rejection_is_not_told_by_the_download(client, applicant, coordinator,
 
 
 def test_nothing_in_the_database_names_an_erased_person(somebody):
-    """Not even in a column that nobody thought of."""
+    """Every column is searched, to catch those that the erasure code overlooks."""
     somebody.representations.all().delete()
     assert {"members_user", "members_member", "desk_note", "applications_application"} <= named_in()
     anonymise(somebody)
@@ -200,7 +200,7 @@ def test_nothing_in_the_database_names_an_erased_person(somebody):
 
 
 def named_in() -> set[str]:
-    """The tables in which the person's name or address is, in whatever column."""
+    """Return the tables that contain the person's name or email address in any column."""
     found = set()
     with connection.cursor() as cursor:
         for table in connection.introspection.table_names(cursor):

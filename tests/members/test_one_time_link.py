@@ -1,4 +1,4 @@
-"""`manage.py create_coordinator`, and the link that it prints: the way to the desk without an email."""
+"""Tests of `manage.py create_coordinator` and its one-time link, which opens the desk without an email."""
 
 import re
 from datetime import timedelta
@@ -30,7 +30,7 @@ ONA = "ona@example.org"
 
 
 def create(address: str = ONA, **options) -> tuple[str, str]:
-    """What the command says, and the path of its link."""
+    """Run the command and return its message and the path of the link that it prints."""
     out = StringIO()
     call_command("create_coordinator", address, stdout=out, **options)
     *said, link = out.getvalue().splitlines()
@@ -54,7 +54,7 @@ def test_the_first_one_may_do_all_and_others_work_at_the_desk(applicant):
         (True, True, everything),
         (True, False, everything),
         (True, False, everything),
-        (True, False, ["news"]),  # as it was
+        (True, False, ["news"]),  # The existing desk areas are unchanged.
         (True, True, everything),
     ]
 
@@ -91,7 +91,7 @@ def change_password(person: User) -> None:
     "change",
     [
         lambda person: create(),
-        lambda person: cache.clear(),  # as after a day
+        lambda person: cache.clear(),  # This simulates expiry after a day.
         change_password,
         lambda person: User.objects.update(email="kita@example.org"),
         lambda person: User.objects.update(is_staff=False),
@@ -120,13 +120,14 @@ def test_no_link_stands_for_the_second_factor(client):
     _said, link = create()
     assert client.post(link).url == reverse("mfa_authenticate")
     assert client.get("/admin/").status_code == 302
-    assert client.get(link, follow=True).status_code == 200  # who mistook the code may come again
+    assert client.get(link, follow=True).status_code == 200  # The link still works, in case the code was mistyped.
 
 
-@pytest.mark.django_db(transaction=True)  # allauth tells of the app when it is committed
+@pytest.mark.django_db(transaction=True)  # allauth sends its notification on commit.
 def test_whoever_comes_by_the_link_sets_the_second_factor_up_without_an_email(client, settings):
-    """However long the cluster's set-up took them: a code by email, which others are asked for then, might
-    never come.
+    """This must work however long the cluster's set-up took.
+
+    Other users would have to reauthenticate with an emailed code, but email may not work yet.
     """
     settings.DEMO = False
     client.post(create()[1])

@@ -1,4 +1,4 @@
-"""Which new passwords are refused, and that the refusal says why."""
+"""Tests of which new passwords are rejected, and with which reason."""
 
 import pytest
 from django.contrib.auth.password_validation import validate_password
@@ -17,14 +17,14 @@ COMMON, OF_THE_CLUSTER = "password_too_common", "password_of_the_cluster"
         ("trys-arkliai", ""),
         ("kalnas ir dar 3 kalnai", ""),
         ("slėnis, kuriame lyja", ""),
-        ("826401957326", ""),  # any signs will do, if there are enough of them
+        ("826401957326", ""),  # Any characters are allowed if the password is long enough.
         ("ąžuolas" * 20, ""),
         ("trys-arklia", "password_too_short"),
         ("Qwertyuiop-2026!", COMMON),
         ("klasteris-2020", OF_THE_CLUSTER),
         ("SLENIS2026slenis", OF_THE_CLUSTER),
         ("Gamybos Inovacijų Slėnis", OF_THE_CLUSTER),
-        ("2027_Zalioji-Girnapuse", OF_THE_CLUSTER),  # a founder
+        ("2027_Zalioji-Girnapuse", OF_THE_CLUSTER),  # This contains a founder's name.
         ("portalas.slenis.lt", OF_THE_CLUSTER),
     ],
 )

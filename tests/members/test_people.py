@@ -1,4 +1,4 @@
-"""Who acts for a member: invited, changed, handed over, removed; and who asks for access."""
+"""Tests of a member's representatives: invitations, role changes, handover, removal and access requests."""
 
 import re
 from datetime import timedelta
@@ -57,13 +57,13 @@ def invite(owner: User, email: str = "petras@example.org", role: str = "editor")
 
 
 def link(email: str = "petras@example.org") -> str:
-    """The path of the invitation that was emailed last."""
+    """Return the path of the latest invitation sent to this email address."""
     mail = required(OutgoingMail.objects.filter(to=email, key__startswith="memberinvitation").order_by("pk").last())
     return required(re.search(r"https?://[^/]+(/kvietimas/\S+/)", mail.text))[1]
 
 
 def notices(recipient: str) -> list[str]:
-    """What was emailed about the member's people, but the invitations."""
+    """Return the texts of the recipient's emails about representatives, excluding invitations."""
     return [mail.text for mail in OutgoingMail.objects.filter(to=recipient, key__contains=":people:").order_by("pk")]
 
 
@@ -71,7 +71,7 @@ def test_an_invited_person_opens_the_link_logs_in_and_accepts(alfa, owner):
     assert invite(owner).url == PAGE
     path = link()
     visitor = browser()
-    for _look in range(2):  # a mail program looks first
+    for _look in range(2):  # An email client may prefetch the link before the person opens it.
         page = visitor.get(path, follow=True)
         assert "Priimti kvietimą" not in page.content.decode()
     assert roles(alfa) == {("ona@example.org", "owner")}
@@ -168,7 +168,7 @@ def test_an_invitation_that_expired_or_got_lost_is_sent_again(alfa, owner, coord
         browser(who).post(address, {"again": ""})
         assert mails.count() == before + 1
     person = factories.person("petras@example.org", first_name="Petras", last_name="Petraitis")
-    assert browser(person).post(path).status_code == 302  # the first email's link, too
+    assert browser(person).post(path).status_code == 302  # The link in the first email still works.
     browser(owner).post(f"/mano-organizacija/alfa/kvietimai/{sent.pk}/atsaukti/", {"again": ""})
     assert mails.count() == 3
     assert MemberInvitation.objects.get().invited_by == owner
@@ -191,7 +191,7 @@ def test_the_invited_address_may_be_a_further_one_of_an_account_in_another_form(
     further = EmailAddress.objects.create(user=person, email="petras@žalgiris.lt", verified=False)
     invite(owner, "petras@xn--algiris-cxb.lt")
     path = link("petras@žalgiris.lt")
-    assert browser(person).post(path).status_code == 200  # not confirmed, so not known to be the person's
+    assert browser(person).post(path).status_code == 200  # An unverified email address does not count as the person's.
     further.verified = True
     further.save()
     assert browser(person).post(path, NAME).status_code == 302
@@ -231,7 +231,7 @@ def test_an_owner_changes_and_removes_others_and_nobody_else_does(alfa, owner):
         assert invite(who, "jonas@example.org").status_code == 403
         assert browser(who).post(f"{PAGE}{owner.pk}/", {"role": "editor"}).status_code == 403
         assert browser(who).post(f"{PAGE}{owner.pk}/pasalinti/").status_code == 403
-    # Nobody is made a main representative without a word of their own.
+    # Nobody becomes a main representative without accepting the role.
     assert browser(owner).post(f"{PAGE}{editor.pk}/", {"role": "owner"}).status_code == 422
     assert browser(owner).post(f"{PAGE}{editor.pk}/pasalinti/").url == PAGE
     assert roles(alfa) == {("ona@example.org", "owner")}
@@ -324,7 +324,8 @@ def test_who_asks_for_access_learns_nothing_and_the_owner_answers(alfa, owner):
     again = ask_for_access(person, alfa, "301844044").get_absolute_url()
     assert browser(owner).post(again, {"role": "editor"}).status_code == 302
     assert roles(alfa) == {("ona@example.org", "owner"), ("petras@example.org", "editor")}
-    assert browser(owner).post(again, {"role": "none"}).status_code == 302  # a second window
+    # This repeats the request, as from a second window.
+    assert browser(owner).post(again, {"role": "none"}).status_code == 302
     assert ("petras@example.org", "editor") in roles(alfa)
 
 
@@ -356,7 +357,7 @@ def test_the_coordinator_answers_where_there_is_no_owner_or_none_has_answered(al
 
 
 def test_a_change_of_roles_at_the_desk_is_told_as_one_of_the_members_own(alfa, owner, coordinator):
-    """From the member's page, and from the person's."""
+    """This covers changes on both the member's admin page and the user's admin page."""
     petras, desk = factories.person("petras@example.org"), browser(coordinator)
     added = {
         "representatives-TOTAL_FORMS": "2",
@@ -376,8 +377,11 @@ def test_a_change_of_roles_at_the_desk_is_told_as_one_of_the_members_own(alfa, o
 
 
 def test_one_press_invites_the_contact_person_of_every_member_without_a_main_representative(alfa, owner, coordinator):
-    """More than others may in a day, nobody twice, and the invitations hold though they are the coordinator's."""
-    Member.objects.update(contact_email="ona@example.org")  # who represents it already
+    """The daily invitation limit does not apply, and nobody is invited twice.
+
+    The invitations are valid even though the coordinator does not represent these members.
+    """
+    Member.objects.update(contact_email="ona@example.org")  # This person already represents the member.
     many = [factories.member(f"Narys {number}", contact_email=f"{number}@example.org") for number in range(22)]
     factories.member("Buvęs", status="former", contact_email="buves@example.org")
     factories.member("Pavyzdys", is_example=True, contact_email="pavyzdys@example.org")

@@ -1,4 +1,4 @@
-"""What the coordinator answers for in a member's record: its people ask for a change, which waits for an answer."""
+"""Tests of changes to a member's record that a representative requests and the coordinator must approve."""
 
 import io
 import re
@@ -29,7 +29,7 @@ def member():
 
 @pytest.fixture
 def people(member):
-    """The member's owner and its editor."""
+    """Return the member's owner and editor."""
     found = [factories.person("ona@example.org", first_name="Ona"), factories.person("petras@example.org")]
     for user, role in zip(found, ["owner", "editor"], strict=True):
         Representative.objects.create(member=member, user=user, role=role)
@@ -42,7 +42,7 @@ def signed(client, person):
 
 
 def opened(client, person) -> dict:
-    """What the browser would send back from the page as the person has it open."""
+    """Log in as `person`, open the record page, and return the POST data of its unchanged form."""
     form = signed(client, person).get(RECORD).context["form"]
     values = {name: form[name].value() for name in form.fields if name != "logo"}
     return {name: value for name, value in values.items() if value not in (None, "")}
@@ -57,7 +57,7 @@ def desk(member: Member) -> str:
 
 
 def answer(client, coordinator, member, **typed):
-    """Answer what the page at the desk shows."""
+    """Submit the coordinator's decision on the change that the desk currently shows."""
     form = signed(client, coordinator).get(desk(member)).context["step"]
     return client.post(desk(member), {"seen": form["seen"].value(), **typed}, follow=True)
 
@@ -106,7 +106,7 @@ def test_a_new_name_waits_and_becomes_the_members_with_its_old_address_kept(clie
     assert {mail.to for mail in OutgoingMail.objects.all()} == {"ona@example.org", "petras@example.org"}
     assert all("Sveikiname" in mail.text for mail in OutgoingMail.objects.all())
     assert all("> buvo: Alfa\n> dabar: Alfa Nova" in mail.text for mail in OutgoingMail.objects.all())
-    assert signed(client, people[0]).get(RECORD).status_code == 200  # the old address still leads there
+    assert signed(client, people[0]).get(RECORD).status_code == 200  # The URL with the old slug still works.
     log = signed(client, coordinator).get(f"{reverse('admin:log')}?of=members.member:{member.pk}").content.decode()
     assert "Pavadinimas, Rūšis: pritarta – Sveikiname" in log
 
@@ -197,7 +197,7 @@ def test_a_logo_from_svg_waits_is_seen_and_replaces_the_old_one_with_its_file(
     first = RecordChange.objects.get().logo.name
     assert files() == {first}
     picture = Image.open(io.BytesIO((tmp_path / "media" / first).read_bytes()))
-    assert (picture.size, picture.format) == ((480, 120), "PNG")  # its empty margins are cut off
+    assert (picture.size, picture.format) == ((480, 120), "PNG")  # The empty margins are cropped.
     page = client.get(RECORD).content.decode()
     assert page.count(f'src="/media/{first}"') == 3
     assert "Šį logotipą dar turi patvirtinti koordinatorius" in page
@@ -247,7 +247,8 @@ def test_a_drawing_that_is_none_or_reaches_for_other_files_is_refused_in_words(c
 def test_a_chosen_logo_stays_where_another_field_is_refused(client, member, people):
     page = markup(ask(client, people[0], logo=drawing(), name=""))
     (kept,) = re.findall('name="logo-kept" value="([^"]+)"', page)
-    assert ask(client, people[0], **{"logo-kept": "data:image/png;base64,ž"}).url == RECORD  # no picture
+    # This value is not a valid image.
+    assert ask(client, people[0], **{"logo-kept": "data:image/png;base64,ž"}).url == RECORD
     assert not RecordChange.objects.exists()
     assert ask(client, people[0], **{"logo-kept": kept}).url == RECORD
     with RecordChange.objects.get().logo.open() as logo:

@@ -1,4 +1,4 @@
-"""The register at the desk: renaming, merging, finding, and changing many members at once."""
+"""Tests of the member register at the desk: renaming, merging, searching and bulk changes."""
 
 import re
 from datetime import date
@@ -57,7 +57,7 @@ def test_a_renamed_member_is_found_at_its_old_address_and_what_has_the_old_name_
     for old, new in (("/nariai/alfa/", "/nariai/beta/"), ("/en/members/alfa/", "/en/members/beta/")):
         moved = desk.get(old)
         assert (moved.status_code, moved["Location"]) == (301, new)
-    desk.post(page("rename", member), {"name": "Alfa", "follows": "on"})  # its own old address is still its own
+    desk.post(page("rename", member), {"name": "Alfa", "follows": "on"})  # A member can reuse its former slug.
     assert Member.objects.get().slug == "alfa"
 
 
@@ -97,7 +97,7 @@ def test_a_name_that_a_member_has_is_refused_with_a_link_to_it(desk):
 
 
 def merged(desk, kept: Member, other: Member, **chosen: str):
-    """The page's answer to its own form with these choices."""
+    """Submit the merge form with these choices and return the response."""
     address = f"{page('merge', kept)}?other={other.pk}"
     form = desk.get(address).context["step"]
     return desk.post(address, {**{name: form[name].value() for name in form.fields}, **chosen}, follow=True)
@@ -119,7 +119,7 @@ def test_two_records_become_one_with_the_chosen_values_and_all_that_was_the_othe
     logos = [default_storage.save(f"logos/{name}.png", ContentFile(b"x")) for name in ("alfa", "kita")]
     for member, logo in zip((kept, other), logos, strict=True):
         Member.objects.filter(pk=member.pk).update(logo=logo)
-    assert other in desk.get(page("merge", kept)).context["members"]  # its name is much like the other's
+    assert other in desk.get(page("merge", kept)).context["members"]  # It is suggested because the names are similar.
     question = markup(desk.get(f"{page('merge', kept)}?other={other.pk}"))
     assert f"Nario numeris bus {kept.number}; numerio {other.number} nebeturės niekas." in question
     with django_capture_on_commit_callbacks(execute=True):
@@ -161,7 +161,7 @@ def test_a_merge_of_two_that_apply_or_have_voted_is_refused_in_words(desk, coord
     assert desk.get(wrong_way).url == f"{page('merge', founders[0])}?other={plain.pk}"
     assert "yra steigėjas: palikite šį įrašą" in desk.post(wrong_way).content.decode()
     other = factories.member("Kitas", company_code="121215434")
-    for member in (plain, other):  # each has applied again
+    for member in (plain, other):  # Give each member an application in progress.
         code = factories.submitted(factories.person()).company_code
         Member.objects.filter(pk=member.pk).update(company_code=code)
     assert "turi nagrinėjamą prašymą" in merged(desk, plain, other).content.decode()
@@ -169,7 +169,7 @@ def test_a_merge_of_two_that_apply_or_have_voted_is_refused_in_words(desk, coord
 
 
 def test_of_two_certificates_the_one_of_the_record_that_stays_is_valid(desk, coordinator):
-    """The areas come from the other record, which alone has any; a draft to it goes to the record that stays."""
+    """The surviving record also takes over the other record's areas and draft mailings."""
     kept, other = factories.member("Alfa"), factories.member("Alfa UAB")
     area = Area.objects.all()[0]
     other.areas.add(area)
@@ -237,7 +237,8 @@ def test_a_filter_is_saved_for_all_who_work_at_the_desk_and_removed(desk, client
     client.force_login(factories.person(is_staff=True), backend="django.contrib.auth.backends.ModelBackend")
     assert 'aria-current="true">Aktyvios alfos</a>' in markup(client.get(f"{LIST}?status__exact=active&q=alfa"))
     assert "Aktyvios alfos" not in markup(client.get("/admin/members/user/"))
-    client.post("/admin/filters/", {**saving, "query": "status__exact=former"})  # the same name: another filter
+    # Saving under the same name replaces the filter.
+    client.post("/admin/filters/", {**saving, "query": "status__exact=former"})
     assert SavedFilter.objects.get().query == "status__exact=former"
     assert "Pavadinkite filtrą." in markup(client.post("/admin/filters/", {**saving, "name": " "}, follow=True))
     client.post("/admin/filters/", {"page": "members.member", "remove": "Aktyvios alfos"})
@@ -299,7 +300,7 @@ def test_the_box_to_choose_a_person_from_tells_two_of_one_name_from_each_other(d
     assert [one["text"] for one in found] == ["Ona Žemaitė (ona@example.org)"]
 
 
-# Entering one
+# Adding a member
 
 
 def test_a_member_admitted_elsewhere_is_entered_with_its_decision_and_its_contact_person_is_invited(desk, coordinator):

@@ -1,4 +1,4 @@
-"""What the directory's search finds, and in which order the Lithuanian alphabet puts names."""
+"""Tests of the directory search and of sorting names by the Lithuanian alphabet."""
 
 import pytest
 

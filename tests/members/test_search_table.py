@@ -1,4 +1,4 @@
-"""What visitors type, and what they must find first among 310 organisations; and what must find nothing."""
+"""Tests of realistic search queries over 310 organisations: the expected first result, or no result."""
 
 import pytest
 from django.db import connection
@@ -11,7 +11,7 @@ from tests.members import organisations
 
 pytestmark = pytest.mark.django_db
 
-# query | the first organisation
+# Each line is: query | expected first organisation.
 TABLE = """
 baltled|BaltLed
 BALTLED|BaltLed
@@ -268,7 +268,7 @@ masažas
 gyvūnų prieglauda
 """
 
-# query | the title of the first post
+# Each line is: query | title of the expected first post.
 NEWS = """
 paroda|Klasteris paroda Hanoveryje
 parodoje Hanoverio|Klasteris paroda Hanoveryje
@@ -294,7 +294,7 @@ def lines(table: str) -> list[list[str]]:
 
 @pytest.fixture(scope="module")
 def settled(django_db_setup, django_db_blocker):
-    """The organisations, once for the whole table; rolled back after it."""
+    """Create the organisations once for all these tests, and roll them back afterwards."""
     from django.db import transaction
 
     with django_db_blocker.unblock():
@@ -335,7 +335,7 @@ def test_the_words_beside_a_code_decide_nothing(settled, typed):
 
 
 def test_first_letters_of_a_name_are_no_stem(settled):
-    """The stem of "alus" is "al", and "Ąžuolo langai" are "ąl"."""
+    """The stem of "alus" is "al", which must not match "ąl", the initials of "Ąžuolo langai"."""
     assert "Ąžuolo langai" not in {member.name for member in Member.objects.search("alus")}
     assert first(Member.objects.search("vgu")) == "Vilniaus Gedimino universitetas"
 
@@ -356,7 +356,7 @@ def test_a_word_just_begun_is_no_typo(settled):
 
 
 def test_the_table_is_no_work_for_a_plain_search(settled):
-    """What the table asks cannot be answered by looking for the typed text in the rows' texts."""
+    """This shows that `TABLE` is demanding: a plain substring search cannot pass it."""
     columns = ("name", "legal_name", "summary_lt", "summary_en", "offers", "seeks")
     right = 0
     for query, expected in lines(TABLE):
@@ -406,7 +406,7 @@ def test_unknown_words_are_corrected_to_known_ones(settled, query, meant):
 )
 def test_an_index_answers(settled, query, index):
     with connection.cursor() as cursor:
-        # So few rows are read faster without; what is estimated of them depends on when autovacuum came by.
+        # With so few rows the planner may prefer other scans, and its estimates depend on when autovacuum last ran.
         for way in ("seqscan", "indexscan", "indexonlyscan"):
             cursor.execute(f"SET LOCAL enable_{way} = off")
     assert f"Bitmap Index Scan on {index}" in query.all().explain()

@@ -1,4 +1,4 @@
-"""The second factor: whom the cluster requires it of, how its secrets are kept, and how a lost one is reset."""
+"""Tests of two-factor authentication: who must use it, how secrets are stored and how it is reset."""
 
 import re
 
@@ -35,12 +35,12 @@ DESK = "/admin/members/member/"
 
 @pytest.fixture
 def real(settings):
-    """A portal that is no demo."""
+    """Turn demo mode off."""
     settings.DEMO = False
 
 
 def enrol(user: User) -> list[str]:
-    """Give the person an authenticator app; returns the recovery codes that come with it."""
+    """Activate an authenticator app for the user and return the recovery codes."""
     TOTP.activate(user, generate_totp_secret())
     return RecoveryCodes.activate(user).generate_codes()
 
@@ -63,7 +63,7 @@ def test_remember_me_holds_with_a_second_factor_too(applicant, remember, age):
     assert client.cookies[settings.SESSION_COOKIE_NAME]["max-age"] == age
 
 
-@pytest.mark.django_db(transaction=True)  # allauth tells of the app when it is committed
+@pytest.mark.django_db(transaction=True)  # allauth sends its notification on commit.
 def test_staff_set_a_second_factor_up_before_the_desks_first_page(real, coordinator):
     client, other = log_in(coordinator), log_in(coordinator)
     for path in ("/admin/", DESK, reverse("admin:jsi18n")):
@@ -75,18 +75,18 @@ def test_staff_set_a_second_factor_up_before_the_desks_first_page(real, coordina
     code = format_hotp_value(hotp_value(form.secret, next(iter(yield_hotp_counters_from_time()))))
     codes = client.post(reverse("mfa_activate_totp"), {"code": code}, follow=True)
     assert 'href="/admin/"' in codes.content.decode()
-    assert client.get("/admin/").status_code == 200  # who has just set it up is not asked for it again
-    assert other.get(reverse("my-details")).status_code == 302  # sessions from before are over
+    assert client.get("/admin/").status_code == 200  # The session that set it up is not asked for a code again.
+    assert other.get(reverse("my-details")).status_code == 302  # Other sessions have ended.
     assert OutgoingMail.objects.get().subject == "Įjungtas dviejų veiksnių autentifikavimas"
 
 
 def test_a_log_in_without_the_second_factor_that_one_has_does_not_open_the_desk(coordinator):
-    codes = enrol(coordinator)  # in a demo too
+    codes = enrol(coordinator)  # Once it is set up, it is required even in demo mode.
     without = Client()
     without.force_login(coordinator, backend=BACKEND)
     assert without.get(DESK)["Location"] == f"/paskyra/login/?next={DESK}"
-    assert without.get(reverse("my-details")).status_code == 302  # it is over
-    assert log_in(coordinator).get(DESK).status_code == 302  # the password alone
+    assert without.get(reverse("my-details")).status_code == 302  # The session has ended.
+    assert log_in(coordinator).get(DESK).status_code == 302  # The password alone is not enough.
     assert log_in(coordinator, codes[0]).get(DESK).status_code == 200
 
 
@@ -126,19 +126,20 @@ def test_who_has_a_second_factor_confirms_changes_with_it_and_not_with_the_passw
 
 
 def test_the_mailbox_is_no_second_factor_for_a_session_left_open(applicant):
-    """At an unlocked computer both are open."""
+    """On an unlocked computer, the mailbox is likely to be open as well as the session."""
     codes = enrol(applicant)
     client = log_in(applicant, codes[0])
     factories.leave_open(client)
     change = {"action_add": "", "email": "nauja@example.org"}
     client.post(reverse("account_request_login_code"), {"email": applicant.email})
-    assert not OutgoingMail.objects.exists()  # who is logged in gets no code
+    assert not OutgoingMail.objects.exists()  # A logged-in user is not sent a code.
     assert client.post(reverse("account_email"), change)["Location"].startswith(reverse("mfa_reauthenticate"))
     client.post(reverse("account_reset_password"), {"email": applicant.email})
     link = required(re.search(r"https?://[^/\s]+(/\S+/reset/key/\S+)", OutgoingMail.objects.get().text))[1]
     form = client.get(link, follow=True).redirect_chain[-1][0]
     client.post(form, {"password1": "upė teka pro pilį"})
-    assert client.post(reverse("account_email"), change)["Location"].startswith(reverse("account_login"))  # it is over
+    # The password reset has ended the session.
+    assert client.post(reverse("account_email"), change)["Location"].startswith(reverse("account_login"))
 
 
 @pytest.mark.parametrize(
@@ -221,7 +222,7 @@ def test_a_lost_second_factor_is_reset_by_a_superuser_and_the_person(client, coo
     said = [gettext(one.get_change_message()) for one in log]
     assert ["Paprašyta" in said[0], "Asmuo patvirtino" in said[1]] == [True, True]
 
-    enrol(coordinator)  # the link is spent
+    enrol(coordinator)  # The used link must not reset a new second factor.
     assert (stranger.get(address, follow=True).status_code, stranger.post(address).status_code) == (404, 404)
     assert Authenticator.objects.count() == 2
     shown = client.get(f"/admin/members/user/{coordinator.pk}/change/").content.decode()

@@ -1,6 +1,4 @@
-"""Sessions end, are listed, and may be ended from another device; the record of log-ins is shown, kept for a time and
-erasable.
-"""
+"""Tests of session expiry, listing and remote log-out, and of showing, expiring and erasing the log-in history."""
 
 import logging
 from datetime import timedelta
@@ -38,7 +36,7 @@ def is_in(browser: Client, page: str = "/paskyra/mano-duomenys/") -> bool:
 
 
 def age(browser: Client, **seconds: int) -> None:
-    """Put the session's times back by so many seconds."""
+    """Move the named timestamps in the session back by the given numbers of seconds."""
     session = browser.session
     for name, by in seconds.items():
         session[name] -= by
@@ -54,7 +52,7 @@ def test_a_session_ends_two_weeks_after_the_log_in_however_much_it_is_used(appli
 
 
 def test_a_session_of_the_desk_ends_after_half_a_day_without_use(coordinator, applicant):
-    for _look in range(2):  # each look begins the half day again
+    for _look in range(2):  # Each request restarts the idle timeout.
         browser = logged_in(coordinator)
         age(browser, used=11 * 3600)
         assert is_in(browser, "/admin/")
@@ -199,7 +197,7 @@ def test_a_refusal_is_one_line_in_the_log_and_a_fault_whole(applicant, caplog, m
 
 
 def test_limits_hold_without_redis(applicant, settings):
-    """Neither tries at an account, which the portal counts, nor what allauth counts."""
+    """Both the portal's limit on log-in attempts and allauth's rate limits must still apply."""
     settings.CACHES = {
         name: {**cache, "LOCATION": cache["LOCATION"].replace(settings.REDIS_URL, "redis://127.0.0.1:1/0")}
         for name, cache in settings.CACHES.items()

@@ -1,4 +1,4 @@
-"""The steps of a membership: from which day, why, who is told, and who was a member when."""
+"""Tests of membership steps: their dates, reasons and notifications, and who was a member on a given day."""
 
 from datetime import date, timedelta
 
@@ -23,7 +23,7 @@ def desk(client, coordinator):
 
 @pytest.fixture
 def alfa():
-    """A member since 2021 with one representative who reads English."""
+    """Return a member that joined in 2021 and has one representative, whose language is English."""
     member = factories.member("Alfa", joined_on=date(2021, 3, 1))
     owner = factories.person("ona@example.org", language="en")
     Representative.objects.create(member=member, user=owner, role=Representative.Role.OWNER)
@@ -37,7 +37,8 @@ def step(member: Member, kind: str) -> str:
 def test_a_member_leaves_from_a_day_for_a_reason_and_its_people_get_the_email_that_was_shown(desk, coordinator, alfa):
     typed = {"day": "2024-05-14", "reason": "Bendrovė likviduota.", "tells": "on"}
     preview = desk.post(step(alfa, "end"), {**typed, "_preview": ""}).content.decode()
-    assert "Bendrovė likviduota.\n" not in preview  # it is a paragraph of the email, and typed in its field
+    # The reason appears twice: as a paragraph of the email and in its form field.
+    assert "Bendrovė likviduota.\n" not in preview
     assert preview.count("Bendrovė likviduota.") == 2
     assert "is no longer a member of the cluster from 14 May 2024" in preview
     assert (Member.objects.get(pk=alfa.pk).status, OutgoingMail.objects.count()) == ("active", 0)
@@ -103,7 +104,7 @@ def test_who_was_a_member_on_a_day(alfa):
     take_step(alfa, "end", day=date(2023, 1, 1))
     take_step(alfa, "readmit", day=date(2025, 1, 1))
     take_step(never_away, "end", day=date(2023, 1, 1))
-    take_step(never_away, "readmit", day=date(2023, 1, 1))  # taken back at once: it was never away
+    take_step(never_away, "readmit", day=date(2023, 1, 1))  # Readmission on the same day leaves no gap.
     joined = [Member.objects.get(pk=member.pk).joined_on for member in (alfa, never_away)]
     assert joined == [date(2025, 1, 1), date(2021, 3, 1)]
     members = {

@@ -1,4 +1,4 @@
-"""Offers and needs are controlled: one thing has one name in each language, however people type it."""
+"""Tests that each offer or need has one name in each language, however people type it."""
 
 import re
 

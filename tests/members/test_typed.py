@@ -1,6 +1,4 @@
-"""What people type of an organisation is kept in one form, wherever they type it: applying, at the desk, in
-a CSV file.
-"""
+"""Tests that organisation details are normalised alike in an application, at the desk and in a CSV import."""
 
 from io import StringIO
 from pathlib import Path
@@ -15,7 +13,7 @@ from tests import factories
 pytestmark = pytest.mark.django_db
 PASTED_CODES = (Path(__file__).parents[1] / "cases" / "company-codes-invisible-refused.txt").read_text().splitlines()
 
-# field → (as it is kept, ways to type it)
+# This maps each field to its stored value and the ways to type that value.
 TYPED = {
     "company_code": (
         "110053842",
@@ -67,7 +65,7 @@ def test_by_an_applicant(client, applicant, field):
 
 @pytest.mark.parametrize("way", range(max(len(ways) for _kept, ways in TYPED.values())))
 def test_at_the_desk(client, coordinator, way):
-    """A way to type each field at once."""
+    """Each run submits one spelling of every field."""
     typed = {field: ways[way % len(ways)] for field, (_kept, ways) in TYPED.items()}
     client.force_login(coordinator)
     member = factories.member("Alfa")

@@ -1,4 +1,4 @@
-"""Before a founder is left without a voter, the page says so; saving again does it."""
+"""Tests of the warning before a founder is left without a voter. Saving again confirms the change."""
 
 from typing import Any
 
@@ -20,7 +20,7 @@ def desk(client, coordinator):
 
 
 def sent_back(page: Any) -> dict[str, Any]:
-    """What the browser would send of a form at the desk as the page shows it."""
+    """Return the POST data that a browser would send for the unchanged admin form on `page`."""
     form = page.context["adminform"].form
     found: dict[str, Any] = {}
     for one in (

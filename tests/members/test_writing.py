@@ -1,4 +1,4 @@
-"""A message to a member through the portal."""
+"""Tests of sending a message to a member through the portal."""
 
 import re
 from datetime import timedelta
@@ -23,18 +23,22 @@ WRITE = "/nariai/alfa/rasyti/"
 
 @pytest.fixture
 def member():
-    """Alfa with an owner who reads Lithuanian and an editor who reads English, and a voter, who gets nothing."""
+    """Return Alfa, which has a Lithuanian-speaking owner, an English-speaking editor and a voter.
+
+    The voter must not receive messages to Alfa.
+    """
     alfa = factories.member("Alfa", offers=["LED", "optika"], seeks=["plienas"], is_founder=True)
     for role, language in (("owner", "lt"), ("editor", "en"), ("voter", "lt")):
         person = factories.person(f"{role}@example.org", language=language)
         Representative.objects.create(member=alfa, user=person, role=role)
-    Representative.objects.create(member=factories.member("Kita"), user=person, role="owner")  # the voter
+    # Alfa's voter owns another member.
+    Representative.objects.create(member=factories.member("Kita"), user=person, role="owner")
     return alfa
 
 
 @pytest.fixture
 def writer():
-    """Somebody who has had an account for long and acts for nobody."""
+    """Return a user whose account is 30 days old and who represents no member."""
     person = factories.person("ona@example.org", first_name="Ona", last_name="Onaitė")
     User.objects.filter(pk=person.pk).update(date_joined=timezone.now() - timedelta(days=30))
     return person
@@ -54,7 +58,7 @@ def mails() -> dict[str, OutgoingMail]:
 
 
 def readers() -> set[str]:
-    """Who has got the messages, but for the copies."""
+    """Return the recipients of the messages, excluding the copies for senders."""
     return {mail.to for mail in OutgoingMail.objects.exclude(topic="")}
 
 
@@ -81,7 +85,7 @@ def test_a_message_goes_to_those_who_keep_the_page_in_their_languages_and_answer
 
 
 def test_neither_the_text_nor_to_whom_somebody_wrote_is_kept_once_it_is_sent(client, member, writer, settings):
-    settings.DEMO = False  # which keeps all emails
+    settings.DEMO = False  # Demo mode would keep the content of all emails.
     signed(client, writer).post(WRITE, typed())
     with mail_server(settings):
         assert deliver_due() == 3
@@ -116,7 +120,7 @@ def test_the_message_says_for_which_member_it_is_written(client, member, writer)
     assert client.post(WRITE, typed()).context["form"].errors["sender"] == [
         "Pasirinkite, kurios organizacijos vardu rašote."
     ]
-    assert client.post(WRITE, typed(sender=member.pk)).status_code == 422  # not theirs
+    assert client.post(WRITE, typed(sender=member.pk)).status_code == 422  # The writer does not represent this member.
     OutgoingMail.objects.all().delete()
     client.post(WRITE, typed(sender=gama.pk))
     assert "Rašoma organizacijos „Gama“ vardu." in mails()["owner@example.org"].text
@@ -223,13 +227,14 @@ def test_who_is_not_logged_in_writes_first_and_then_confirms_the_address(client,
     form = typed(name="Jonas\nJonaitis", email="Jonas@example.org")
     asked = client.post(f"{WRITE}?offers=LED", form)
     assert asked.url == f"{WRITE}?offers=LED"
-    for _time in range(2):  # also who comes back to it from the email
+    for _time in range(2):  # The draft is still there when the writer returns from reading the email.
         page = client.get(WRITE)
         assert (page.context["form"].asks_code, page.context["form"]["text"].value()) == (True, form["text"])
     assert list(mails()) == ["jonas@example.org"]
     code = code_for("jonas@example.org")
-    assert "Jonaitis" not in mails()["jonas@example.org"].text  # nobody sends words of theirs to strangers
-    assert client.post(WRITE, form).url == WRITE  # a second click sends no second code
+    # The typed name is left out, so that it cannot be used to send text to strangers.
+    assert "Jonaitis" not in mails()["jonas@example.org"].text
+    assert client.post(WRITE, form).url == WRITE  # A second click does not send a second code.
     assert [client.post(WRITE, {**form, "code": wrong}).status_code for wrong in ("", "AAA-AAA")] == [422, 422]
     assert (OutgoingMail.objects.count(), ReceivedMessage.objects.count()) == (1, 0)
     assert client.post(WRITE, {**form, "code": "", "resend": ""}).url == WRITE

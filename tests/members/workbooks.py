@@ -1,4 +1,4 @@
-"""The smallest workbooks of each format. Every one lists Alfa, with the given cell as its company code."""
+"""Minimal workbooks in each format. Each lists Alfa, with the given cell as its company code."""
 
 import io
 import struct
@@ -53,7 +53,7 @@ def ods_with_password() -> bytes:
 
 
 def compound_file(name: str, stream: bytes) -> bytes:
-    """The container of XLS files and of XLSX files with a password, with one stream of 4,096 bytes."""
+    """Return an OLE compound file with one 4,096-byte stream, as used by XLS and password-protected XLSX files."""
     header = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + struct.pack(
         "<16x5H10x9i", 0x3E, 3, 0xFFFE, 9, 6, 1, 1, 0, 4096, END_OF_CHAIN, 0, END_OF_CHAIN, 0, 0
     )

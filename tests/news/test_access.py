@@ -1,4 +1,4 @@
-"""Who has access for a member: pages and emails follow one rule, and whoever is out stays out."""
+"""Tests that pages and emails use the same rule for who has access for a member, and that lost access stays lost."""
 
 import pytest
 from allauth.account.models import EmailAddress
@@ -27,7 +27,7 @@ def represent(member: Member, who: str, role: str = "editor", **fields) -> User:
 
 
 def with_access(member: Member) -> set[str]:
-    """Who is emailed for the member, after checking that its pages open to exactly the same addresses."""
+    """Return the email addresses that get the member's emails, after checking that exactly those have page access."""
     member = Member.objects.get(pk=member.pk)
     emailed = {to.email.lower() for to in people_of(member, [])}
     known = {member.email, member.contact_email, *EmailAddress.objects.values_list("email", flat=True)}
@@ -37,7 +37,7 @@ def with_access(member: Member) -> set[str]:
 
 
 def move_account(who: str, to: str) -> None:
-    """The person makes another address the account's only one."""
+    """Replace the email address of `who`'s account with a new one, acting as that user."""
     client = Client()
     client.post(reverse("account_login"), {"login": f"{who}@example.org", "password": factories.PASSWORD})
     EmailAddress.objects.create(

@@ -1,4 +1,4 @@
-"""Writing news at the coordinator's desk: drafts, the preview, clean text, corrections, names that have changed."""
+"""Tests of writing news at the desk: drafts, previews, sanitised text, corrections and changed names."""
 
 import html
 import re
@@ -93,7 +93,7 @@ def test_the_preview_shows_what_is_typed_and_keeps_nothing(desk):
     assert Post.objects.get().title_lt == "Alfa"
     refused = desk.post(ADD, data(title_lt="", _preview="lt"))
     assert "Įrašykite lietuvišką antraštę." in markup(refused)
-    assert 'name="title_lt"' not in markup(refused)  # a second form would make a second post
+    assert 'name="title_lt"' not in markup(refused)  # A second form would create a second post.
 
 
 def test_two_who_edit_one_post_do_not_overwrite_each_other(desk):
@@ -124,7 +124,8 @@ def test_two_who_edit_one_post_do_not_overwrite_each_other(desk):
         ("![a](https://e.example/a.png)", "e.example"),
         ("![a](//e.example/a.png)", "e.example"),
         ("![a](/\\e.example/a.png)", "/\\"),
-        # What browsers pass over in an address, or we in a text, is gone before an address is judged.
+        # Characters that browsers ignore in a URL, or that the portal strips from text, must be removed before the URL
+        # is checked.
         ("![a](/&#9;/e.example/a.png)", "\t"),
         ("<img src='/&#10;/e.example/a.png'>", "e.example"),
         ("<img src='/&#8203;/e.example/a.png'>", "e.example"),
@@ -141,7 +142,7 @@ def test_the_text_of_a_post_is_cleaned_on_the_page_and_in_the_feed(client, body,
     main = markup(client.get("/naujienos/a/")).split('<div class="prose"')[1].split("</div>")[0]
     feed = markup(client.get("/naujienos/atom.xml")).split("<entry")[1]
     assert "Tekstas" in main
-    # What is no Markdown is shown as it was typed, letter for letter; it is the elements that must be harmless.
+    # Anything that is not Markdown is shown literally as text, so only the HTML elements need to be checked.
     elements, in_feed = (" ".join(re.findall("<[^>]*>", text)) for text in (main, html.unescape(feed)))
     assert "<p>" in elements
     assert "<p>" in in_feed
@@ -158,7 +159,7 @@ def test_the_feed_asks_as_many_queries_for_many_posts_as_for_one(client, django_
     for number in range(20):
         post(slug=f"p{number}", status="published", member=factories.member())
         if number in (0, 19):
-            with django_assert_num_queries(2):  # the posts and the identity
+            with django_assert_num_queries(2):  # One query is for the posts and one for the cluster's identity.
                 client.get("/naujienos/atom.xml")
             with django_assert_num_queries(3):
                 client.get("/api/v1/news")

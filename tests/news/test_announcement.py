@@ -1,4 +1,4 @@
-"""The announcement of an admission: its gender, its quotation marks, its facts."""
+"""Tests of the announcement of a new member: grammatical gender, quotation marks and facts."""
 
 import pytest
 from django.db import transaction

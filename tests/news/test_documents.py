@@ -1,4 +1,4 @@
-"""The files of posts: which are taken, how they are given out, and that they go with their post."""
+"""Tests of files attached to posts: which are accepted, how they are served, and their deletion with the post."""
 
 import re
 from datetime import timedelta
@@ -113,7 +113,7 @@ def test_an_unfit_file_is_named_and_nothing_is_saved(desk, post, content, why):
 
 
 def sent_again(desk, post, refused, **changes):
-    """Send the form as the refused page has it."""
+    """Resubmit the form from the `refused` response, with `changes` applied."""
     typed = filled_in(refused, "title_lt") | {"new_files-kept": kept_on(refused)}
     return desk.post(f"/admin/news/post/{post.pk}/change/", typed | changes)
 
@@ -163,7 +163,8 @@ def test_a_file_over_the_limit_needs_the_place_of_another(desk, post, settings):
     settings.ATTACHMENTS_MAX = 1
     old = factories.document(post)
     assert "ne daugiau kaip 1" in attach(desk, post, PDF).text
-    attach(desk, post, PDF, removed_files=[old.pk, old.pk + 100])  # the second was removed by somebody else
+    # The second primary key stands for a file that someone else has already removed.
+    attach(desk, post, PDF, removed_files=[old.pk, old.pk + 100])
     assert [file.name for file in post.documents.all()] == ["Planas.pdf"]
 
 

@@ -1,4 +1,4 @@
-"""The kinds of post: `post.kind`, the safety of each kind's attributes on other posts, and adding a kind."""
+"""Tests of post kinds: `post.kind`, reading one kind's attributes on other posts, and adding a kind."""
 
 from inspect import getattr_static, isfunction
 

@@ -1,4 +1,4 @@
-"""A post for members only: members' people read it, and nobody else finds anything of it."""
+"""Tests that representatives can read a members-only post and that nobody else can find any trace of it."""
 
 import re
 from datetime import timedelta
@@ -42,8 +42,10 @@ def secret(**fields) -> Post:
 
 
 def public_addresses(post: Post) -> list[str]:
-    """All that strangers may open and that name no record, so that a new page is searched too; and those about this
-    post.
+    """Return the URLs that could leak the post.
+
+    These are the URLs related to the post, and every public URL without arguments, so that new pages are covered
+    automatically.
     """
     found = []
     for language in ("lt", "en"):
@@ -66,7 +68,10 @@ def public_addresses(post: Post) -> list[str]:
 
 
 def traces(post: Post, client: Client | None = None) -> set[str]:
-    """The addresses that give the post, its picture or its file, or name it. A page may repeat what was asked for."""
+    """Return the URLs that serve or mention the post, its picture or its file.
+
+    A page that only repeats the slug from the requested URL does not count.
+    """
     found = set()
     for address in public_addresses(post):
         answer = (client or Client()).get(address, follow=True)
@@ -167,7 +172,7 @@ def test_the_link_to_answer_shows_the_text_and_the_files_of_a_public_call_alone(
 
 
 def test_whatever_asks_for_published_posts_is_not_given_it():
-    """Version 1.0.0 does, after a rollback."""
+    """Version 1.0.0 filters only on this status, so it must not leak the post after a rollback."""
     secret()
     assert not Post.objects.filter(status="published").exists()
     with pytest.raises(IntegrityError):

@@ -1,4 +1,4 @@
-"""What visitors and feed readers see of the news."""
+"""Tests of the public news pages and feeds."""
 
 from datetime import timedelta
 from xml.etree import ElementTree
@@ -30,7 +30,7 @@ def make_post(slug: str, days_ago: int = 1, **fields) -> Post:
 
 @pytest.fixture
 def hidden(db) -> list[Post]:
-    """A draft and a post of tomorrow."""
+    """Return two posts that are not public: a draft and a post scheduled for tomorrow."""
     return [make_post("juodrastis", status="draft"), make_post("rytojus", days_ago=-1)]
 
 
@@ -128,7 +128,7 @@ def test_the_api_gives_pages(client, db):
 
 
 def test_a_control_character_in_a_post_does_not_break_the_feed(client, db):
-    """XML may hold none, and a text pasted from a word processor may have some."""
+    """XML forbids control characters, but text pasted from a word processor can contain them."""
     Post.objects.create(slug="a", title_lt="A\x0bB", body_lt="vienas\x0b du\x1f\ufffe", status="published")
     Post.objects.create(
         slug="b", title_lt="B", body_lt="trys&#12; &#1;keturi&#xFFFE; &#x202E;penki", status="published"

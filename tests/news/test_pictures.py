@@ -1,6 +1,4 @@
-"""Pictures in posts: chosen with the text, described, shown in the size that a screen needs, removed when no post has
-them.
-"""
+"""Tests of pictures in posts: upload, alternative text, responsive sizes and removal when unused."""
 
 import re
 from importlib import import_module

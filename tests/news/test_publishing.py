@@ -1,4 +1,4 @@
-"""Publishing posts at the desk, now and later, with emails and without, and taking them back."""
+"""Tests of publishing, scheduling and unpublishing posts at the desk, with and without emails."""
 
 from datetime import timedelta
 
@@ -29,7 +29,7 @@ def desk(client, coordinator):
 
 @pytest.fixture
 def readers(db) -> list[str]:
-    """Two who want the news, and one who no longer does."""
+    """Create two news subscribers and one who has unsubscribed. Return the subscribers' email addresses."""
     for name, wanted in (("ona", True), ("jonas", True), ("petras", False)):
         Subscription.objects.choose(f"{name}@example.org", Announcement.NEWS, wanted, "lt")
     return ["jonas@example.org", "ona@example.org"]
@@ -55,10 +55,10 @@ def test_a_draft_is_saved_and_published_after_a_page_that_says_how_many_are_emai
     page = desk.get(answer.url).content.decode()
     assert "Išsiųsti 2 prenumeratoriams" in page
     assert "„Šventė“ dar neišversta į anglų kalbą: antraštė, tekstas." in page
-    Post.objects.update(published_at=timezone.now() - timedelta(days=9))  # written long ago
+    Post.objects.update(published_at=timezone.now() - timedelta(days=9))  # The draft was written long ago.
     done = desk.post(answer.url, {"is_mailed": "on"}, follow=True).content.decode()
     assert "Paskelbta 1 naujiena. Siunčiama laiškų: 2." in done
-    assert "Būsena: juodraštis → paskelbta" in done  # the post's history
+    assert "Būsena: juodraštis → paskelbta" in done  # This line is in the post's history.
     assert client.get("/naujienos/svente/").status_code == 200
     assert mailed() == readers
     assert "Ji jau paskelbta." in desk.get(answer.url).content.decode()
@@ -75,14 +75,14 @@ def test_a_scheduled_post_appears_by_itself_and_no_time_is_in_the_past(desk, cli
     address = f"{PUBLISH}?post={post().pk}"
     past = desk.post(address, {"at": "2026-01-02T10:00"})
     assert past.context["step"].errors["at"][0].startswith("Šis laikas jau praėjo.")
-    assert past.context["step"]["is_mailed"].value() is False  # what was chosen stays
+    assert past.context["step"]["is_mailed"].value() is False  # The form keeps the user's choice.
     tomorrow = timezone.now() + timedelta(days=1)
     desk.post(address, {"at": typed(tomorrow), "is_mailed": "on"})
     assert "suplanuota" in desk.get("/admin/news/post/?state=scheduled").content.decode()
     assert "Nieko nerasta" in desk.get("/admin/news/post/?state=published").content.decode()
     assert client.get("/naujienos/a/").status_code == 404
     assert mailed() == []
-    assert typed(tomorrow) in desk.get(address).content.decode()  # it may still be changed
+    assert typed(tomorrow) in desk.get(address).content.decode()  # The scheduled time can still be changed.
     planned = timezone.localtime(tomorrow).strftime("%Y-%m-%d %H:%M")
     assert planned in desk.get("/admin/news/post/").content.decode()
     Post.objects.update(published_at=timezone.now() - timedelta(seconds=1))
@@ -134,7 +134,7 @@ def test_several_posts_are_published_and_taken_back_from_the_list_after_the_same
     assert "Naujiena a" in desk.get(page.url).content.decode()
     assert "Paskelbta 1 naujiena." in desk.post(page.url, follow=True).content.decode()
     second.refresh_from_db()
-    assert second.published_at == old  # it was public already
+    assert second.published_at == old  # It was already published, so its date is unchanged.
     page = desk.post("/admin/news/post/", {"action": "take_back", **chosen})
     assert "2 naujienos vėl yra juodraščiai." in desk.post(page.url, follow=True).content.decode()
     assert not Post.objects.published()
@@ -180,14 +180,14 @@ def test_one_tick_emails_the_members_too_when_the_post_appears_and_nobody_twice(
         person = factories.person(f"{name}@example.org")
         Representative.objects.create(member=factories.member(name), user=person, role="owner")
 
-    admit("ona")  # who subscribes to the news as well
+    admit("ona")  # Ona also subscribes to the news.
     planned = post()
     page, tomorrow = f"{PUBLISH}?post={planned.pk}", typed(timezone.now() + timedelta(days=1))
     assert "po vieną laišką kiekvienam (gavėjų: 1)" in desk.get(page).content.decode()
     done = desk.post(page, {"is_mailed": "on", "to_members": "on", "at": tomorrow}, follow=True)
     assert "Tada bus išsiųsti ir laiškai." in done.content.decode()
     assert desk.get(page).context["step"]["to_members"].value() is True
-    # Who does not work on the members neither writes to them nor keeps another from it.
+    # Staff without the members area can neither request the emails to members nor cancel a colleague's request.
     desk.force_login(factories.person(is_staff=True, desk_areas=["news"]), backend=BACKEND)
     assert "to_members" not in desk.get(page).context["step"].fields
     desk.post(page, {"is_mailed": "on", "at": tomorrow})

@@ -1,4 +1,4 @@
-"""Every step that emails members says whom it reaches, and names the members that it leaves out."""
+"""Tests that every step that emails members shows whom it reaches and names the members that it misses."""
 
 import pytest
 from django.urls import reverse
@@ -19,7 +19,11 @@ LEFT_OUT = ["Nėra kam rašyti: Tyli", "Tokių laiškų atsisakė: Gama"]
 
 @pytest.fixture
 def members(db):
-    """Alfa has three representatives, of whom one has opted out, and a contact. Beta has only a public email."""
+    """Create members that can be reached in different ways.
+
+    Alfa has a contact person and three representatives, one of whom has opted out. Beta has only a public email
+    address.
+    """
     alfa = factories.member("Alfa", offers=["pjovimas"], contact_email="kontaktas@example.org", email="a@example.org")
     factories.member("Beta", email="viesas@example.org")
     gama = factories.member("Gama")
@@ -40,7 +44,7 @@ def publish_page(post: Post) -> str:
 
 
 def reaches(page) -> list[list[str]]:
-    """Each of the page's sections about members: its "2 iš 4", and its lines about those who are left out."""
+    """Return, for each section about recipients, its count (such as "2 iš 4") and its lines about missed members."""
     found = []
     for section in html.fromstring(page.text).xpath("//section[h2[contains(., ' iš ')]]"):
         heading, *lines = [" ".join(part.text_content().split()) for part in section.xpath("h2 | ul/li")]

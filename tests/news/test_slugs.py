@@ -1,4 +1,4 @@
-"""Links in emails and calendars still work after a post's slug was changed."""
+"""Tests that links in emails and calendars still work after a post's slug is changed."""
 
 import pytest
 from django.test import Client
@@ -22,7 +22,7 @@ def alfa(db):
 
 
 def rename(post: Post, *slugs: str) -> None:
-    """Without the desk, as an earlier version or a script did it: only the history knows."""
+    """Change the slug directly, as a script or an earlier version would, so that only the history has the old one."""
     for slug in slugs:
         Post.objects.filter(pk=post.pk).update(slug=slug)
 

@@ -1,4 +1,4 @@
-"""News by email: asked for, confirmed, emailed once, left."""
+"""Tests of news by email: subscribing, confirming, receiving each post once and unsubscribing."""
 
 import re
 from datetime import timedelta
@@ -77,7 +77,7 @@ def test_one_client_that_asks_230_times_leaves_the_page_to_everybody_else(client
 
 def test_an_attacker_with_dozens_of_addresses_leaves_room_for_others(client, monkeypatch):
     monkeypatch.setattr(confirmations, "MANY", 20)
-    monkeypatch.setattr(confirmations, "HOURLY", 100)  # a fifth of what it is, and so is MANY
+    monkeypatch.setattr(confirmations, "HOURLY", 100)  # Both limits are a fifth of their real values.
     for number in range(30):
         for time in range(4):
             ask(client, f"a{number}-{time}@example.org", f"198.51.100.{number}")

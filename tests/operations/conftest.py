@@ -3,7 +3,7 @@ import pytest
 
 @pytest.fixture(scope="module")
 def restored(django_db_setup, django_db_blocker, module_folder):
-    """A portal as on a server, for the tests of a module together."""
+    """Provide a production-like, restored portal that all tests of a module share."""
     from tests.operations.restorable import restorable
 
     with django_db_blocker.unblock(), restorable(module_folder) as portal:
@@ -12,6 +12,6 @@ def restored(django_db_setup, django_db_blocker, module_folder):
 
 @pytest.fixture
 def portal(restored, clean_slate, settings):
-    """The same, with its files; every test has folders of its own otherwise."""
+    """Provide the restored portal with its file storage, instead of the usual per-test folders."""
     settings.STORAGES = restored.storages
     return restored

@@ -1,4 +1,4 @@
-"""A portal as on a server, to be backed up and restored: on a database of its own, whose owner is no superuser."""
+"""A production-like portal for backup and restore tests, in a separate database whose owner is not a superuser."""
 
 import hashlib
 import os
@@ -25,12 +25,12 @@ from tests import factories
 from tests.applications.guarded import create_records
 from tests.conftest import storages_in
 
-# What backing up and restoring write themselves
+# Backup and restore write to these tables themselves, so comparisons skip them.
 OF_OPERATIONS = {"operations_backup", "operations_heartbeat", "base_restoredcopy"}
 
 
 def state() -> dict[str, str]:
-    """A checksum of each table and of each file."""
+    """Return a checksum of each table and each file."""
     found = {}
     with connection.cursor() as cursor:
         for table in set(connection.introspection.table_names(cursor)) - OF_OPERATIONS:
@@ -40,7 +40,7 @@ def state() -> dict[str, str]:
 
 
 def on_server(*statements: str) -> list[str]:
-    """Run them as PostgreSQL's superuser; returns the first column of what the last one finds."""
+    """Run the statements as the PostgreSQL superuser and return the first column of the last result."""
     with connected_with(NAME=None, USER=urlsplit(os.environ["DATABASE_URL"]).username), connection.cursor() as cursor:
         for statement in statements:
             cursor.execute(statement)
@@ -49,7 +49,7 @@ def on_server(*statements: str) -> list[str]:
 
 @dataclass
 class Portal:
-    """`archive` is its backup, `state` what it had then."""
+    """A portal under test. `archive` is its backup, and `state` has its checksums at the time of that backup."""
 
     database: str
     folder: Path
@@ -58,19 +58,19 @@ class Portal:
     state: dict[str, str] = field(default_factory=dict)
 
     def back_up(self) -> Path:
-        """A new backup."""
+        """Make a new backup and return its path."""
         before = set(self.folder.glob("backups/*"))
         call_command("backup", self.folder / "backups")
         [archive] = set(self.folder.glob("backups/*")) - before
         return archive
 
     def databases(self) -> list[str]:
-        """Its own, and those beside it that belong to it."""
+        """Return the names of the portal's database and of the other databases whose names start with it."""
         return on_server(f"SELECT datname FROM pg_database WHERE starts_with(datname, '{self.database}') ORDER BY 1")
 
 
 def fill(portal: Portal) -> None:
-    """An open ballot, minutes, seals, a logo and an attachment; and back it up."""
+    """Create an open ballot, minutes, seals, a logo and an attachment, and then make a backup."""
     application = create_records().application
     factories.member("Su ženklu").logo.save("logo.png", ContentFile(b"logo" * 1000))
     Attachment(application=application, name="a.pdf", size=1).file.save("a.pdf", ContentFile(b"pdf" * 1000))
@@ -80,8 +80,9 @@ def fill(portal: Portal) -> None:
 
 @contextmanager
 def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
-    """While the block runs, we are connected to such a portal. It has been restored once, by its owner: from its own
-    backup, or from the archive.
+    """Connect to a production-like portal for the duration of the block.
+
+    The database owner has restored it once, from `archive` if given and otherwise from the portal's own backup.
     """
     usual = connection.settings_dict
     if usual["PASSWORD"]:
@@ -103,8 +104,9 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
         try:
             with override_settings(STORAGES=settings["STORAGES"]), connected_with(NAME=name):
                 with connection.cursor() as cursor:
-                    cursor.execute("DROP SCHEMA IF EXISTS as_migrated CASCADE")  # the tests' own
-                    cursor.execute(f'GRANT SELECT ON ALL TABLES IN SCHEMA public TO "{owner}"')  # until it owns them
+                    cursor.execute("DROP SCHEMA IF EXISTS as_migrated CASCADE")  # Only the test suite uses this schema.
+                    # The owner role needs this until it owns the tables.
+                    cursor.execute(f'GRANT SELECT ON ALL TABLES IN SCHEMA public TO "{owner}"')
                 if archive:
                     copy.archive = archive
                 else:
@@ -112,7 +114,7 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
             patch.setitem(usual, "USER", RUNTIME_ROLE)
             with override_settings(**settings), connected_with(NAME=name):
                 call_command("restore", copy.archive, "--replace")
-                ContentType.objects.clear_cache()  # the archive has numbers of its own for them
+                ContentType.objects.clear_cache()  # The archive's content types have different primary keys.
                 yield copy
         finally:
             patch.undo()

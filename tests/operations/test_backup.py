@@ -1,4 +1,4 @@
-"""Backups: what is in them, what is refused, and what a restored portal has."""
+"""Tests of what a backup contains, which archives are rejected and what a restored portal contains."""
 
 import json
 import os
@@ -33,15 +33,15 @@ from tests.processes import database_url
 
 
 def test_a_restored_portal_has_all_that_was_backed_up(portal):
-    """By its owner, who is no superuser: rows, files, the guards of the record, and the rights of the portal's role."""
+    """An owner who is not a superuser restores the rows, files, history guards and the runtime role's privileges."""
     assert state() == portal.state
     assert [check().state for check in (record.roles, record.guards, record.record)] == [State.OK] * 3
     assert portal.archive.stat().st_mode & 0o777 == 0o600
-    assert factories.member("Po atkūrimo").number  # the sequences go on
+    assert factories.member("Po atkūrimo").number  # The sequences were restored too.
 
 
 def test_a_backup_from_after_a_rollback_is_fit_for_the_version_that_made_it(portal):
-    """Its tables have a migration of the newer version."""
+    """After a rollback, the database still records a migration of the newer version."""
     with as_owner():
         MigrationRecorder(connection).record_applied("news", "9999_newer")
     with archive.opened(portal.back_up()) as opened:
@@ -53,7 +53,7 @@ def test_a_backup_from_after_a_rollback_is_fit_for_the_version_that_made_it(port
 
 
 def refusal(portal: Portal, path: Path, *arguments: str) -> str:
-    """Why `restore` refuses the archive, having changed nothing."""
+    """Return the error with which `restore` rejects the archive, after checking that nothing changed."""
     before, databases = state(), portal.databases()
     with pytest.raises(CommandError) as refused:
         call_command("restore", path, *arguments)
@@ -74,7 +74,7 @@ def test_a_changed_archive_is_refused_by_the_name_of_the_part(portal, tmp_path):
     whole, changed = portal.archive.read_bytes(), tmp_path / "changed.tar"
     with tarfile.open(portal.archive) as tar:
         parts = {part.name: part.offset_data + part.size // 2 for part in tar}
-    assert len(parts) == 5  # with a logo, an attachment and a scan
+    assert len(parts) == 5  # Three of the parts are a logo, an attachment and a scan.
     for name, offset in parts.items():
         changed.write_bytes(whole[:offset] + bytes([whole[offset] ^ 1]) + whole[offset + 1 :])
         with archive.opened(changed) as opened, pytest.raises(CommandError, match=f"was changed, at {name}:"):
@@ -82,7 +82,7 @@ def test_a_changed_archive_is_refused_by_the_name_of_the_part(portal, tmp_path):
 
 
 def saying(path: Path, copy: Path, **words) -> Path:
-    """A copy of the archive whose manifest says something else."""
+    """Copy the archive to `copy`, overriding the manifest entries given in `words`."""
     with archive.opened(path) as opened, copy.open("wb") as target, archive.written_to(target) as written:
         for part, content in archive.parts(opened):
             if part.name == archive.MANIFEST:
@@ -117,7 +117,7 @@ def test_who_lacks_a_right_to_restore_is_told_the_statement_that_gives_it(portal
     owner = f"{portal.database}_owner"
     on_server(revoking.format(owner))
     try:
-        with closing(psycopg2.connect(database_url())):  # as a web server's
+        with closing(psycopg2.connect(database_url())):  # This stands in for a web server's connection.
             assert granting.format(owner) in refusal(portal, portal.archive, "--replace")
     finally:
         on_server(granting.format(owner))
@@ -125,7 +125,7 @@ def test_who_lacks_a_right_to_restore_is_told_the_statement_that_gives_it(portal
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can be somebody else for a moment")
 def test_a_backup_that_root_has_fetched_says_how_its_owner_gets_it(tmp_path, monkeypatch):
-    """On a new machine it is in root's home, where the tables' owner sees nothing."""
+    """On a new machine the backup is in root's home directory, which the database owner cannot read."""
     (tmp_path / "a.tar").touch(0o600)
     monkeypatch.setenv("USER", "portal-owner")
     os.seteuid(65534)
@@ -137,7 +137,7 @@ def test_a_backup_that_root_has_fetched_says_how_its_owner_gets_it(tmp_path, mon
 
 
 def test_people_may_change_files_during_a_backup(portal, monkeypatch):
-    """What was uploaded since is in it, and nothing is missed that was deleted since; what is lost is named."""
+    """New uploads are included, and only files that are really lost are reported as missing."""
     gone, stays, lost = (factories.member(name) for name in ("Išeina", "Lieka", "Dingsta"))
     for member in (gone, stays, lost):
         member.logo.save(f"{member.slug}.png", ContentFile(member.slug.encode()))
@@ -145,7 +145,7 @@ def test_people_may_change_files_during_a_backup(portal, monkeypatch):
     read, database = files.Uploads.read, connection.settings_dict["NAME"]
 
     def change() -> None:
-        """By somebody else, while the first file is read."""
+        """Change the files on another connection while the backup reads its first file."""
         monkeypatch.setattr(files.Uploads, "read", read)
         with connected_with(NAME=database):
             Member.objects.get(pk=gone.pk).logo.delete()
@@ -168,7 +168,7 @@ def test_people_may_change_files_during_a_backup(portal, monkeypatch):
 
 @pytest.mark.parametrize("plant", [os.mkfifo, lambda path: path.symlink_to("/etc/passwd")])
 def test_what_was_planted_among_the_files_is_neither_waited_for_nor_followed(portal, plant):
-    """By somebody who has broken into the web server: a backup is made by another user, who may read more."""
+    """An intruder in the web server could plant such a file, and the backup runs as a user who can read more."""
     member = factories.member("Su vamzdžiu")
     member.logo.save("planted.png", ContentFile(b"logo"))
     planted = Path(member.logo.path)
@@ -191,7 +191,8 @@ def test_what_was_planted_among_the_files_is_neither_waited_for_nor_followed(por
 
 def test_a_full_disk_leaves_nothing_behind(portal):
     member = factories.member("Su dideliu ženklu")
-    member.logo.save("large.png", ContentFile(b"logo" * 5000))  # it is what does not fit, not the dump
+    # The logo exceeds the size limit, but the dump does not.
+    member.logo.save("large.png", ContentFile(b"logo" * 5000))
     before = sorted(portal.folder.glob("backups/*"))
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (10_000, hard))
@@ -223,7 +224,7 @@ def test_an_encrypted_backup_opens_with_its_key_alone(portal, settings, tmp_path
     monkeypatch.setattr(making, "TemporaryFile", beside)
     encrypted = portal.back_up()
     assert encrypted.name.endswith(".tar.age")
-    assert call(dir=encrypted.parent) not in beside.mock_calls  # it may be another machine's
+    assert call(dir=encrypted.parent) not in beside.mock_calls  # The backup folder may be on another machine.
     assert "--identity" in refusal(portal, encrypted, "--replace")
     with making.running(["age-keygen", "--output", str(tmp_path / "other")]):
         pass
@@ -233,11 +234,11 @@ def test_an_encrypted_backup_opens_with_its_key_alone(portal, settings, tmp_path
 
 
 def test_seven_days_and_four_weeks_are_kept(tmp_path):
-    now = timezone.make_aware(datetime(2027, 5, 30, 12))  # a Sunday
+    now = timezone.make_aware(datetime(2027, 5, 30, 12))  # This is a Sunday.
     made = [now - timedelta(hours=6 * number) for number in range(200)]
     for moment in made:
         (tmp_path / f"{moment:{making.NAME}}").touch()
-    (tmp_path / "portal-2027-04-20-120000.tar.kept").touch()  # renamed by somebody
+    (tmp_path / "portal-2027-04-20-120000.tar.kept").touch()  # Someone renamed this backup to keep it.
     for old in making.superseded(tmp_path, now):
         old.unlink()
     kept = sorted((path.name[7:20] for path in tmp_path.iterdir()), reverse=True)

@@ -1,4 +1,4 @@
-"""What the doctor looks at beside the seals themselves, and when they are made."""
+"""Tests of the doctor's checks on the history other than the seals, and of when seals are made."""
 
 from datetime import timedelta
 
@@ -43,7 +43,7 @@ def test_a_day_is_sealed_once_and_a_standstill_is_told(monkeypatch):
 
 @pytest.mark.django_db(transaction=True)
 def test_who_is_writing_is_not_made_to_wait():
-    """It comes again at the next turn, and leaves out no row of a transaction that was under way."""
+    """Sealing is retried on the next run, and does not skip the rows of a transaction that was in progress."""
     factories.submitted(factories.person())
     outside = psycopg2.connect(database_url())
     outside.cursor().execute("UPDATE applications_application SET status = 'withdrawn'")

@@ -1,4 +1,4 @@
-"""Moving files between the disk and a bucket, and forgetting an address."""
+"""Tests of the commands that move files between the disk and a bucket and that erase an email address."""
 
 import pytest
 from django.core.management import CommandError, call_command
@@ -15,16 +15,16 @@ pytestmark = pytest.mark.django_db
 
 
 def test_files_move_to_a_bucket_and_back(settings, tmp_path, monkeypatch, applicant):
-    """While people go on uploading; nothing is deleted before all is there, and every step can be repeated."""
+    """Uploads continue during the move. Nothing is deleted until all is copied, and every step can be repeated."""
     settings.DATA_DIR = tmp_path
-    # The fields have the storages with which this process began.
+    # The model fields keep the storages that were configured when this process started.
     monkeypatch.setattr(move_files, "uploads", lambda: move_files.uploads_at(settings.STORAGE_URL))
     Attachment.objects.create(application=factories.application(applicant), file="b.pdf", name="b.pdf", size=1)
     member = factories.member(logo="logos/a.png")
     first = {"media/logos/a.png": b"a", "private/b.pdf": b"b"}
     with s3_bucket() as bucket:
         places = {"disk": "", "bucket": bucket}
-        # Not by the command line, which everybody on the machine can read.
+        # The bucket URL is read from stdin, because every user of the machine can see command lines.
         monkeypatch.setattr("sys.stdin.readline", lambda: f"{bucket}\n", raising=False)
         disk, in_bucket = move_files.uploads_at(""), move_files.uploads_at(bucket)
         for path, content in first.items():
@@ -37,7 +37,7 @@ def test_files_move_to_a_bucket_and_back(settings, tmp_path, monkeypatch, applic
                 call_command("move_files", "--to", new)
             assert {path: target.read(path) for path in target.all()} == first
             source.put("media/logos/later.png", b"later")
-            target.put("private/b.pdf", b"a part of b")  # of a run that was interrupted
+            target.put("private/b.pdf", b"a part of b")  # An interrupted run left this partial file.
             Member.objects.filter(pk=member.pk).update(logo="logos/later.png")
 
             settings.STORAGE_URL = places[new]

@@ -1,4 +1,4 @@
-"""Several hosts, as docs/operations.md sets them up: they share PostgreSQL, Valkey and a bucket, and nothing else."""
+"""Tests of several hosts that share only PostgreSQL, Valkey and a bucket, as docs/operations.md describes."""
 
 import io
 import os
@@ -37,13 +37,16 @@ from tests.processes import (
 )
 
 PDF = b"%PDF-1.4\n1 0 obj<</Type/Catalog>>endobj\ntrailer<</Root 1 0 R>>\n%%EOF\n"
-ANNOUNCED = 400  # emails that are on their way when a host dies
-MAILS_AT_ONCE = 2  # that a worker has in hand: nobody knows of those whether they arrived
-AFTERWARDS = 2  # times that each person saves once a host has died
+ANNOUNCED = 400  # This many emails are queued when a host dies.
+MAILS_AT_ONCE = 2  # A worker can have this many emails in flight, whose delivery is then uncertain.
+AFTERWARDS = 2  # Each person saves this many times after a host has died.
 
 
 class Host:
-    """A web server and a worker as in Procfile, with a folder of their own; one process answers, to start sooner."""
+    """A web server and a worker as in the Procfile, with their own folder.
+
+    The web server has only one process, so that it starts faster.
+    """
 
     def __init__(self, folder: Path, environment: dict[str, str]) -> None:
         port = free_port()
@@ -57,11 +60,11 @@ class Host:
         return "Listening at" in self.web.log.read_text() and " ready." in self.worker.log.read_text()
 
     def turns(self) -> int:
-        """How often its worker has been sent to the outbox."""
+        """Return how many times the delivery task appears in the worker's log."""
         return self.worker.log.read_text().count("mail.tasks.deliver[")
 
     def die(self) -> None:
-        """As when the power goes: no process ends what it has begun."""
+        """Kill the host's processes without any clean-up, as a power cut would."""
         for child in (self.web, self.worker):
             os.killpg(child.process.pid, signal.SIGKILL)
             child.process.wait()
@@ -82,7 +85,7 @@ def hosts(transactional_db, tmp_path, inbox) -> Iterator[list[Host]]:
             "STORAGE_URL": storage_url,
             "EMAIL_URL": email_url,
             "DEMO": "0",
-            # A machine under load gets more time, not other results.
+            # Generous timeouts keep the results the same on a machine under load.
             "EMAIL_TIMEOUT": "60",
             "STATEMENT_TIMEOUT": "60",
         }
@@ -96,7 +99,7 @@ def hosts(transactional_db, tmp_path, inbox) -> Iterator[list[Host]]:
 
 
 class Person(StatefulBrowser):
-    """Somebody's browser, logged in: its cookies are one host's as much as the other's."""
+    """A logged-in browser whose cookies are valid on both hosts."""
 
     def __init__(self, user: User) -> None:
         super().__init__()
@@ -105,7 +108,7 @@ class Person(StatefulBrowser):
         self.session.cookies.set(portal_settings.SESSION_COOKIE_NAME, client.session.session_key, domain="127.0.0.1")
 
     def fill_in(self, address: str, **typed) -> requests.Response:
-        """Open a page, type into its form and send it; gives the page that comes then."""
+        """Open the URL, fill in and submit its form, and return the response."""
         opened = self.open(address)
         assert opened.status_code == 200, opened.text
         self.select_form("main form[method=post]")
@@ -117,7 +120,7 @@ class Person(StatefulBrowser):
 
 
 def file(name: str, content: bytes) -> io.BytesIO:
-    """A file as a person chooses it."""
+    """Return an in-memory file for upload."""
     chosen = io.BytesIO(content)
     chosen.name = name
     return chosen
@@ -130,8 +133,9 @@ def picture() -> bytes:
 
 
 def keep_saving(browser: Person, page: str, hosts: list[str], has_died: Event) -> str:
-    """Save the page of an organisation again and again, and go on at the next host where one does not answer; gives
-    the last summary that was answered as saved.
+    """Save an organisation's page repeatedly, moving to the next host when one does not respond.
+
+    Return the last summary whose saving was confirmed.
     """
     number = afterwards = 0
     while afterwards < AFTERWARDS:
@@ -159,7 +163,7 @@ def test_two_hosts_are_one_portal_and_one_of_them_may_die(hosts, inbox, settings
     page = f"/nariai/{members[0].slug}/"
     assert {requests.get(host.url + page).status_code for host in hosts} == {200}
 
-    # Whoever has logged in at one is known to the other; what is changed there is seen here within a second.
+    # A session is valid on both hosts, and a change on one host is visible on the other within a second.
     desk = reverse("admin:members_member_change", args=[members[0].pk])
     Person(coordinator).fill_in(second.url + desk, summary_lt="Nauja", logo=file("logo.png", picture()))
     time.sleep(1)
@@ -173,8 +177,8 @@ def test_two_hosts_are_one_portal_and_one_of_them_may_die(hosts, inbox, settings
     person.fill_in(first.url + attachments, file=file("planas.pdf", PDF))
     assert person.open(f"{second.url}{attachments}{draft.attachments.get().pk}/").content == PDF
 
-    # One dies at work. Nobody notices but those whom it was answering, and they find the other; who asks that one finds
-    # all.
+    # One host dies under load. Only the people it was serving notice, and they move to the other host, which has all
+    # the data.
     turns, has_died, pages = first.turns(), Event(), [f"/mano-organizacija/{member.slug}/" for member in members]
     ways = [[first.url, second.url], [first.url, second.url], [second.url]]
     with ThreadPoolExecutor(len(members)) as at_once:
@@ -197,7 +201,7 @@ def test_two_hosts_are_one_portal_and_one_of_them_may_die(hosts, inbox, settings
     assert [saved[member.pk].summary_lt for member in members] == [last.result() for last in saving]
 
     def all_went() -> bool:
-        deliver.delay(sweep=True)  # as beat does
+        deliver.delay(sweep=True)  # Celery beat would send this task.
         return not OutgoingMail.objects.filter(status="queued").exists()
 
     eventually(all_went)

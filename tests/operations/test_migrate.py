@@ -1,4 +1,4 @@
-"""Migrations while the code of the release before goes on serving."""
+"""Tests of migrating while the previous release is still serving requests."""
 
 import io
 
@@ -15,7 +15,8 @@ def test_only_what_the_old_code_can_live_with_is_migrated_beside_it(db, monkeypa
     app, name = next(
         key
         for key, node in loader.graph.node_map.items()
-        if not node.children and not hasattr(loader.disk_migrations[key], "old_code_works")  # no other needs it
+        # No other migration depends on it.
+        if not node.children and not hasattr(loader.disk_migrations[key], "old_code_works")
     )
     MigrationRecorder(connection).record_unapplied(app, name)
     with pytest.raises(CommandError, match=rf"cannot serve beside {app}\.{name}") as refusal:

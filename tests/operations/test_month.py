@@ -1,4 +1,4 @@
-"""The month's email to the coordinator's staff."""
+"""Tests of the monthly email to the coordinator's staff."""
 
 from datetime import date
 
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def today(monkeypatch):
-    """Sets the day."""
+    """Return a function that sets the current date."""
 
     def set_day(day: date) -> None:
         monkeypatch.setattr(timezone, "localdate", lambda moment=None, zone=None: moment.date() if moment else day)
@@ -35,7 +35,7 @@ def test_the_month_is_told_once_in_the_first_days_of_the_next(today):
 
     today(date(2027, 3, 3))
     tasks.mail_month()
-    assert not OutgoingMail.objects.exists()  # nothing has been sealed yet
+    assert not OutgoingMail.objects.exists()  # Nothing has been sealed yet.
     seals.make_seal()
     for day in (date(2027, 3, 3), date(2027, 3, 3), date(2027, 3, 7), date(2027, 3, 8)):
         today(day)

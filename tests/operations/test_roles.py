@@ -1,4 +1,4 @@
-"""The portal runs as a role that owns nothing: all its work is done by it, and the record is out of its reach."""
+"""Tests that the portal works as a database role that owns nothing and cannot alter the history."""
 
 from datetime import timedelta
 
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @pytest.fixture
 def portal_role(transactional_db):
-    """The test's own connection is the portal's role too."""
+    """Make the test's connection use the portal's runtime role too."""
     with as_the_portal():
         connection.close()
         with connection.cursor() as cursor:
@@ -37,7 +37,7 @@ def portal_role(transactional_db):
 
 
 def test_all_work_is_done_without_owning_a_table(portal_role):
-    """From the application to the emails; beside it what takes rights of its own: locks of tables, erasing, pruning."""
+    """This covers an application up to its emails, and work that needs privileges: table locks, erasing and pruning."""
     founders, coordinator, applicant = factories.founders(), factories.person(is_staff=True), factories.person()
     application = factories.approved(applicant, coordinator, founders)
     admission.admit(application, coordinator)
@@ -64,7 +64,7 @@ def test_all_work_is_done_without_owning_a_table(portal_role):
 
 
 def attacks(numbers: dict[str, int]) -> list[str]:
-    """What would change the record quietly, were the role allowed to."""
+    """Return SQL statements that would alter the history unnoticed if the role were allowed to run them."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT string_agg(tgname, ',') FROM pg_trigger WHERE tgname LIKE 'pgtrigger%'")
         ignoring = f"SET LOCAL pgtrigger.ignore = '{{{cursor.fetchone()[0]}}}'"
@@ -89,7 +89,7 @@ def attacks(numbers: dict[str, int]) -> list[str]:
         "INSERT INTO applications_votehistory SELECT * FROM applications_votehistory",
         "INSERT INTO operations_seal (sealed_at, covers, value) VALUES (now(), '{}', '')",
         "DELETE FROM operations_seal",
-        # Its triggers write with their owner's rights: not from a table of one's own.
+        # The trigger functions write with their owner's privileges, so the role must not attach them to its tables.
         (
             "CREATE TEMP TABLE mine (LIKE applications_vote); CREATE TRIGGER forge AFTER INSERT ON mine FOR EACH ROW"
             f" EXECUTE FUNCTION {recording}()"
@@ -113,13 +113,13 @@ def test_nothing_recorded_can_be_changed(transactional_db):
             outside.rollback()
     finally:
         outside.close()
-    # insufficient_privilege, or a trigger's exception
+    # 42501 is insufficient_privilege, and P0001 is an exception raised by a trigger.
     assert {sql: answer for sql, answer in answers.items() if answer not in ("42501", "P0001")} == {}
     assert everything() == before
 
 
 def test_what_it_changes_past_the_workflow_is_recorded(transactional_db):
-    """A setting lifts the guard, for the workflow is the portal's own code; none keeps the history from telling."""
+    """A setting can disable the guard, because the workflow needs that. No setting can disable the history."""
     guarded = create_records()
     rows = guarded.application.ballot.votes.earliest("pk").history.count
     count = rows()
@@ -134,7 +134,7 @@ def test_what_it_changes_past_the_workflow_is_recorded(transactional_db):
 
 
 def test_who_did_it_is_not_rewritten_by_a_later_transaction(transactional_db):
-    """pghistory's own function adds to the row whose number a setting names."""
+    """The stock pghistory function would update whichever context row a session setting names."""
     create_records()
     with connection.cursor() as cursor:
         cursor.execute("SELECT id::text, metadata::text FROM pghistory_context ORDER BY created_at LIMIT 1")
@@ -151,7 +151,7 @@ def test_who_did_it_is_not_rewritten_by_a_later_transaction(transactional_db):
 
 
 def test_nor_where_two_settings_make_the_same_number(transactional_db):
-    """The number is made of a setting and the transaction's: "a1" in the 23rd makes the same as "a" in the 123rd."""
+    """The context ID combines a setting and the transaction ID, so "a1" with 23 collides with "a" with 123."""
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute(
             "INSERT INTO pghistory_context (id, metadata, created_at, updated_at)"

@@ -1,4 +1,4 @@
-"""The chain of seals over the record, and what `manage.py doctor` says of it."""
+"""Tests of the chain of seals over the history, and of what `manage.py doctor` reports about it."""
 
 import json
 from copy import deepcopy
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture(scope="module")
 def shared(module_rows):
-    """A ballot with its history and minutes, sealed; then another one, in the next seal."""
+    """Create a ballot with its history and minutes and seal it. Then create another under a second seal."""
     with module_rows():
         guarded = create_records()
         seals.make_seal()
@@ -36,7 +36,7 @@ def records(db, shared):
 
 
 def as_superuser(sql: str) -> None:
-    """Past all triggers, as only PostgreSQL's superuser can."""
+    """Run the SQL with all triggers disabled, which only a PostgreSQL superuser can do."""
     with connection.cursor() as cursor:
         cursor.execute(
             f"SET LOCAL session_replication_role = replica; {sql}; SET LOCAL session_replication_role = origin"
@@ -44,7 +44,7 @@ def as_superuser(sql: str) -> None:
 
 
 def doctor(capsys, *arguments: str) -> tuple[int, dict[str, dict]]:
-    """The exit status, and the findings by check."""
+    """Run the doctor and return its exit status and its findings by check name."""
     try:
         call_command("doctor", "--json", *arguments)
         status = 0
@@ -78,7 +78,7 @@ def doctor(capsys, *arguments: str) -> tuple[int, dict[str, dict]]:
         ),
         ("UPDATE operations_seal SET covers = '{}' WHERE id = (SELECT max(id) FROM operations_seal)", [1]),
         ("DELETE FROM operations_seal WHERE id = (SELECT min(id) FROM operations_seal)", [1]),
-        # What is no change of the record: a column that a later version brings, and all that goes on
+        # These do not alter the sealed history: a column added by a later version, and everyday changes.
         ("ALTER TABLE applications_votehistory ADD COLUMN added text NOT NULL DEFAULT 'later'", []),
         ("UPDATE members_user SET is_staff = true", []),
     ],
@@ -103,7 +103,7 @@ def test_erasing_a_person_breaks_no_seal(records):
 def test_the_doctor_names_the_day_and_knows_an_emailed_value(records, capsys):
     _status, found = doctor(capsys)
     states = {name: found[name]["state"] for name in ("roles", "guards", "record", "erasing")}
-    # The tests' own role owns the tables.
+    # The roles check warns because the test role owns the tables.
     assert states == {"roles": "warning", "guards": "ok", "record": "ok", "erasing": "ok"}
     emailed = command(required(Seal.objects.last()).value).split()[2:]
     assert doctor(capsys, *emailed)[1]["seal"]["state"] == "ok"
@@ -113,8 +113,7 @@ def test_the_doctor_names_the_day_and_knows_an_emailed_value(records, capsys):
     assert (status, found["record"]["state"]) == (2, "fault")
     assert f"sealed on {timezone.localdate()} were changed" in found["record"]["found"]
 
-    # Whoever owns the tables could make the chain again, and it would hold; but not with the value that is in the
-    # email.
+    # The owner of the tables could rebuild a valid chain, but it would not match the emailed value.
     as_superuser("DELETE FROM operations_seal")
     seals.make_seal()
     status, found = doctor(capsys, *emailed)

@@ -1,4 +1,4 @@
-"""A database as docs/operations.md lays it out: its owner is no superuser, and the portal's role owns nothing."""
+"""Tests of the database roles in docs/operations.md: a non-superuser owner, and a runtime role that owns nothing."""
 
 import os
 import subprocess
@@ -18,7 +18,7 @@ from cluster_portal.operations.checks.finding import State
 
 @pytest.fixture
 def two_roles(django_db_setup, django_db_blocker):
-    """The variables of a portal on a new database of its own."""
+    """Create a new database with both roles, and provide the environment variables for it."""
     if connection.settings_dict["PASSWORD"]:
         pytest.skip("this server asks for passwords")
     name = f"{connection.settings_dict['NAME']}_roles"
@@ -35,7 +35,7 @@ def two_roles(django_db_setup, django_db_blocker):
         cursor.execute(f'DROP ROLE "{name}-owner"')
 
 
-# Twice, as at the next version, whose tables the portal may use as well
+# This migrates twice, as an upgrade would. The runtime role must be able to use later tables too.
 MIGRATE = """
 import django
 django.setup()
@@ -50,7 +50,7 @@ call_command("migrate", verbosity=0)
 
 
 def test_migrate_is_the_owner_and_all_else_is_not(two_roles):
-    """The migrations in a process as on a server: the tests' own lays a cluster out after them."""
+    """Migrations run in a subprocess, as on a server, because the test process would add a cluster after them."""
     environment = {**os.environ, "DEMO": "0", "DJANGO_SETTINGS_MODULE": "cluster_portal.settings", **two_roles}
     migrated = subprocess.run(
         [sys.executable, "-c", MIGRATE], env=environment, cwd=settings.BASE_DIR, capture_output=True, text=True
@@ -63,7 +63,7 @@ def test_migrate_is_the_owner_and_all_else_is_not(two_roles):
         with connection.cursor() as cursor:
             cursor.execute("INSERT INTO of_a_later_version VALUES (1)")
             cursor.execute("SELECT make_seal()")
-        # The services' role finds all that concerns the record: it need not know the owner.
+        # The runtime role can run all checks of the history without the owner's credentials.
         checks = record.roles, record.guards, record.record, record.erasing, database.migrations
         assert {check().state for check in checks} == {State.OK}
         with pytest.raises(CommandError, match="set DATABASE_OWNER_URL to their owner"):

@@ -1,4 +1,4 @@
-"""gunicorn as the portal configures it: whom it answers first, what it counts and what it writes."""
+"""Tests of the portal's gunicorn configuration: request priority, metrics and logs."""
 
 import json
 import os
@@ -17,7 +17,7 @@ THREADS = 2 * 4
 
 
 def waiting() -> int:
-    """How many statements wait for a lock of this database's tables; other tests have others on the same server."""
+    """Return the number of statements waiting for a table lock in this database, ignoring other tests' databases."""
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT count(DISTINCT pid) FROM pg_locks JOIN pg_database ON pg_database.oid = database"
@@ -41,7 +41,10 @@ def test_load_balancers_need_not_queue_and_all_processes_are_counted_and_logged_
             slow: list[Any] = []
 
             def all_are_busy() -> bool:
-                """Nobody says which of the processes takes the next visitor."""
+                """Send another slow request and return whether all threads are busy.
+
+                It is not predictable which process accepts a request.
+                """
                 slow.append(visitors.submit(visit, "/nariai/?q=metalas"))
                 return waiting() == THREADS
 
@@ -57,7 +60,7 @@ def test_load_balancers_need_not_queue_and_all_processes_are_counted_and_logged_
         visit("/nera-1/", **{"X-Request-ID": "of-the-proxy.1", "X-Forwarded-For": "10.9.9.9, 203.0.113.7"})
         visit("/nera-2/", **{"X-Request-ID": 'no id" INFO'})
     assert list(tmp_path.glob("portal-metrics-*")) == []
-    lines = [json.loads(line) for line in log.read_text().splitlines()]  # gunicorn's own among them
+    lines = [json.loads(line) for line in log.read_text().splitlines()]  # gunicorn's own log lines are JSON too.
     first, second = ([line for line in lines if path in line["message"]] for path in ("/nera-1/", "/nera-2/"))
     assert {(line["logger"], line["request_id"]) for line in first} == {
         ("django.request", "of-the-proxy.1"),

@@ -1,4 +1,4 @@
-"""Members' people who answer."""
+"""Helpers for answering a call as a member's representative."""
 
 from django.test import Client
 
@@ -11,7 +11,7 @@ def link(call, who: str) -> str:
 
 
 def answer(call, who: str, text: str = "", **more):
-    """`who`@example.org sends the form of their link, for the member of that name."""
+    """Answer the call through the emailed link of `who`@example.org, for the member named `who`."""
     member = Member.objects.get(name__iexact=who)
     return Client().post(link(call, who), {"member": member.pk, "text": text, **more})
 

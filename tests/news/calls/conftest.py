@@ -1,4 +1,7 @@
-"""The tests of calls run on the clock of the events' tests: `factories.call` ends with 14 May 2027."""
+"""Fixtures for the tests of calls.
+
+They use the fixed clock of the event tests. The last day of `factories.call` is 14 May 2027.
+"""
 
 import pytest
 
@@ -7,8 +10,11 @@ from tests.news.events.conftest import clock  # noqa: F401
 
 @pytest.fixture
 def members(db):
-    """Alfa cuts, Beta paints and Gama does neither; each has one representative, alfa@example.org and so on."""
-    from members.models import Representative  # Django is not set up when this file is read
+    """Create Alfa (offers cutting), Beta (offers painting) and Gama (offers neither).
+
+    Each has one representative: alfa@example.org and so on.
+    """
+    from members.models import Representative  # Django is not yet set up when conftest.py is imported.
     from tests import factories
 
     made = {}

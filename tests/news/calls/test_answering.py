@@ -1,4 +1,4 @@
-"""Answering a call: who may, once, until when, and who reads it."""
+"""Tests of answering a call: who can answer, how often, until when, and who can read the answers."""
 
 import pytest
 from django.db import IntegrityError
@@ -97,7 +97,8 @@ def test_members_read_only_the_answers_whose_writers_were_told_so(client, applic
 
     assert reads(logged_in("gama")) == ["Bendras<", "Laimėjome"]
     assert reads(client) == reads(client, link(call, "gama")) == reads(logged_in(applicant.email.split("@")[0])) == []
-    factories.member(contact_email="kontaktas@example.org")  # without an account, so its link opens under any log-in
+    # This contact has no account, so the link opens for any logged-in user.
+    factories.member(contact_email="kontaktas@example.org")
     assert reads(logged_in(applicant.email.split("@")[0]), link(call, "kontaktas")) == []
     Post.objects.update(shares_answers=False)
     assert reads(logged_in("gama")) == ["Laimėjome"]

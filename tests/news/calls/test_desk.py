@@ -1,4 +1,4 @@
-"""Calls at the desk: who is emailed, the steps, the reports; and forgetting who answered."""
+"""Tests of calls at the desk: emails, steps, reports and erasing the people who answered."""
 
 from datetime import timedelta
 from io import BytesIO
@@ -30,7 +30,7 @@ def step(call, name: str) -> str:
 
 
 def emailed() -> list[str]:
-    """Each member as often as it was emailed."""
+    """Return each member's name once for every email that it was sent."""
     return [who for who in ("alfa", "beta", "gama") for _mail in mails(who)]
 
 
@@ -120,7 +120,8 @@ def test_emails_that_have_not_left_get_the_new_day_or_stay_when_it_closes(desk):
 
 def test_the_coordinator_is_told_once_a_week_before_each_last_day(clock, coordinator):
     call, counts = factories.call(), []
-    factories.call("skubus", answer_by=at(6, 0).date())  # it never had a week
+    # This call is open for less than a week, so it causes no reminder.
+    factories.call("skubus", answer_by=at(6, 0).date())
     answer(call, "alfa")
     for moment, last_day in ((at(5, 9), 14), (at(7, 8), 14), (at(7, 9), 14), (at(8, 9), 14), (at(13, 9), 20)):
         clock(moment)
@@ -135,7 +136,7 @@ def test_answers_are_added_downloaded_as_text_and_removed(desk, members):
     answer(call, "alfa", "=1+1")
     answer(call, "gama")
     answer(call, "gama", withdraw="")
-    for name in ("Beta", "Alfa"):  # the second has answered itself
+    for name in ("Beta", "Alfa"):  # Alfa has already answered by itself.
         desk.post(step(call, "add-answer/"), {"member": members[name].pk, "text": "Skambino"})
     sheet = load_workbook(BytesIO(desk.get(step(call, "answers.xlsx")).content)).worksheets[0]
     assert [row[:2] for row in sheet.iter_rows(min_row=2, values_only=True)] == [("Alfa", "=1+1"), ("Beta", "Skambino")]
@@ -161,7 +162,7 @@ def test_it_waits_at_the_desk_after_each_answer_and_its_last_day_until_it_has_an
     call = factories.call()
 
     def waits(day: int) -> bool:
-        """And is then marked as seen."""
+        """Return whether the call is on the desk's to-do list on this day, and then snooze it."""
         clock(at(day, 12))
         groups = desk.get("/admin/").context["groups"]
         desk.post("/admin/snooze/", {"source": "calls-answered", "record": call.pk})
@@ -204,7 +205,7 @@ def test_merged_members_have_one_answer(members, coordinator, withdrawn, text):
 @pytest.mark.parametrize("how", ["account", "address", "age"])
 def test_an_answer_is_in_its_writers_download_and_is_erased_but_for_the_member(clock, how):
     call, user = factories.call(), User.objects.get(email="alfa@example.org")
-    Representative.objects.update(role="editor")  # the only main representative is not erased
+    Representative.objects.update(role="editor")  # A member's only main representative cannot be erased.
     answer(call, "alfa", "Pjausime.")
     assert [row["text"] for row in downloaded(logged_in("alfa"))[0]["person"]["call_answers"]] == ["Pjausime."]
     if how == "age":

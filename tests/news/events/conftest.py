@@ -1,4 +1,4 @@
-"""The tests of events run at a fixed moment, which they move."""
+"""Fixtures that run the event tests on a fixed clock, which each test can move."""
 
 import pytest
 

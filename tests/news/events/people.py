@@ -1,4 +1,4 @@
-"""People who register, and what they are sent."""
+"""Helpers for registering people for events and reading the emails that they receive."""
 
 from icalendar import Calendar
 
@@ -9,7 +9,7 @@ from tests.forms import filled_in
 
 
 def register(event, who: str, *names: str, language: str = "lt"):
-    """`who`@example.org registers these people, or else one of that name."""
+    """Register `names` on behalf of `who`@example.org. Without names, register one person named `who`."""
     return registering.register(event, Respondent(f"{who}@example.org"), names or [who.title()], language)
 
 
@@ -26,12 +26,12 @@ def subjects(who: str) -> list[str]:
 
 
 def entry(mail: OutgoingMail):
-    """The calendar's entry that is attached, or None."""
+    """Return the calendar event attached to the email, or None."""
     return Calendar.from_ical(bytes(mail.content.file)).events[0] if mail.content.file else None
 
 
 def edit(desk, event, **changes):
-    """Save the post's page with these changes; None unticks."""
+    """Save the post's admin form with these changes. A value of None unticks a checkbox."""
     page = f"/admin/news/post/{event.pk}/change/"
     typed = {**filled_in(desk.get(page), "title_lt"), **changes}
     return desk.post(page, {name: value for name, value in typed.items() if value is not None}, follow=True)

@@ -1,4 +1,4 @@
-"""Calendar files, read by vobject, which shares no code with the library that writes them."""
+"""Tests of calendar files. They are parsed with vobject, which shares no code with the library that writes them."""
 
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
@@ -12,7 +12,7 @@ from tests.news.events.people import mails, register
 
 pytestmark = pytest.mark.django_db
 VILNIUS = ZoneInfo("Europe/Vilnius")
-# Ten o'clock in Vilnius as an hour in UTC, on both sides of each change of the clocks.
+# This is the UTC hour of 10:00 in Vilnius on both sides of each daylight saving change.
 HOURS_IN_UTC = {
     "2027-03-27": 8,
     "2027-03-28": 7,
@@ -42,7 +42,7 @@ def test_the_subscribed_calendar_has_the_right_moments_over_three_years(client):
     for day, hour in HOURS_IN_UTC.items():
         start = datetime.fromisoformat(day).replace(hour=hour, tzinfo=UTC)
         assert read[day] == (start, start + timedelta(hours=3))
-    # Thunderbird misreads a time zone's rules, so the file must not depend on any.
+    # Thunderbird misreads time zone rules, so the file must not depend on them.
     assert b"DTSTART:20271005T070000Z\r\n" in content
     assert b"TZID" not in content
 

@@ -1,4 +1,4 @@
-"""Dates of an event or a call that contradict each other are caught in the post's form."""
+"""Tests that the post form rejects contradictory dates of an event or a call."""
 
 from datetime import date
 

@@ -1,4 +1,4 @@
-"""Events at the desk: the form, the steps, the files, attendance, the report; and forgetting who came."""
+"""Tests of events at the desk: the form, steps, files, attendance, the report and erasing attendees."""
 
 from datetime import timedelta
 from io import BytesIO, StringIO
@@ -30,7 +30,7 @@ def step(event, name: str) -> str:
 
 @pytest.fixture
 def event(db):
-    """Two places, which Žilvinas and Ona of Alfa have; Jonas waits."""
+    """Return an event with two places, held by Žilvinas and Ona of Alfa. Jonas is on the waiting list."""
     factories.member("Alfa", contact_email="ona@example.org")
     event = factories.event(places=2)
     register(event, "ona", "Žilvinas", "Ona")
@@ -98,7 +98,7 @@ def test_somebody_added_by_hand_takes_their_turn_and_at_the_door_is_present(desk
     assert "Petras jau yra sąraše." in desk.post(add, {"name": "Petras", "email": "Petras@example.org"}).text
     clock(at(14, 10, 5))
     desk.post(add, {"name": "Rūta", "member": Member.objects.get().pk})
-    desk.post(add, {"name": "Rūta", "organisation": "Kolegija"})  # a namesake
+    desk.post(add, {"name": "Rūta", "organisation": "Kolegija"})  # This is a different person with the same name.
     petras, ruta, _namesake = event.registrations.filter(name__in=["Petras", "Rūta"])
     assert (petras.status, subjects("petras")) == ("waiting", ["Esate laukiančiųjų sąraše"])
     assert (ruta.status, ruta.attended, ruta.member.name) == ("walk_in", True, "Alfa")

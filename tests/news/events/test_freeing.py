@@ -1,4 +1,4 @@
-"""People who lose access lose their places at events that admit no guests, and the emails that wait for them."""
+"""Tests that people who lose access also lose their queued emails and their places at events closed to guests."""
 
 from datetime import timedelta
 
@@ -41,7 +41,7 @@ def meeting():
 
 @pytest.fixture
 def alfa():
-    """Ona is its editor and its contact person. Its main representative has an address of their own."""
+    """Return Alfa, whose editor and contact person is Ona. Its main representative is someone else."""
     member = factories.member("Alfa", contact_email="Ona@example.org", contact_name="Ona Onaitė")
     represent(member, "vadovas", "owner")
     represent(member, "ona", first_name="Ona", last_name="Onaitė")
@@ -301,7 +301,7 @@ def test_who_was_left_on_the_list_by_an_earlier_version_gets_neither_a_place_nor
 @pytest.mark.parametrize("is_closed_early", [False, True])
 @pytest.mark.parametrize("step", ["members_member_end", "members_member_mistake"])
 def test_a_waiting_email_for_members_is_not_sent_to_somebody_who_is_out(step, is_closed_early, beta, coordinator, desk):
-    """An open call goes out as an invitation and a closed one as a mailing. Jonas represents a second member."""
+    """An open call is sent as an invitation and a closed one as a mailing. Jonas also represents a second member."""
     gama = factories.member("Gama")
     represent(gama, "jonas")
     delta = factories.member("Delta")

@@ -1,4 +1,4 @@
-"""One person holds one place, whoever registered them; and erasing a person leaves their colleagues' places."""
+"""Tests that a person gets only one place, and that erasing a person keeps their colleagues' places."""
 
 from io import StringIO
 
@@ -20,7 +20,7 @@ PAGE = "/naujienos/mokymai/"
 
 @pytest.fixture
 def aedilis(db):
-    """A member whose representatives are Rūta Žilė and Jonas Bitė."""
+    """Create a member whose representatives are Rūta Žilė and Jonas Bitė."""
     member = factories.member("Aedilis")
     for who, first_name, last_name in (("ruta", "Rūta", "Žilė"), ("jonas", "Jonas", "Bitė")):
         user = factories.person(f"{who}@example.org", first_name=first_name, last_name=last_name)

@@ -1,4 +1,4 @@
-"""Online events: announced before their link is known, which then reaches everybody who has a place."""
+"""Tests of online events, whose link can be added after the announcement and is sent to everyone with a place."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Events in public: the lists, the page, the feeds; and registering there."""
+"""Tests of the public event lists, pages and feeds, and of registering on those pages."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""Places, the waiting list, and what each person is emailed."""
+"""Tests of event places, the waiting list and the emails that each person receives."""
 
 import random
 from concurrent.futures import ThreadPoolExecutor
@@ -61,7 +61,8 @@ def test_who_finds_no_place_waits_without_entry_or_link_and_moves_up_in_order():
     assert subjects("ona") == ["Registracija atšaukta"]
     assert subjects("petras") == ["You have a place"]
     assert "Ją gauna: Kolegė." in mails("jonas")[1].text
-    assert [bool(entry(mail)) for mail in mails("jonas")] == [True, True, False]  # the colleague still comes
+    # The entry is not cancelled, because the colleague is still coming.
+    assert [bool(entry(mail)) for mail in mails("jonas")] == [True, True, False]
 
 
 def test_one_entry_for_ever_whose_sequence_rises_with_each_email(desk):
@@ -70,7 +71,8 @@ def test_one_entry_for_ever_whose_sequence_rises_with_each_email(desk):
     register(event, "ona")
     edit(desk, event, slug="kitas", venue="Alytus")
     registering.call_off(event, "")
-    written = OutgoingMail.objects.filter(to="ona@example.org").order_by("pk")  # with those that were replaced
+    # This includes the emails that later ones replaced.
+    written = OutgoingMail.objects.filter(to="ona@example.org").order_by("pk")
     entries = [entry(mail) for mail in written]
     assert [one["status"] for one in entries] == ["CONFIRMED", "CANCELLED", "CONFIRMED", "CONFIRMED", "CANCELLED"]
     assert [mail.content.file_type.endswith("=CANCEL") for mail in written] == [False, True, False, False, True]
@@ -175,8 +177,8 @@ def test_the_reminder_comes_once_on_the_day_before_to_those_who_had_a_place_earl
 
     assert [reminded(moment) for moment in (at(13, 8, 59), at(13, 9), at(13, 20))] == [[0, 0, 0], [1, 0, 0], [1, 0, 0]]
     edit(desk, event, starts_at="2027-05-21T10:00", ends_at="2027-05-21T13:00")
-    assert reminded(at(14, 9)) == [0, 0, 0]  # the one that had not left no longer holds
-    assert reminded(at(21, 10)) == [0, 0, 0]  # too late
+    assert reminded(at(14, 9)) == [0, 0, 0]  # Moving the event discards the unsent reminder.
+    assert reminded(at(21, 10)) == [0, 0, 0]  # The event has started, so it is too late for a reminder.
     assert reminded(at(20, 9)) == [1, 1, 0]
 
 
@@ -270,10 +272,10 @@ def test_however_many_act_at_once_no_place_is_given_twice_and_nobody_waits_while
         registering.changed(post, before)
 
     def check() -> None:
-        """One statement, so that it sees one moment."""
+        """Check the places and the waiting list, using one query to get a consistent snapshot."""
         rows = list(Registration.objects.active().values_list("status", "post__places"))
         states = [status for status, _places in rows]
-        assert states == sorted(states)  # nobody has overtaken anybody
+        assert states == sorted(states)  # Nobody has jumped the queue.
         assert not rows or states.count("coming") == min(len(rows), rows[0][1])
 
     def act(thread: int) -> None:
@@ -297,5 +299,5 @@ def test_however_many_act_at_once_no_place_is_given_twice_and_nobody_waits_while
 
     with ThreadPoolExecutor(4) as threads:
         list(threads.map(act, range(4)))
-    for row in event.registrations.coming():  # each who has a place was told so
+    for row in event.registrations.coming():  # Everyone who has a place was notified of it.
         assert any(f"{row.name} – registracija patvirtinta" in mail.text for mail in mails(row.email.partition("@")[0]))
