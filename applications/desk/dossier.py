@@ -41,7 +41,7 @@ from members.desk.log import trails_of
 from members.models import Member, User
 
 if TYPE_CHECKING:
-    from applications.models.history_types import HistoryRow
+    from cluster_portal.base.history_types import HistoryRow
 
 # A sentence that says what happened, and the text that the user entered with the action, such as a reason.
 Description = tuple[str, str]

@@ -24,14 +24,12 @@ from members.models.requests import Departure, MemberRequest, RecordChange, Year
 from members.models.tags import SearchWord, Tag, TagName
 
 if TYPE_CHECKING:
-    from members.models import history_types
-
-    # pghistory creates these models at run time and adds them to this module.
-    AreaEvent = history_types.HistoryRow
-    MemberAreaEvent = history_types.MemberAreaRow
-    MemberEvent = history_types.HistoryRow
-    RepresentativeEvent = history_types.RoleRow
-    VoterEvent = history_types.VoterRow
+    # At run time, pghistory creates these models and adds them to this module.
+    from members.models.history_types import AreaEvent as AreaEvent
+    from members.models.history_types import MemberAreaEvent as MemberAreaEvent
+    from members.models.history_types import MemberEvent as MemberEvent
+    from members.models.history_types import RepresentativeEvent as RepresentativeEvent
+    from members.models.history_types import VoterEvent as VoterEvent
 
 __all__ = [
     "Access",

@@ -1,35 +1,38 @@
-# The type checker cannot see the history models that pghistory creates at run time. This stub describes their rows.
+# Types of the history models that pghistory creates at run time (see `cluster_portal/base/history_types.pyi`).
+# Each class declares `_default_manager`, which django-stubs needs to type the reverse relation to it.
 
 from datetime import datetime
 from typing import ClassVar, Self
 
 from django.db import models
-from pghistory.models import Context
 
+from cluster_portal.base.history_types import HistoryRow
 from members.models.member import Member
 from members.models.organisation import Area
 from members.models.people import User
 
-class HistoryRow(models.Model):
-    objects: ClassVar[models.Manager[Self]]
-    pgh_id: int
-    pgh_label: str
-    pgh_created_at: datetime
-    pgh_context: Context | None
+class AreaEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
 
-class MemberAreaRow(HistoryRow):
+class MemberEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
+
+class MemberAreaEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
     area: Area
     area_id: int
     member: Member
     member_id: int
 
-class RoleRow(HistoryRow):
+class RepresentativeEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
     member: Member
     user: User
     role: str
     def get_role_display(self) -> str: ...
 
-class VoterRow(HistoryRow):
+class VoterEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
     member: Member
     user: User
     votes_from: datetime | None

@@ -31,7 +31,7 @@ from members.models.people import User
 if TYPE_CHECKING:
     from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
 
-    from members.models.history_types import HistoryRow, VoterRow
+    from members.models.history_types import MemberEvent, VoterEvent
 
 # The arguments of `MemberQuerySet.lacking`, each with its label in the desk's filter.
 LACKS = {
@@ -204,7 +204,7 @@ class Member(Organisation):
     objects = MemberManager()
     with_mistakes = MemberQuerySet.as_manager()
     # pghistory adds this manager of the member's history rows.
-    events: "ReverseManyToOneDescriptor[HistoryRow]"
+    events: "ReverseManyToOneDescriptor[MemberEvent]"
 
     class Meta:
         verbose_name = _("member")
@@ -398,7 +398,7 @@ class Representative(models.Model):
     # waiting period was introduced.
     votes_from = models.DateTimeField(_("may vote from"), null=True, blank=True, editable=False)
     # pghistory adds this manager of the role's rows in the history of voters.
-    voter_events: "ReverseManyToOneDescriptor[VoterRow]"
+    voter_events: "ReverseManyToOneDescriptor[VoterEvent]"
 
     class Meta:
         verbose_name = _("representative")

@@ -24,7 +24,7 @@ from members.models.places import Municipality
 if TYPE_CHECKING:
     from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
 
-    from members.models.history_types import HistoryRow
+    from members.models.history_types import AreaEvent
 
 TAG_LENGTH = 60  # The maximum number of characters in an offer or a need.
 
@@ -56,7 +56,7 @@ class Area(models.Model):
     SLUG = "sritis"  # The fallback slug for a name that has no usable letters.
 
     # pghistory adds this manager of the area's history rows.
-    events: "ReverseManyToOneDescriptor[HistoryRow]"
+    events: "ReverseManyToOneDescriptor[AreaEvent]"
     name = Bilingual()
     description = Bilingual()
 
