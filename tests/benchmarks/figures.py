@@ -92,7 +92,7 @@ def table(figures: Sequence[Figure]) -> str:
 
 
 def write(figures: Sequence[Figure], path: Path) -> None:
-    """Write the figures as JSON, in the format that contract.md specifies."""
+    """Write the figures to `path` as JSON."""
     path.write_text(
         json.dumps({"figures": [figure.as_dict() for figure in figures]}, indent=1, ensure_ascii=False) + "\n"
     )

@@ -1,4 +1,4 @@
-"""Tests that the benchmarks run, compare correctly and write what contract.md specifies. Speed is not tested."""
+"""Tests that the benchmarks run, compare correctly and write a complete bench.json. Speed is not tested."""
 
 import json
 import os

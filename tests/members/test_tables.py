@@ -1,4 +1,4 @@
-"""Lists of members as offices have them: where their table is, what its columns are called, what its cells mean."""
+"""Tests of reading real-world member spreadsheets: finding the table, matching columns and parsing cells."""
 
 import io
 from datetime import date

@@ -1,4 +1,4 @@
-"""Each misconfiguration that was met is named by `portal doctor`, with its remedy."""
+"""Tests that `portal doctor` reports each known misconfiguration with a remedy."""
 
 import json
 import os
@@ -37,7 +37,7 @@ from tests.processes import MailServer, free_port, s3_bucket
 
 
 def is_named(finding: Finding, state: State, words: str) -> bool:
-    """Whether the finding has this state, says these words, and what to do."""
+    """Assert that the finding has this state, contains `words` and has a remedy. Return True."""
     assert (finding.state, bool(finding.remedy)) == (state, True), finding
     assert words in finding.found
     return True
@@ -91,7 +91,7 @@ def test_what_django_warns_of_is_passed_on(settings, monkeypatch):
 def test_a_folder_that_cannot_be_written_or_is_nearly_full_is_named(settings, tmp_path, monkeypatch):
     settings.DATA_DIR = tmp_path
     assert configuration.disk().state == State.OK
-    monkeypatch.setattr(configuration, "GB", 1024**5)  # no disk has so much
+    monkeypatch.setattr(configuration, "GB", 1024**5)  # No disk has this much free space.
     assert is_named(configuration.disk(), State.FAULT, "free")
     settings.DATA_DIR = tmp_path / "nowhere"
     assert is_named(configuration.disk(), State.FAULT, "cannot be written")
@@ -141,7 +141,7 @@ def test_a_bucket_that_keeps_no_file_is_named(settings, tmp_path):
 
 
 def certified(folder: Path, days: int) -> ssl.SSLContext:
-    """What a server of https://localhost needs, with a certificate of its own that is valid for so many days."""
+    """Return a server SSL context for localhost with a self-signed certificate that is valid for `days` days."""
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "localhost")])
     now = datetime.now(UTC)
@@ -179,7 +179,7 @@ def test_a_certificate_that_browsers_refuse_or_soon_will_is_named(
                 try:
                     context.wrap_socket(connection, server_side=True).close()
                 except OSError:
-                    return  # the doctor has refused the certificate
+                    return  # The doctor rejected the certificate.
 
         server = threading.Thread(target=shake_hands)
         server.start()
@@ -198,7 +198,8 @@ def test_a_site_that_cannot_reach_itself_is_a_warning(settings):
 def test_a_clock_that_is_two_minutes_off_is_named(monkeypatch):
     assert database.clock().state == State.OK
     now = datetime.now().timestamp()
-    monkeypatch.setattr(database, "time", SimpleNamespace(time=lambda: now - 120))  # a test cannot set the machine's
+    # A test cannot set the system clock.
+    monkeypatch.setattr(database, "time", SimpleNamespace(time=lambda: now - 120))
     assert is_named(database.clock(), State.FAULT, "behind PostgreSQL’s")
 
 

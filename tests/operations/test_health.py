@@ -1,4 +1,4 @@
-"""What load balancers, Prometheus and whoever runs the portal are told."""
+"""Tests of the health checks and metrics for load balancers, Prometheus and administrators."""
 
 import json
 import re
@@ -25,7 +25,7 @@ TOKEN = "a-token-of-the-tests"
 
 @pytest.fixture
 def at_work():
-    """A beat and a worker that were seen just now."""
+    """Record fresh heartbeats for Celery beat and the worker."""
     heartbeats._next.clear()
     for process in heartbeats.PROCESSES:
         heartbeats.beat(process)
@@ -43,7 +43,7 @@ def test_load_balancers_name_any_host_and_need_no_redis(client, settings):
     ("address", "headers", "is_answered"),
     [
         ("127.0.0.1", {}, True),
-        ("127.0.0.1", {"X-Forwarded-For": "127.0.0.1"}, False),  # nginx on this machine asks for somebody else
+        ("127.0.0.1", {"X-Forwarded-For": "127.0.0.1"}, False),  # A local nginx is proxying someone else's request.
         ("127.0.0.1", {"X-Forwarded-Proto": "https"}, False),
         ("203.0.113.7", {}, False),
         ("203.0.113.7", {"Authorization": "Bearer another-token-of-the-tests"}, False),
@@ -74,7 +74,7 @@ def test_it_is_named_which_process_stands_still(client, at_work, process):
 
 @pytest.mark.django_db(transaction=True)
 def test_a_process_whose_connection_was_cut_is_seen_again_at_its_next_turn(at_work):
-    """As after a restore, where the other database knows nothing of it."""
+    """This happens after a restore, when the new database has no heartbeat of the process."""
     Heartbeat.objects.all().delete()
     with connection.cursor() as cursor:
         cursor.execute("SELECT pg_backend_pid()")
@@ -87,7 +87,8 @@ def test_a_process_whose_connection_was_cut_is_seen_again_at_its_next_turn(at_wo
 def test_a_ballot_that_nobody_closes_is_told(client, at_work, coordinator, founders, monkeypatch):
     factories.voting(factories.person(), coordinator)
     assert client.get("/healthz/full").json()["checks"]["ballots"]["state"] == "ok"
-    monkeypatch.setattr("applications.tasks.GRACE", -timedelta(days=365))  # a year from now it should have been closed
+    # A negative grace period makes the ballot overdue.
+    monkeypatch.setattr("applications.tasks.GRACE", -timedelta(days=365))
     assert client.get("/healthz/full").json()["checks"]["ballots"]["state"] == "fault"
     assert "portal_ballots_overdue 1.0" in client.get("/metrics").content.decode()
     assert Ballot.objects.get().closed_at is None
@@ -122,7 +123,7 @@ def test_a_kept_page_is_counted_like_any_other(client, settings):
 
 
 def test_strangers_make_no_new_series(client):
-    """Whatever they call a method: each would stay in memory."""
+    """Arbitrary HTTP methods must not become metric labels, because each label would stay in memory."""
     client.generic("ANYTHING-1", "/")
     client.generic("ANYTHING-2", "/")
     assert "ANYTHING" not in client.get("/metrics").content.decode()

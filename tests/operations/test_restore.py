@@ -1,4 +1,4 @@
-"""A restore that is interrupted, and the quiet of a restored portal."""
+"""Tests of interrupted restores, and that a restored portal stays paused until it is resumed."""
 
 import asyncio
 import multiprocessing
@@ -36,19 +36,18 @@ from tests.processes import Inbox, Worker, eventually, smtp_server
 
 @contextmanager
 def restoring(portal) -> Iterator[tuple[Any, Iterator[str]]]:
-    """A restore in a process of its own, and the lines that it writes; the process is killed at the block's end."""
+    """Run a restore in a child process, and yield the process and its output lines. Kill it after the block."""
     reading, writing = os.pipe()
     present = connections["default"]
 
     def restore() -> None:
-        connections["default"] = (
-            present  # Django keeps it in the event loop, where an open browser has one: the fork has none
-        )
+        # Django stores the connection per event loop. An open browser runs a loop, but the forked process has none.
+        connections["default"] = present
         os.close(reading)
         with os.fdopen(writing, "w") as said:
             call_command("restore", portal.archive, "--replace", stdout=said)
 
-    connection.close()  # it would be the other's too
+    connection.close()  # The child process would otherwise share this connection.
     process = multiprocessing.get_context("fork").Process(target=restore)
     process.start()
     os.close(writing)
@@ -62,7 +61,7 @@ def restoring(portal) -> Iterator[tuple[Any, Iterator[str]]]:
 
 @contextmanager
 def name_kept(database: str) -> Iterator[Any]:
-    """Nobody can rename the database while the block runs, or until the connection that it gives is rolled back."""
+    """Prevent renaming the database until the block ends or the yielded connection is rolled back."""
     superuser = psycopg2.connect(urlunsplit(urlsplit(os.environ["DATABASE_URL"])._replace(path="/postgres")))
     with closing(superuser), superuser.cursor() as cursor:
         cursor.execute("SELECT FROM pg_database WHERE datname = %s FOR UPDATE", [database])
@@ -71,14 +70,14 @@ def name_kept(database: str) -> Iterator[Any]:
 
 
 def waiting_statements() -> list[str]:
-    """Those that wait for a lock."""
+    """Return the SQL statements that are waiting for a lock."""
     return on_server("SELECT query FROM pg_stat_activity WHERE wait_event_type = 'Lock'")
 
 
-# Python warns of threads beside a fork: those of other tests, which the new process does not need.
+# Python warns about forking while threads run. Those threads belong to other tests, and the child does not need them.
 @pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
 def test_a_killed_restore_changes_nothing_and_can_be_repeated(portal):
-    """At each of its steps, and between the changes of the two databases' names."""
+    """The restore is killed at each of its steps, and also between the two database renames."""
     factories.member("Po kopijos")
     before = state()
     assert before != portal.state
@@ -103,7 +102,7 @@ def test_a_killed_restore_changes_nothing_and_can_be_repeated(portal):
 
 
 class SlowServer(Inbox):
-    """Takes the first email only when it is told to."""
+    """An SMTP handler that does not accept the first email until the test releases it."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -116,8 +115,8 @@ class SlowServer(Inbox):
 
 
 def test_a_restored_portal_is_quiet_until_it_resumes(portal, tmp_path, monkeypatch, capsys):
-    """Whoever is at work during the restore stops too: a worker in the middle of its emails, which wait in the copy
-    again.
+    """A worker that is sending emails during the restore stops too. Its emails are queued again in the restored
+    copy.
     """
     call_command("resume", "--yes")
     application = factories.voting(factories.person(), factories.person(is_staff=True))
@@ -129,7 +128,7 @@ def test_a_restored_portal_is_quiet_until_it_resumes(portal, tmp_path, monkeypat
         template="account/email/login_code",
         context={"code": "ABCDEF"},
     )
-    OutgoingMail.objects.update(urgent=False)  # which would go by another connection meanwhile
+    OutgoingMail.objects.update(urgent=False)  # Urgent emails would be sent over another connection in the meantime.
     backup = portal.back_up()
     monkeypatch.setenv("EMAIL_TIMEOUT", "300")
     inbox = SlowServer()
@@ -180,7 +179,7 @@ def test_a_portal_that_has_stood_still_since_its_backup_goes_on_at_once(portal):
 
 
 def test_people_are_told_of_a_restored_portal(client, coordinator):
-    """At the desk what to do; whoever wants to log in, that no code will come."""
+    """The desk says what to do, and the log-in page says that no code will be sent."""
     mark_as_copy(timezone.now(), is_drill=False)
     codes = reverse("account_request_login_code")
     assert "ką tik atkurtas iš atsarginės kopijos. Prisijunkite slaptažodžiu" in markup(client.get(codes))
@@ -193,7 +192,9 @@ def test_people_are_told_of_a_restored_portal(client, coordinator):
 
 
 def test_a_restored_database_knows_the_letters_that_the_present_one_knows(portal):
-    """Whoever provides their rules: with those of the C library alone this one would know none beyond ASCII."""
+    """The locale provider must be preserved. With the C library's rules, this database would know only ASCII
+    letters.
+    """
     if on_server("SHOW server_version_num")[0] < "17":
         pytest.skip("this server provides no rules itself")
     present = f"{portal.database}_letters"
