@@ -19,7 +19,8 @@ class Broker:
     """A context manager that runs Valkey on a free port. `stop` kills it, and `start` restarts it empty."""
 
     def __init__(self, folder: Path) -> None:
-        self.folder, self.port = folder, free_port()
+        self.folder = folder
+        self.port = free_port()
         self.url = f"redis://127.0.0.1:{self.port}/0"
 
     def __enter__(self) -> "Broker":

@@ -63,7 +63,8 @@ def mail_server(settings: Any) -> Iterator[Sink]:
     controller = MailServer(handler)
     controller.start()
     settings.EMAIL_URL = f"smtp://127.0.0.1:{controller.port}"
-    settings.EMAIL_HOST, settings.EMAIL_PORT = "127.0.0.1", controller.port
+    settings.EMAIL_HOST = "127.0.0.1"
+    settings.EMAIL_PORT = controller.port
     settings.EMAIL_TIMEOUT = 60
     yield handler
     controller.stop(no_assert=True)

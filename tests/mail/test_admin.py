@@ -45,7 +45,9 @@ def mail(status="failed", **fields):
 
 
 def test_sending_again_asks_first_and_names_who_and_what_may_arrive_twice(desk):
-    failed, uncertain, sent = mail(), mail("uncertain", claim=uuid4()), mail("sent")
+    failed = mail()
+    uncertain = mail("uncertain", claim=uuid4())
+    sent = mail("sent")
     chosen = [failed.pk, uncertain.pk, sent.pk]
     page = desk.post(LIST, {"action": "resend", "_selected_action": chosen}).content.decode()
     assert (failed.to in page, uncertain.to in page, sent.to in page) == (True, True, False)
@@ -61,7 +63,8 @@ def test_sending_again_asks_first_and_names_who_and_what_may_arrive_twice(desk):
 
 def test_staff_do_not_stop_what_may_tell_founders_of_them(desk, coordinator):
     """Staff could keep such an email queued by setting a sender address that the mail server rejects."""
-    waiting, announcement = mail("queued"), mail("queued", announcement="members")
+    waiting = mail("queued")
+    announcement = mail("queued", announcement="members")
     numbers = f"{waiting.pk},{announcement.pk}"
     assert waiting.to not in desk.post(f"{LIST}discard/", {"mails": numbers}).content.decode()
     desk.post(f"{LIST}discard/", {"mails": numbers, "confirmed": "1"})
@@ -103,7 +106,8 @@ def test_the_desk_says_what_about_the_mail_needs_a_look(desk):
 
 
 def test_the_desk_says_that_no_mail_server_is_named(desk, settings):
-    settings.EMAIL_URL, settings.DEMO = "", False
+    settings.EMAIL_URL = ""
+    settings.DEMO = False
     Identity.objects.update(second_factor=SecondFactor.OFFERED)
     assert "EMAIL_URL" in desk.get("/admin/").content.decode()
     settings.EMAIL_URL = "smtp://x"
@@ -111,7 +115,8 @@ def test_the_desk_says_that_no_mail_server_is_named(desk, settings):
 
 
 def test_emails_are_listed_by_topic_and_by_a_members_people(desk):
-    mine, other = mail(topic="application:1"), mail(topic="application:2")
+    mine = mail(topic="application:1")
+    other = mail(topic="application:2")
     by_topic = desk.get(f"{LIST}?topic=application:1").content.decode()
     assert (mine.to in by_topic, other.to in by_topic) == (True, False)
     by_people = desk.get(f"{LIST}?to__in={other.to},x@example.org").content.decode()
@@ -119,7 +124,8 @@ def test_emails_are_listed_by_topic_and_by_a_members_people(desk):
 
 
 def test_emails_to_an_address_that_takes_none_are_listed_and_say_so(desk):
-    refused, other = mail(to="A@example.org"), mail()
+    refused = mail(to="A@example.org")
+    other = mail()
     BadAddress.objects.create(address="a@example.org", answer="550 no such person")
     page = desk.get(f"{LIST}?recipient=refuses").content.decode()
     assert (refused.to in page, other.to in page) == (True, False)
@@ -173,7 +179,8 @@ def test_a_subscription_is_ended_on_request(desk):
 
 
 def test_a_failing_address_is_flagged_on_its_persons_and_its_members_page(desk, founders):
-    person, member = founders[0].voter, founders[0]
+    person = founders[0].voter
+    member = founders[0]
     pages = [f"/admin/members/{page}/change/" for page in (f"user/{person.pk}", f"member/{member.pk}")]
     assert ["is-flagged" in desk.get(page).content.decode() for page in pages] == [False, False]
     BadAddress.objects.create(address=person.email, answer="550 no such person")
@@ -238,7 +245,8 @@ def test_a_restored_portal_sends_no_test_email(desk, sink):
 
 
 def test_a_test_email_waits_where_no_mail_server_is_named(desk, settings):
-    settings.EMAIL_URL, settings.DEMO = "", False
+    settings.EMAIL_URL = ""
+    settings.DEMO = False
     Identity.objects.update(second_factor=SecondFactor.OFFERED)
     desk.post(f"{LIST}test/")
     answer = desk.get(f"{LIST}test/")

@@ -38,7 +38,8 @@ def test_an_email_is_sent_once_with_text_and_html(sink):
 
 def test_a_temporary_refusal_is_tried_again_later(sink):
     sink.at_recipient = "450 busy"
-    mail, before = queued(), timezone.now()
+    mail = queued()
+    before = timezone.now()
     assert delivery.deliver_due() == 0
     assert state(mail) == ("queued", 1)
     assert mail.error == "450 busy"
@@ -84,7 +85,9 @@ def test_giving_up_after_the_last_attempt(sink):
 
 
 def test_a_server_that_is_down_costs_no_attempt(settings):
-    settings.EMAIL_URL, settings.EMAIL_HOST, settings.EMAIL_PORT = "smtp://x", "127.0.0.1", free_port()
+    settings.EMAIL_URL = "smtp://x"
+    settings.EMAIL_HOST = "127.0.0.1"
+    settings.EMAIL_PORT = free_port()
     mail = queued()
     assert delivery.deliver_due() == 0
     assert state(mail) == ("queued", 0)
@@ -94,8 +97,10 @@ def test_a_server_that_is_down_costs_no_attempt(settings):
 def talk(settings, *answers, hang_up, last=b""):
     """Start a minimal SMTP server that sends `answers` in turn and then closes the connection."""
     listener = socket.create_server(("127.0.0.1", 0))
-    settings.EMAIL_URL, settings.EMAIL_HOST = "smtp://x", "127.0.0.1"
-    settings.EMAIL_PORT, settings.EMAIL_TIMEOUT = listener.getsockname()[1], 60
+    settings.EMAIL_URL = "smtp://x"
+    settings.EMAIL_HOST = "127.0.0.1"
+    settings.EMAIL_PORT = listener.getsockname()[1]
+    settings.EMAIL_TIMEOUT = 60
 
     def serve():
         connection, _address = listener.accept()
@@ -136,7 +141,8 @@ def test_an_answer_that_is_none_leaves_the_mail_uncertain(settings):
 
 
 def test_an_address_that_cannot_be_written_holds_up_no_other(sink):
-    bad, good = queued(f"a@{'ž' * 60}.lt"), queued()
+    bad = queued(f"a@{'ž' * 60}.lt")
+    good = queued()
     assert delivery.deliver_due() == 1
     assert (state(bad)[0], state(good)[0]) == ("failed", "sent")
     assert BadAddress.objects.get().address == bad.to
@@ -306,7 +312,8 @@ def test_whoever_sent_it_knows_best_even_after_the_lease(sink, monkeypatch, late
 
 def test_a_claim_whose_answer_the_database_could_not_give_is_taken_up(sink, monkeypatch):
     cuts: list[Any] = []
-    mail, take = queued(), claims.claim_first_due
+    mail = queued()
+    take = claims.claim_first_due
 
     def cut_after_the_first(*asked):
         claimed = take(*asked)
@@ -379,7 +386,8 @@ def test_a_retry_that_was_set_before_the_clock_was_put_back_does_not_wait_for_th
 def test_a_backlog_that_cannot_leave_wakes_nobody(settings, woken, sweep):
     from cluster_portal.mail import tasks
 
-    settings.EMAIL_URL, settings.DEMO = "", False
+    settings.EMAIL_URL = ""
+    settings.DEMO = False
     queued()
     assert (tasks.deliver(sweep=sweep), woken) == (0, [])
 

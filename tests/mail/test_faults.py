@@ -54,7 +54,9 @@ class TroubledSink:
         self.doubtful: set[str] = set()
 
     def begin(self, trouble):
-        self.copies, self.trouble, self.doubtful = Counter(), dict(trouble), set()
+        self.copies = Counter()
+        self.trouble = dict(trouble)
+        self.doubtful = set()
 
     async def handle_RCPT(self, server, session, envelope, address, options):
         match self.trouble.get(address):
@@ -117,7 +119,8 @@ class World:
     """The processes that a fault schedule runs against, and the faults that can be injected into them."""
 
     def __init__(self, folder: Path):
-        self.folder, self.workers = folder, 0
+        self.folder = folder
+        self.workers = 0
         self.sink = TroubledSink()
         logging.getLogger("mail.log").setLevel(logging.WARNING)  # aiosmtpd logs every command.
         self.port = free_port()
@@ -298,7 +301,8 @@ def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
     faults = [World.FAULTS[(3 * seed + turn) % len(World.FAULTS)] for turn in range(3)]
     moments = sorted(rng.uniform(0.02, 0.9) * MAILS for _fault in faults)
     world.sink.begin(troubled)
-    world.in_flight, world.kills = [], 0
+    world.in_flight = []
+    world.kills = 0
 
     queue_mails(
         key=f"fault:{seed}",

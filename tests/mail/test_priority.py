@@ -58,7 +58,8 @@ def test_a_code_leaves_before_the_announcements_that_were_queued_before_it(sink)
 def test_a_code_does_not_wait_for_the_rate_but_the_others_wait_for_it(sink, settings):
     settings.MAIL_RATE = 1
     Pace.objects.create(pk=1, next_at=timezone.now() + timedelta(seconds=50))
-    announcement, code = queued(), log_in_code()
+    announcement = queued()
+    code = log_in_code()
     assert delivery.deliver_due() == 1
     assert (state(announcement)[0], state(code)[0]) == ("queued", "sent")
     assert Pace.objects.get().next_at > timezone.now() + timedelta(seconds=100)  # The code used up a send slot.
@@ -108,7 +109,8 @@ def test_a_code_that_is_asked_for_while_a_worker_waits_for_its_moment_has_that_m
 
 
 def test_a_code_leaves_while_the_server_takes_its_time_over_another_email(sink, monkeypatch):
-    code_came, take = threading.Event(), sink.handle_DATA
+    code_came = threading.Event()
+    take = sink.handle_DATA
     go = delivery.DeliveryRun.send_urgent_meanwhile
 
     async def slowly(server, session, envelope):

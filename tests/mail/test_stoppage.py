@@ -71,7 +71,8 @@ def test_pauses_grow_to_two_minutes():
 
 def test_a_log_in_that_the_server_refuses_is_told_in_its_words(sink, settings):
     # The sink does not support authentication.
-    settings.EMAIL_HOST_USER, settings.EMAIL_HOST_PASSWORD = "portal", "wrong"
+    settings.EMAIL_HOST_USER = "portal"
+    settings.EMAIL_HOST_PASSWORD = "wrong"
     mail = queued()
     assert delivery.deliver_due() == 0
     assert state(mail) == ("queued", 0)
@@ -102,7 +103,8 @@ def test_a_confidential_mail_that_is_doubted_keeps_its_words_until_it_has_failed
 
 def test_an_email_that_is_refused_while_all_is_stopped_lets_the_others_try_before_it(sink):
     Stoppage.objects.create(pk=1, answer="554 no", tries=9)
-    bad, good = queued(content=Content.objects.create(text="Spam", html="")), queued("kita@example.org")
+    bad = queued(content=Content.objects.create(text="Spam", html=""))
+    good = queued("kita@example.org")
     sink.refused_contents = {b"Spam"}
     delivery.deliver_due()
     assert (state(bad), state(good)) == (("queued", 1), ("queued", 0))

@@ -42,7 +42,9 @@ def inbox(settings):
     """Provide the inbox of a real SMTP server. aiosmtpd rejects lines that are too long."""
     inbox = Inbox()
     with smtp_server(inbox) as url:
-        settings.EMAIL_URL, settings.EMAIL_HOST, settings.EMAIL_PORT = url, "127.0.0.1", int(url.rpartition(":")[2])
+        settings.EMAIL_URL = url
+        settings.EMAIL_HOST = "127.0.0.1"
+        settings.EMAIL_PORT = int(url.rpartition(":")[2])
         yield inbox
 
 

@@ -109,7 +109,8 @@ def test_paragraphs_links_and_quotations():
 
 @pytest.mark.django_db
 def test_links_within_sentences():
-    page, address = 'href="https://example.org/a?b=1&amp;c=2"', "https://example.org/a?b=1&c=2"
+    page = 'href="https://example.org/a?b=1&amp;c=2"'
+    address = "https://example.org/a?b=1&c=2"
     mail = composed("See [the {name}]({page}), [this](https://e.lt/a(1)) or {page}.\n•\tOne", name="1*2*3")
     assert f'See <a {page}>the 1*2*3</a>, <a href="https://e.lt/a(1)">this</a> or <a {page}>' in mail["html"]
     assert f"See the 1*2*3 <{address}>, this <https://e.lt/a(1)> or {address}.\n- One\n" in mail["text"]

@@ -24,7 +24,8 @@ from tests.members.test_accounts import confirm_access, link
 
 pytestmark = pytest.mark.django_db
 BACKEND = "django.contrib.auth.backends.ModelBackend"
-OLD, NEW = "sena@example.org", "vagies@example.org"
+OLD = "sena@example.org"
+NEW = "vagies@example.org"
 
 
 @pytest.fixture
@@ -97,7 +98,9 @@ def test_who_has_no_password_logs_in_again_before_a_change(person):
 
 
 def test_other_sessions_end_and_the_present_one_stays(person):
-    present, other, stranger = Client(), logged_in(person), logged_in(factories.person())
+    present = Client()
+    other = logged_in(person)
+    stranger = logged_in(factories.person())
     waiting = Client()  # This client has requested a log-in code and has not entered it yet.
     waiting.post(reverse("account_request_login_code"), {"email": OLD})
     assert waiting.get(reverse("account_confirm_login_code")).status_code == 200

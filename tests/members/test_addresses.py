@@ -41,7 +41,8 @@ def test_a_person_whom_the_desk_has_added_gets_into_their_own_account(claimed):
 
 
 def test_a_further_address_is_confirmed_by_whoever_is_logged_in_to_the_account(claimed):
-    reader, owner = Client(), Client()
+    reader = Client()
+    owner = Client()
     confirm_access(reader, factories.person())
     confirm_access(owner, User.objects.get(email="vagies@example.org"))
     for client, answer in ((Client(), "/paskyra/login/"), (reader, ""), (owner, "/paskyra/email/")):
@@ -63,7 +64,8 @@ def test_a_mailbox_gets_five_emails_an_hour_from_a_client_whatever_it_does():
 
 def test_the_desk_corrects_an_address_that_takes_no_email_unless_somebody_has_come_by_it(client, coordinator):
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    new, used = User.objects.create_user("klaida@example.org"), factories.person("ona@example.org")
+    new = User.objects.create_user("klaida@example.org")
+    used = factories.person("ona@example.org")
     member = factories.member(contact_email="rastine@example.org")
     places = {}
     for address in (new.email, used.email, member.contact_email, "prenumeratorius@example.org"):
@@ -89,10 +91,8 @@ def test_the_desk_corrects_an_address_that_takes_no_email_unless_somebody_has_co
 
 
 def test_nobody_takes_over_a_vote_or_the_desk_by_correcting_an_address():
-    voter, colleague = (
-        User.objects.create_user("a@example.org"),
-        User.objects.create_user("b@example.org", is_staff=True),
-    )
+    voter = User.objects.create_user("a@example.org")
+    colleague = User.objects.create_user("b@example.org", is_staff=True)
     create_voter(factories.member("Alfa", is_founder=True), voter)
     assert not may_be_corrected(voter)
     assert not may_be_corrected(colleague)

@@ -480,7 +480,8 @@ def test_a_list_asks_as_many_queries_for_many_rows_as_for_one(desk):
 
 @pytest.mark.parametrize("name", ["member", "user"])
 def test_a_record_asks_as_many_queries_for_many_roles_as_for_one(desk, django_assert_num_queries, name):
-    person, member = factories.person(), factories.member()
+    person = factories.person()
+    member = factories.member()
     first = Representative.objects.create(member=member, user=person, role="owner")
     address = page(f"{name}_change", getattr(first, name).pk)
     desk.get(address)
@@ -521,7 +522,8 @@ def test_two_who_save_the_same_thing_at_once_are_both_answered(what, coordinator
         desk = Client()
         desk.force_login(coordinator)
         if what == "person":
-            path, data = "/admin/members/user/add/", {"email": "nauja@example.org", "language": "lt", **NO_ROLES}
+            path = "/admin/members/user/add/"
+            data = {"email": "nauja@example.org", "language": "lt", **NO_ROLES}
         else:
             path = f"/admin/members/member/{factories.member(name).pk}/change/"
             form = desk.get(path).context["adminform"].form

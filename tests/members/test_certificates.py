@@ -45,7 +45,8 @@ def test_a_certificate_is_issued_and_read_and_its_code_says_whether_it_is_valid(
 
 
 def test_a_new_one_revokes_the_one_before_and_numbers_go_on(desk, coordinator):
-    member, other = factories.member(), factories.member()
+    member = factories.member()
+    other = factories.member()
     first, second, third = (issue(one, coordinator) for one in (member, other, member))
     first.refresh_from_db()
     assert [first.is_valid, second.is_valid, third.is_valid] == [False, True, True]
@@ -69,7 +70,8 @@ def test_who_is_no_member_gets_none(desk):
 
 
 def test_owners_download_their_own(client, coordinator):
-    member, owner = factories.member(), factories.person()
+    member = factories.member()
+    owner = factories.person()
     certificate = issue(member, coordinator)
     member.representatives.create(user=owner, role="owner")
     client.force_login(owner)
@@ -78,7 +80,8 @@ def test_owners_download_their_own(client, coordinator):
 
 
 def test_one_from_before_the_member_left_and_came_back_is_not_valid(client, coordinator):
-    member, owner = factories.member(joined_on=date(2020, 1, 1)), factories.person()
+    member = factories.member(joined_on=date(2020, 1, 1))
+    owner = factories.person()
     member.representatives.create(user=owner, role="owner")
     certificate = issue(member, coordinator)
     today = timezone.localdate()

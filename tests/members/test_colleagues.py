@@ -46,7 +46,8 @@ def test_a_colleague_works_at_the_desk_until_the_last_day(coordinator):
         ("coordinator@example.org", "ona@example.org nuo šiol dirba koordinatoriaus darbastalyje"),
     }
     assert f"Nariai, Naujienos, iki {today}" in markup(browser(coordinator).get(PAGE))
-    desk, members = browser(ona), reverse("admin:members_member_changelist")
+    desk = browser(ona)
+    members = reverse("admin:members_member_changelist")
     assert desk.get(members).status_code == 200
     assert end_colleagues() == 0
     User.objects.filter(pk=ona.pk).update(desk_until=today - timedelta(days=1))

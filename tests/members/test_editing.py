@@ -63,7 +63,8 @@ def test_the_coordinators_staff_are_told_what_was_changed_each_in_their_language
     assert client.post(PAGE, data).url == PAGE
     mails = {mail.to: mail for mail in OutgoingMail.objects.all()}
     assert set(mails) == {"coordinator@example.org", "colleague@example.org"}
-    lithuanian, english = mails["coordinator@example.org"], mails["colleague@example.org"]
+    lithuanian = mails["coordinator@example.org"]
+    english = mails["colleague@example.org"]
     assert (lithuanian.subject, english.subject) == (
         "Pakeistas nario puslapis: „Alfa“",
         "The page of “Alfa” was changed",
@@ -107,7 +108,8 @@ def test_who_edits_as_staff_is_not_told_of_it(client, member, coordinator):
 
 
 def test_of_two_who_edit_at_once_the_second_is_told_and_loses_nothing(client, member, people):
-    onas, petrass = opened(client, people[0]), opened(client, people[1])
+    onas = opened(client, people[0])
+    petrass = opened(client, people[1])
     client.force_login(people[0], backend="django.contrib.auth.backends.ModelBackend")
     client.post(PAGE, onas | {"summary_lt": "Onos santrauka"})
     client.force_login(people[1], backend="django.contrib.auth.backends.ModelBackend")
@@ -156,7 +158,8 @@ def test_nobody_waits_at_a_lock_while_a_logo_is_made_small(client, people, coord
         return redrawn(*arguments)
 
     monkeypatch.setattr(logo, "redrawn", scaled)
-    page, data = RECORD, opened(client, people[0], RECORD)
+    page = RECORD
+    data = opened(client, people[0], RECORD)
     if at_the_desk:
         page = reverse("admin:members_member_change", args=[Member.objects.get().pk])
         client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
@@ -321,7 +324,8 @@ def test_what_is_missing_leads_to_its_field(client, member, people):
         "#id_email",
         f"{RECORD}#id_municipality",
     ]
-    page, record = client.get(PAGE).content.decode(), client.get(RECORD).content.decode()
+    page = client.get(PAGE).content.decode()
+    record = client.get(RECORD).content.decode()
     fields = [address.rpartition("#") for address in missing()]
     assert [field for of, _mark, field in fields if f'id="{field}"' not in (record if of else page)] == []
     client.post(PAGE, opened(client, people[0]) | {"offers": "lazeriai", "phone": "+37061234567"})
@@ -338,7 +342,8 @@ def test_what_waits_for_the_coordinator_is_not_called_missing(client, member, pe
 
 
 def test_the_public_page_leads_its_own_people_to_the_form(client, member, people):
-    address, link = member.get_absolute_url(), f'href="{PAGE}">Redaguoti</a>'
+    address = member.get_absolute_url()
+    link = f'href="{PAGE}">Redaguoti</a>'
     assert link not in markup(client.get(address))
     for person, is_own in ((people[1], True), (factories.person(), False)):
         client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")

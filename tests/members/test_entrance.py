@@ -21,7 +21,8 @@ from tests import factories
 from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
-ASK, ENTER = "/paskyra/login/code/", "/paskyra/login/code/confirm/"
+ASK = "/paskyra/login/code/"
+ENTER = "/paskyra/login/code/confirm/"
 NEW = "nauja@example.org"
 
 
@@ -92,7 +93,8 @@ def test_who_comes_on_an_english_page_is_written_to_in_english(client):
 @pytest.mark.parametrize("language", ["lt", "en"])
 def test_who_begins_an_application_is_asked_for_the_address_alone_and_comes_back_to_it(client, language):
     with override(language):
-        apply, page = reverse("applications:new"), reverse("account_request_login_code")
+        apply = reverse("applications:new")
+        page = reverse("account_request_login_code")
     asked = client.get(apply, follow=True)
     assert asked.redirect_chain == [(f"{page}?next={apply}", 302)]
     assert list(asked.context["form"].fields) == ["email"]
@@ -164,11 +166,13 @@ def test_a_closed_account_gets_neither_in_nor_an_email(client):
 
 @pytest.mark.django_db(transaction=True)
 def test_a_code_that_is_sent_twice_at_once_makes_one_account():
-    first, second = Client(), Client()
+    first = Client()
+    second = Client()
     first.post(ASK, {"email": NEW})
     code = code_for(NEW)
     second.cookies = first.cookies
-    together, answers = threading.Barrier(2), []
+    together = threading.Barrier(2)
+    answers = []
 
     def enter(client):
         try:

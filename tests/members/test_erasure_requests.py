@@ -79,7 +79,8 @@ def said_of_roles(client, coordinator, person) -> list[list[str]]:
 
 
 def test_an_editors_role_ends_with_the_erasure_and_the_main_representatives_hear_of_it(client, coordinator):
-    alfa, owner = factories.member("Alfa"), factories.person("ona@example.org")
+    alfa = factories.member("Alfa")
+    owner = factories.person("ona@example.org")
     editor = factories.person("petras@example.org", first_name="Petras", last_name="Petraitis")
     Representative.objects.create(member=alfa, user=owner, role="owner")
     Representative.objects.create(member=alfa, user=editor, role="editor")
@@ -98,7 +99,8 @@ def test_an_editors_role_ends_with_the_erasure_and_the_main_representatives_hear
 
 
 def test_only_a_members_last_main_representative_stays_until_there_is_another(client, coordinator):
-    alfa, owner = factories.member("Alfa"), factories.person("ona@example.org")
+    alfa = factories.member("Alfa")
+    owner = factories.person("ona@example.org")
     Representative.objects.create(member=alfa, user=owner, role="owner")
     needed = "„Alfa“ kito pagrindinio atstovo neturi: pirma juo turi tapti kitas asmuo."
     assert [words[-1] for words in said_of_roles(client, coordinator, owner)] == [needed, needed]

@@ -396,7 +396,8 @@ def test_of_two_presses_of_the_button_the_first_counts(desk, coordinator, monkey
 
 def test_a_second_press_of_the_button_shows_what_the_first_has_imported(desk):
     page = choose(desk, "name\nAlfa\n")
-    first, second = press(desk, page), press(desk, page)
+    first = press(desk, page)
+    second = press(desk, page)
     assert "Nariai importuoti" in text(first)
     assert ("Nariai importuoti" in text(second), "nebegalioja" in text(second)) == (True, False)
     assert Member.objects.count() == 1
@@ -496,7 +497,8 @@ def test_exactly_the_filtered_list_is_downloaded_and_that_is_recorded(desk, coor
 
 
 def test_the_people_of_the_listed_members_have_a_row_each(desk):
-    alfa, beta = factories.member("Alfa"), factories.member("Beta")
+    alfa = factories.member("Alfa")
+    beta = factories.member("Beta")
     ona = factories.person("ona@example.org", first_name="Ona", last_name="=Onaitė")
     closed = factories.person("uzdaryta@example.org", is_active=False)
     for member, person, role in (

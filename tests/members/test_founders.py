@@ -90,7 +90,9 @@ def test_who_is_no_founder_any_more_has_no_vote_and_what_it_cast_stays(desk, coo
 
 
 def test_the_coordinator_is_always_a_founder_and_always_one(desk, founders):
-    coordinator, other, member = founders[2], founders[0], factories.member()
+    coordinator = founders[2]
+    other = founders[0]
+    member = factories.member()
     for name, who in (("end-founding", coordinator), ("coordinate", coordinator), ("coordinate", member)):
         assert step(who, name) not in desk.get(record(who)).content.decode()
         assert "Dabar to padaryti negalima" in desk.get(step(who, name)).content.decode()
@@ -112,7 +114,8 @@ def test_the_coordinator_is_always_a_founder_and_always_one(desk, founders):
 
 
 def test_the_pages_and_the_open_data_name_founders_and_coordinator_as_they_are_now(desk, founders):
-    member, present = factories.member("Naujoji"), founders[2]
+    member = factories.member("Naujoji")
+    present = founders[2]
 
     def founders_named() -> tuple[bool, bool, bool]:
         """Return whether the about page, the directory's filter and the API each list the member as a founder."""
@@ -146,7 +149,8 @@ def test_each_step_is_told_before_it_is_taken_and_one_that_cannot_be_has_no_butt
 ):
     coordinator.language = language
     coordinator.save()
-    member, present = factories.member("Naujoji"), founders[2]
+    member = factories.member("Naujoji")
+    present = founders[2]
     headings = {
         "lt": ("Kas įvyks", "Dabar to padaryti negalima"),
         "en": ("What will happen", "This cannot be done now"),
@@ -189,7 +193,8 @@ def test_there_is_no_other_change_and_it_is_the_desks(desk, client, founders):
 
 @pytest.mark.django_db(transaction=True)
 def test_of_two_who_appoint_at_once_one_comes_after_the_other(founders):
-    together, refused = Barrier(2), []
+    together = Barrier(2)
+    refused = []
 
     def appoint(member: Member) -> None:
         together.wait()

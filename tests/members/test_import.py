@@ -29,7 +29,8 @@ CASES = Path(__file__).parents[1] / "cases"
 def load(tmp_path, content: str | bytes, **options) -> tuple[str, str]:
     file = tmp_path / "members.csv"
     file.write_bytes(content if isinstance(content, bytes) else content.encode())
-    out, err = StringIO(), StringIO()
+    out = StringIO()
+    err = StringIO()
     try:
         call_command("import_members", file, stdout=out, stderr=err, **options)
     except CommandError as error:

@@ -14,7 +14,8 @@ from tests import factories
 from tests.forms import filled_in
 
 pytestmark = pytest.mark.django_db
-LEAVE, STAY = "/mano-organizacija/alfa/isstoti/", "/mano-organizacija/alfa/likti/"
+LEAVE = "/mano-organizacija/alfa/isstoti/"
+STAY = "/mano-organizacija/alfa/likti/"
 
 
 @pytest.fixture
@@ -111,7 +112,8 @@ def test_a_day_ahead_is_confirmed_everybody_told_once_and_the_membership_ends_on
 
 def test_of_two_who_confirm_it_the_second_is_told_of_the_first(client, member, people, coordinator):
     announce(client, people[0], days=30)
-    step, day = reverse("admin:members_member_end", args=[member.pk]), timezone.localdate() + timedelta(days=40)
+    step = reverse("admin:members_member_end", args=[member.pk])
+    day = timezone.localdate() + timedelta(days=40)
     opened = filled_in(signed(client, coordinator).get(step))
     assert client.post(step, {**opened, "day": day}).status_code == 302
     refused = client.post(step, opened)

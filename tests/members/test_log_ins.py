@@ -179,7 +179,8 @@ def test_the_time_of_an_answer_does_not_tell_who_has_an_account(path, data, monk
     codes.set_unusable_password()
     codes.save()
     hasher = type(hashers.get_hasher())
-    encode, hashed = hasher.encode, []
+    encode = hasher.encode
+    hashed = []
 
     def counted(self, *values):
         hashed.append(self)

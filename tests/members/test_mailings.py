@@ -100,7 +100,8 @@ def test_one_person_of_each_member_gets_it_the_main_representative_first(desk):
 
 
 def test_whoever_reads_the_other_language_gets_the_text_that_there_is_unless_it_is_said(desk):
-    alfa, beta = factories.member("Alfa"), factories.member("Beta")
+    alfa = factories.member("Alfa")
+    beta = factories.member("Beta")
     owner("lt@example.org", alfa)
     owner("en@example.org", beta, language="en")
     page = write(desk, [alfa, beta], untranslated="nothing")
@@ -147,7 +148,9 @@ def test_a_new_one_goes_to_all_members_and_to_no_former_one(desk):
 
 
 def test_it_is_begun_from_a_filtered_list_and_reaches_those_in_it(desk):
-    alfa, beta, _gone = factories.member("Alfa"), factories.member("Beta", summary_en="Beta"), factories.member("Gama")
+    alfa = factories.member("Alfa")
+    beta = factories.member("Beta", summary_en="Beta")
+    _gone = factories.member("Gama")
     for member in (alfa, beta):
         Member.objects.filter(pk=member.pk).update(summary_lt="Narys")
     Member.objects.filter(name="Gama").update(summary_lt="Narys", status="former")
@@ -201,7 +204,9 @@ def test_what_another_changes_after_the_preview_is_not_sent_unseen(desk):
 
 @pytest.mark.parametrize("kind", ["end", "suspend"])
 def test_who_leaves_after_being_chosen_gets_nothing_and_is_named(desk, kind):
-    alfa, beta, old = factories.member("Alfa"), factories.member("Beta"), factories.member("Sena", status="former")
+    alfa = factories.member("Alfa")
+    beta = factories.member("Beta")
+    old = factories.member("Sena", status="former")
     for member in (alfa, beta, old):
         owner(f"{member.name.lower()}@example.org", member)
     page = write(desk, [alfa, beta, old])

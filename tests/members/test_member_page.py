@@ -213,7 +213,8 @@ def test_all_the_news_found_can_be_reached(client):
     factories.member("Optika")
     for number in range(20):
         Post.objects.create(slug=f"p{number}", title_lt=f"Optika {number:02}", body_lt="Tekstas", status="published")
-    found, path = [], "/paieska/?q=optika"
+    found = []
+    path = "/paieska/?q=optika"
     while path:
         page = client.get(path)
         found += [post.slug for post in page.context["posts"]]

@@ -110,7 +110,8 @@ def test_every_value_has_a_lithuanian_label():
     assert labels("lt") & labels("en") == set()
 
 
-NAME, ADDRESS = "Nepakartojama", "zygimante@example.org"
+NAME = "Nepakartojama"
+ADDRESS = "zygimante@example.org"
 
 
 @pytest.fixture

@@ -8,7 +8,8 @@ from tests import factories
 
 pytestmark = pytest.mark.django_db
 
-COMMON, OF_THE_CLUSTER = "password_too_common", "password_of_the_cluster"
+COMMON = "password_too_common"
+OF_THE_CLUSTER = "password_of_the_cluster"
 
 
 @pytest.mark.parametrize(

@@ -106,7 +106,8 @@ def test_whoever_has_no_account_gets_one_on_the_way_without_typing_the_address_a
 
 def test_whoever_accepts_gives_a_name_where_the_portal_has_none(alfa, owner):
     invite(owner)
-    visitor, path = browser(factories.person("petras@example.org")), link()
+    visitor = browser(factories.person("petras@example.org"))
+    path = link()
     refused = visitor.post(path, {"first_name": "Petras", "last_name": ""})
     assert refused.status_code == 422
     assert refused.context["form"].errors == {"last_name": ["Įrašykite savo pavardę."]}
@@ -126,7 +127,8 @@ def test_the_invited_address_is_told_only_to_who_has_the_link(alfa, owner):
 
 def test_an_invitation_says_why_it_opens_nothing(alfa, owner):
     invite(owner)
-    path, person = link(), factories.person("petras@example.org")
+    path = link()
+    person = factories.person("petras@example.org")
     invitation = MemberInvitation.objects.filter(organisation=alfa)
 
     def page(who: User = person) -> str:
@@ -156,7 +158,8 @@ def test_an_invitation_says_why_it_opens_nothing(alfa, owner):
 
 def test_an_invitation_that_expired_or_got_lost_is_sent_again(alfa, owner, coordinator):
     invite(owner)
-    path, sent = link(), MemberInvitation.objects.get()
+    path = link()
+    sent = MemberInvitation.objects.get()
     mails = OutgoingMail.objects.filter(to="petras@example.org", key__startswith="memberinvitation")
     MemberInvitation.objects.update(invited_at=timezone.now() - timedelta(days=8))
     assert "Siųsti dar kartą" in browser(owner).get(PAGE).content.decode()
@@ -358,7 +361,8 @@ def test_the_coordinator_answers_where_there_is_no_owner_or_none_has_answered(al
 
 def test_a_change_of_roles_at_the_desk_is_told_as_one_of_the_members_own(alfa, owner, coordinator):
     """This covers changes on both the member's admin page and the user's admin page."""
-    petras, desk = factories.person("petras@example.org"), browser(coordinator)
+    petras = factories.person("petras@example.org")
+    desk = browser(coordinator)
     added = {
         "representatives-TOTAL_FORMS": "2",
         "representatives-1-user": petras.pk,
@@ -406,7 +410,8 @@ def test_one_press_invites_the_contact_person_of_every_member_without_a_main_rep
 
 
 def test_the_coordinator_revokes_an_invitation_that_went_to_a_wrong_address(coordinator):
-    member, desk = factories.member("Beta", contact_email="petras@example.org"), browser(coordinator)
+    member = factories.member("Beta", contact_email="petras@example.org")
+    desk = browser(coordinator)
     page = f"/admin/members/member/{member.pk}/change/"
     desk.post("/admin/members/member/invite/", {"member": member.pk})
     button = f"/admin/members/member/invitation/{MemberInvitation.objects.get().pk}/revoke/"
@@ -424,7 +429,8 @@ def test_the_coordinator_revokes_an_invitation_that_went_to_a_wrong_address(coor
 
 
 def test_an_invitation_ends_when_the_desk_corrects_the_contact_persons_address(coordinator):
-    member, desk = factories.member("Beta", contact_email="petras@example.org"), browser(coordinator)
+    member = factories.member("Beta", contact_email="petras@example.org")
+    desk = browser(coordinator)
     whole_list = "/admin/members/member/?lacks=owner"
     desk.post("/admin/members/member/invite/", {"member": member.pk})
     assert list(desk.get(whole_list).context["cl"].result_list) == []
@@ -457,7 +463,8 @@ def test_merging_two_members_keeps_one_request_and_no_open_invitation(alfa, owne
 
 
 def test_of_two_who_change_a_persons_roles_the_second_is_told_of_the_first(owner, founders):
-    founder, person = founders[0], founders[0].voter
+    founder = founders[0]
+    person = founders[0].voter
     Representative.objects.create(member=founder, user=owner, role="owner")
     page = reverse("organisation-person", args=[founder.slug, person.pk])
     opened = filled_in(browser(owner).get(page), "role")

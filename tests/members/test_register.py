@@ -62,7 +62,8 @@ def test_a_renamed_member_is_found_at_its_old_address_and_what_has_the_old_name_
 
 
 def test_a_renamed_member_is_found_by_its_former_name_with_a_word_on_it(desk):
-    member, merged = factories.member("Senoji Alfa", legal_name="UAB „Senoji“"), factories.member("Dvynė")
+    member = factories.member("Senoji Alfa", legal_name="UAB „Senoji“")
+    merged = factories.member("Dvynė")
     factories.member("Gama", offers=["senoji technika"])
     desk.post(page("rename", member), {"name": "Beta", "legal_name": "UAB „Beta“"})
     Member.objects.filter(pk=merged.pk).update(status="merged", merged_into=member)
@@ -87,7 +88,8 @@ def test_a_name_that_nobody_can_see_is_refused(desk):
 
 
 def test_a_name_that_a_member_has_is_refused_with_a_link_to_it(desk):
-    alfa, other = factories.member("Žalia <b>alfa</b>"), factories.member("Beta")
+    alfa = factories.member("Žalia <b>alfa</b>")
+    other = factories.member("Beta")
     answer = markup(desk.post(page("rename", other), {"name": "ZALIA <b>ALFA</b>"}))
     assert f'<a href="../../{alfa.pk}/change/">Žalia &lt;b&gt;alfa' in answer
     assert Member.objects.get(pk=other.pk).name == "Beta"
@@ -170,7 +172,8 @@ def test_a_merge_of_two_that_apply_or_have_voted_is_refused_in_words(desk, coord
 
 def test_of_two_certificates_the_one_of_the_record_that_stays_is_valid(desk, coordinator):
     """The surviving record also takes over the other record's areas and draft mailings."""
-    kept, other = factories.member("Alfa"), factories.member("Alfa UAB")
+    kept = factories.member("Alfa")
+    other = factories.member("Alfa UAB")
     area = Area.objects.all()[0]
     other.areas.add(area)
     valid, second = (issue(member, coordinator) for member in (kept, other))
@@ -188,7 +191,8 @@ def test_of_two_certificates_the_one_of_the_record_that_stays_is_valid(desk, coo
 
 
 def test_what_was_changed_since_the_page_was_opened_is_looked_at_again(desk):
-    kept, other = factories.member("Alfa", founded=1990), factories.member("Beta", founded=1991)
+    kept = factories.member("Alfa", founded=1990)
+    other = factories.member("Beta", founded=1991)
     address = f"{page('merge', kept)}?other={other.pk}"
     form = desk.get(address).context["step"]
     Member.objects.filter(pk=other.pk).update(founded=1992)

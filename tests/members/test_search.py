@@ -23,7 +23,9 @@ def organisations():
     factories.member("Alfa-Techno 3D")
 
 
-LEZ, LED, KTU = "Marijampolės LEZ", "BaltLed", "Kauno technologijos universitetas"
+LEZ = "Marijampolės LEZ"
+LED = "BaltLed"
+KTU = "Kauno technologijos universitetas"
 
 
 @pytest.mark.parametrize(

@@ -65,7 +65,8 @@ def test_remember_me_holds_with_a_second_factor_too(applicant, remember, age):
 
 @pytest.mark.django_db(transaction=True)  # allauth sends its notification on commit.
 def test_staff_set_a_second_factor_up_before_the_desks_first_page(real, coordinator):
-    client, other = log_in(coordinator), log_in(coordinator)
+    client = log_in(coordinator)
+    other = log_in(coordinator)
     for path in ("/admin/", DESK, reverse("admin:jsi18n")):
         assert client.get(path)["Location"] == reverse("mfa_index")
     page = client.get(reverse("mfa_index")).content.decode()
@@ -171,7 +172,8 @@ def test_a_new_portal_is_set_up_before_anything_is_required(real, client, bare):
 
 def test_secrets_are_encrypted_and_the_keys_can_be_changed(settings, applicant):
     secret = generate_totp_secret()
-    app, codes = TOTP.activate(applicant, secret), RecoveryCodes.activate(applicant)
+    app = TOTP.activate(applicant, secret)
+    codes = RecoveryCodes.activate(applicant)
     kept = str(list(Authenticator.objects.values_list("data", flat=True)))
     seed = SecondFactorAdapter().decrypt(codes.instance.data["seed"])
     assert (secret in kept, seed in kept) == (False, False)
@@ -242,6 +244,7 @@ def test_one_person_alone_resets_no_second_factor(client, coordinator, superuser
 
 
 def test_passkeys_belong_to_the_site_that_people_use(settings, rf):
-    settings.HTTPS, settings.SITE_URL = True, "https://klasteris.example.org"
+    settings.HTTPS = True
+    settings.SITE_URL = "https://klasteris.example.org"
     with request_context(rf.get("/", headers={"Host": "localhost"})):
         assert SecondFactorAdapter().get_public_key_credential_rp_entity()["id"] == "klasteris.example.org"

@@ -110,11 +110,9 @@ def test_looking_at_pages_does_not_write_the_session_each_time(coordinator):
 )
 def test_who_is_logged_in_sees_where_and_ends_the_others(applicant, address, words):
     firefox = {"User-Agent": "Mozilla/5.0 (Windows NT 10.0; Win64; x64; rv:145.0) Gecko/20100101 Firefox/145.0"}
-    this, elsewhere, somebody = (
-        logged_in(applicant),
-        logged_in(applicant, headers=firefox),
-        logged_in(factories.person()),
-    )
+    this = logged_in(applicant)
+    elsewhere = logged_in(applicant, headers=firefox)
+    somebody = logged_in(factories.person())
     page = this.get(address).content.decode()
     assert (page.count(words), page.count("Firefox, Windows")) == (1, 2)
     page = this.post(address, follow=True).content.decode()
@@ -123,8 +121,10 @@ def test_who_is_logged_in_sees_where_and_ends_the_others(applicant, address, wor
 
 
 def test_a_look_at_ones_sessions_ends_none_that_began_under_the_former_key(applicant, settings):
-    laptop, phone = logged_in(applicant), logged_in(applicant)
-    settings.SECRET_KEY_FALLBACKS, settings.SECRET_KEY = [settings.SECRET_KEY], "another" * 8
+    laptop = logged_in(applicant)
+    phone = logged_in(applicant)
+    settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
+    settings.SECRET_KEY = "another" * 8
     assert [is_in(laptop), is_in(laptop, reverse("log-ins")), is_in(phone)] == [True] * 3
 
 

@@ -128,7 +128,8 @@ def test_a_corrected_day_of_joining_holds_for_the_steps_too(desk, alfa):
 
 
 def test_who_takes_a_member_back_reads_how_to_keep_its_day_of_joining(desk, alfa):
-    joined, ended = alfa.joined_on, timezone.localdate() - timedelta(days=1)
+    joined = alfa.joined_on
+    ended = timezone.localdate() - timedelta(days=1)
     take_step(alfa, "end", day=ended, reason="Per klaidą.")
     page = reverse("admin:members_member_step", args=[alfa.pk, "readmit"])
     shown = desk.get(page).content.decode()

@@ -11,7 +11,8 @@ from members.files.reading import read_table
 from members.files.titles import recognised
 
 TITLES = ["Pavadinimas", "Įmonės kodas", "Savivaldybė"]
-ALFA, BETA = ["Alfa", "301844044", "Kaunas"], ["Beta", "121215434", "Vilnius"]
+ALFA = ["Alfa", "301844044", "Kaunas"]
+BETA = ["Beta", "121215434", "Vilnius"]
 
 
 def workbook(sheets: dict[str, list[list]], *merged: str, hidden: str = "") -> bytes:

@@ -110,7 +110,8 @@ def test_the_coordinator_renames(desk):
 
 
 def test_an_organisation_of_two_merged_records_is_counted_once(desk):
-    kept, other = factories.member("C", offers=["kranai"]), factories.member("D", offers=["kranai"])
+    kept = factories.member("C", offers=["kranai"])
+    other = factories.member("D", offers=["kranai"])
     Member.objects.filter(pk=other.pk).update(status="merged", merged_into=kept)
     shown = desk.get(reverse("admin:members_tag_changelist")).context["cl"].result_list
     assert {tag.name_lt: tag.number for tag in shown} == {"kranai": 1, "lempos": 1, "šviestuvai": 1}

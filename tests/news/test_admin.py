@@ -53,7 +53,8 @@ def test_a_draft_gets_its_address_from_the_lithuanian_title_and_is_not_public(de
 
 @pytest.mark.django_db(transaction=True)
 def test_two_posts_of_one_title_written_at_once_get_an_address_each(coordinator):
-    first, second = Client(), Client()
+    first = Client()
+    second = Client()
     for desk in (first, second):
         desk.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     answer = after(lambda: first.post(ADD, data()), lambda: second.post(ADD, data()))
@@ -217,7 +218,8 @@ def test_a_title_that_ends_in_a_quotation_is_quoted_with_one_mark(desk):
 
 
 def test_a_post_with_the_former_name_of_its_member_waits_until_it_is_corrected(desk):
-    member, other = factories.member("Alfa-Beta"), factories.member("Delta")
+    member = factories.member("Alfa-Beta")
+    other = factories.member("Delta")
     late = post(member=member, title_lt="Įmonės naujienos", body_lt="„Alfa\\-Beta“ atidarė cechą.")
     post(slug="b", member=other, title_lt="Delta atidarė cechą")
     assert not Post.objects.misnamed()
@@ -234,7 +236,8 @@ def test_a_post_with_the_former_name_of_its_member_waits_until_it_is_corrected(d
 
 
 def test_posts_with_the_name_of_a_record_that_was_merged_away_wait_too(coordinator):
-    kept, other = factories.member("Gama"), factories.member("Alfa")
+    kept = factories.member("Gama")
+    other = factories.member("Alfa")
     planned = post(member=other, title_lt="Alfa atidaro cechą", published_at=timezone.now() + timedelta(days=3))
     post(slug="b", member=other, title_lt="Atidaromas cechas")
     assert not Post.objects.misnamed()

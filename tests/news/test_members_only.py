@@ -167,7 +167,8 @@ def test_saving_a_stale_page_again_does_not_make_it_public(desk):
 def test_the_link_to_answer_shows_the_text_and_the_files_of_a_public_call_alone(client, alfa):
     for members_only in (False, True):
         call = factories.call(f"kvietimas-{members_only:d}", body_lt=SECRET, members_only=members_only)
-        file, page = factories.document(call), client.get(link(call, "alfa"), follow=True).text
+        file = factories.document(call)
+        page = client.get(link(call, "alfa"), follow=True).text
         assert [SECRET in page, file.name in page, "Mus domina" in page] == [not members_only, not members_only, True]
 
 

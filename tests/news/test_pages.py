@@ -63,7 +63,8 @@ def test_drafts_and_future_posts_answer_404(client, hidden):
 
 def test_a_post_shows_clean_markdown_its_member_and_its_neighbours(client, db):
     member = factories.member("Aedilis")
-    older, newer = make_post("sena", 9), make_post("nauja", 1)
+    older = make_post("sena", 9)
+    newer = make_post("nauja", 1)
     make_post("vidurine", 5, body_lt="**Svarbu** <script>alert(1)</script>", member=member)
     response = client.get("/naujienos/vidurine/")
     page = markup(response)

@@ -38,7 +38,8 @@ def send(desk, button="_continue", **fields):
 
 def test_a_chosen_picture_goes_out_with_its_post_at_the_head_of_each_text(desk):
     answer = send(desk, "_publish", body_en="We were there.", picture_alt_en="Members at a stand")
-    post, picture = Post.objects.get(), Picture.objects.get()
+    post = Post.objects.get()
+    picture = Picture.objects.get()
     assert answer.url == f"/admin/news/post/publish/?post={post.pk}"
     assert (post.body_lt, post.body_en) == (
         f"![Nariai prie stendo](/media/{picture.name})\n\nTekstas",

@@ -17,7 +17,8 @@ from tests.forms import filled_in
 from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
-PUBLISH, TAKE_BACK = "/admin/news/post/publish/", "/admin/news/post/take-back/"
+PUBLISH = "/admin/news/post/publish/"
+TAKE_BACK = "/admin/news/post/take-back/"
 BACKEND = "django.contrib.auth.backends.ModelBackend"
 
 
@@ -127,7 +128,8 @@ def test_taking_back_takes_unsent_emails_along_and_publishing_again_reaches_who_
 
 def test_several_posts_are_published_and_taken_back_from_the_list_after_the_same_page(desk, client):
     old = timezone.now() - timedelta(days=9)
-    first, second = post(), post("b", status="published", published_at=old)
+    first = post()
+    second = post("b", status="published", published_at=old)
     chosen = {"_selected_action": [first.pk, second.pk]}
     page = desk.post("/admin/news/post/", {"action": "publish", **chosen})
     assert Post.objects.published().get() == second
@@ -142,7 +144,8 @@ def test_several_posts_are_published_and_taken_back_from_the_list_after_the_same
 
 
 def test_drafts_are_deleted_and_what_is_public_is_taken_back_first(desk):
-    draft, public = post(), post("b", status="published", member=factories.member())
+    draft = post()
+    public = post("b", status="published", member=factories.member())
     assert desk.post(f"/admin/news/post/{public.pk}/delete/", {"post": "yes"}).status_code == 403
     assert desk.post(f"/admin/news/post/{draft.pk}/delete/", {"post": "yes"}).status_code == 302
     assert Post.objects.get() == public
@@ -182,7 +185,8 @@ def test_one_tick_emails_the_members_too_when_the_post_appears_and_nobody_twice(
 
     admit("ona")  # Ona also subscribes to the news.
     planned = post()
-    page, tomorrow = f"{PUBLISH}?post={planned.pk}", typed(timezone.now() + timedelta(days=1))
+    page = f"{PUBLISH}?post={planned.pk}"
+    tomorrow = typed(timezone.now() + timedelta(days=1))
     assert "po vieną laišką kiekvienam (gavėjų: 1)" in desk.get(page).content.decode()
     done = desk.post(page, {"is_mailed": "on", "to_members": "on", "at": tomorrow}, follow=True)
     assert "Tada bus išsiųsti ir laiškai." in done.content.decode()

@@ -75,7 +75,8 @@ def fill(portal: Portal) -> None:
     factories.member("Su ženklu").logo.save("logo.png", ContentFile(b"logo" * 1000))
     Attachment(application=application, name="a.pdf", size=1).file.save("a.pdf", ContentFile(b"pdf" * 1000))
     seals.make_seal()
-    portal.archive, portal.state = portal.back_up(), state()
+    portal.archive = portal.back_up()
+    portal.state = state()
 
 
 @contextmanager
@@ -88,7 +89,8 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
     if usual["PASSWORD"]:
         pytest.skip("this server asks for passwords")
     name = f"{usual['NAME']}_copy"
-    owner, copy = f"{name}_owner", Portal(name, folder, storages_in(folder))
+    owner = f"{name}_owner"
+    copy = Portal(name, folder, storages_in(folder))
     settings = {
         "DATABASE_OWNER_URL": f"postgres://{owner}@{usual['HOST']}/{name}",
         "STORAGES": copy.storages,

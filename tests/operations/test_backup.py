@@ -54,7 +54,8 @@ def test_a_backup_from_after_a_rollback_is_fit_for_the_version_that_made_it(port
 
 def refusal(portal: Portal, path: Path, *arguments: str) -> str:
     """Return the error with which `restore` rejects the archive, after checking that nothing changed."""
-    before, databases = state(), portal.databases()
+    before = state()
+    databases = portal.databases()
     with pytest.raises(CommandError) as refused:
         call_command("restore", path, *arguments)
     assert (state(), portal.databases()) == (before, databases)
@@ -62,7 +63,8 @@ def refusal(portal: Portal, path: Path, *arguments: str) -> str:
 
 
 def test_a_cut_archive_is_refused(portal, tmp_path):
-    whole, cut = portal.archive.read_bytes(), tmp_path / "cut.tar"
+    whole = portal.archive.read_bytes()
+    cut = tmp_path / "cut.tar"
     for tenth in range(10):
         cut.write_bytes(whole[: len(whole) * tenth // 10])
         with archive.opened(cut) as opened, pytest.raises(CommandError, match="cut short or was changed"):
@@ -71,7 +73,8 @@ def test_a_cut_archive_is_refused(portal, tmp_path):
 
 
 def test_a_changed_archive_is_refused_by_the_name_of_the_part(portal, tmp_path):
-    whole, changed = portal.archive.read_bytes(), tmp_path / "changed.tar"
+    whole = portal.archive.read_bytes()
+    changed = tmp_path / "changed.tar"
     with tarfile.open(portal.archive) as tar:
         parts = {part.name: part.offset_data + part.size // 2 for part in tar}
     assert len(parts) == 5  # Three of the parts are a logo, an attachment and a scan.
@@ -142,7 +145,8 @@ def test_people_may_change_files_during_a_backup(portal, monkeypatch):
     for member in (gone, stays, lost):
         member.logo.save(f"{member.slug}.png", ContentFile(member.slug.encode()))
     files.uploads().delete(f"media/{lost.logo.name}")
-    read, database = files.Uploads.read, connection.settings_dict["NAME"]
+    read = files.Uploads.read
+    database = connection.settings_dict["NAME"]
 
     def change() -> None:
         """Change the files on another connection while the backup reads its first file."""
@@ -177,7 +181,8 @@ def test_what_was_planted_among_the_files_is_neither_waited_for_nor_followed(por
     with pytest.raises(CommandError, match=f"{planted} is .*no upload"):
         portal.back_up()
     planted.unlink()
-    folder, elsewhere = planted.parent, portal.folder / "elsewhere"
+    folder = planted.parent
+    elsewhere = portal.folder / "elsewhere"
     folder.rename(elsewhere)
     folder.symlink_to(elsewhere)
     before = sorted(elsewhere.iterdir())

@@ -26,7 +26,8 @@ def test_files_move_to_a_bucket_and_back(settings, tmp_path, monkeypatch, applic
         places = {"disk": "", "bucket": bucket}
         # The bucket URL is read from stdin, because every user of the machine can see command lines.
         monkeypatch.setattr("sys.stdin.readline", lambda: f"{bucket}\n", raising=False)
-        disk, in_bucket = move_files.uploads_at(""), move_files.uploads_at(bucket)
+        disk = move_files.uploads_at("")
+        in_bucket = move_files.uploads_at(bucket)
         for path, content in first.items():
             disk.put(path, content)
         for old, new, source, target in (

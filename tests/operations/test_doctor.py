@@ -82,7 +82,8 @@ def test_a_demo_or_debug_pages_on_the_internet_are_named(settings):
 
 def test_what_django_warns_of_is_passed_on(settings, monkeypatch):
     monkeypatch.delenv("DJANGO_ALLOW_ASYNC_UNSAFE")
-    settings.SITE_URL, settings.SECRET_KEY = "https://klasteris.example.org", "short"
+    settings.SITE_URL = "https://klasteris.example.org"
+    settings.SECRET_KEY = "short"
     settings.SECURE_HSTS_SECONDS = 3600
     assert is_named(configuration.deployment(), State.WARNING, "SECRET_KEY")
     assert not any(silenced in configuration.deployment().found for silenced in settings.SILENCED_SYSTEM_CHECKS)
@@ -116,8 +117,11 @@ def test_a_refused_password_of_the_mail_server_is_named(settings):
     server.SMTP_kwargs |= {"authenticator": authenticate, "auth_require_tls": False}
     server.start()
     try:
-        settings.EMAIL_URL, settings.EMAIL_HOST, settings.EMAIL_PORT = "smtp://…", "127.0.0.1", server.port
-        settings.EMAIL_HOST_USER, settings.EMAIL_HOST_PASSWORD = "portal", "right"
+        settings.EMAIL_URL = "smtp://…"
+        settings.EMAIL_HOST = "127.0.0.1"
+        settings.EMAIL_PORT = server.port
+        settings.EMAIL_HOST_USER = "portal"
+        settings.EMAIL_HOST_PASSWORD = "right"
         assert services.mail_server().state == State.OK
         settings.EMAIL_HOST_PASSWORD = "wrong"
         assert is_named(services.mail_server(), State.FAULT, "refuses the name or the password")
@@ -125,9 +129,11 @@ def test_a_refused_password_of_the_mail_server_is_named(settings):
         server.stop(no_assert=True)
     assert is_named(services.mail_server(), State.FAULT, "cannot be spoken to")
     with socket.create_server(("127.0.0.1", 0)) as silent:
-        settings.EMAIL_PORT, settings.EMAIL_TIMEOUT = silent.getsockname()[1], 0.1
+        settings.EMAIL_PORT = silent.getsockname()[1]
+        settings.EMAIL_TIMEOUT = 0.1
         assert is_named(services.mail_server(), State.WARNING, "has not answered")
-    settings.EMAIL_URL, settings.DEMO = "", False
+    settings.EMAIL_URL = ""
+    settings.DEMO = False
     assert is_named(services.mail_server(), State.FAULT, "EMAIL_URL is not set")
 
 
@@ -135,7 +141,8 @@ def test_a_bucket_that_keeps_no_file_is_named(settings, tmp_path):
     assert services.bucket().found.startswith("none")
     with s3_bucket() as url:
         for url_of, is_kept in ((url, True), (url.replace("/portal", "/another"), False)):
-            settings.STORAGE_URL, settings.STORAGES = url_of, {"private": file_storage(url_of, tmp_path / "private")}
+            settings.STORAGE_URL = url_of
+            settings.STORAGES = {"private": file_storage(url_of, tmp_path / "private")}
             assert (services.bucket().state == State.OK) == is_kept
     assert is_named(services.bucket(), State.FAULT, "keeps no file")
 
@@ -148,7 +155,8 @@ def certified(folder: Path, days: int) -> ssl.SSLContext:
     made = x509.CertificateBuilder(name, name, key.public_key(), x509.random_serial_number())
     made = made.not_valid_before(now - timedelta(days=99)).not_valid_after(now + timedelta(days=days, hours=1))
     made = made.add_extension(x509.SubjectAlternativeName([x509.DNSName("localhost")]), critical=False)
-    encoding, plain = serialization.Encoding.PEM, serialization.NoEncryption()
+    encoding = serialization.Encoding.PEM
+    plain = serialization.NoEncryption()
     (folder / "certificate.pem").write_bytes(made.sign(key, hashes.SHA256()).public_bytes(encoding))
     (folder / "key.pem").write_bytes(key.private_bytes(encoding, serialization.PrivateFormat.PKCS8, plain))
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -139,7 +139,8 @@ def keep_saving(browser: Person, page: str, hosts: list[str], has_died: Event) -
     """
     number = afterwards = 0
     while afterwards < AFTERWARDS:
-        one_more, number = has_died.is_set(), number + 1
+        one_more = has_died.is_set()
+        number = number + 1
         try:
             answer = browser.fill_in(hosts[0] + page, summary_lt=f"Santrauka {number}")
         except requests.RequestException:
@@ -179,7 +180,9 @@ def test_two_hosts_are_one_portal_and_one_of_them_may_die(hosts, inbox, settings
 
     # One host dies under load. Only the people it was serving notice, and they move to the other host, which has all
     # the data.
-    turns, has_died, pages = first.turns(), Event(), [f"/mano-organizacija/{member.slug}/" for member in members]
+    turns = first.turns()
+    has_died = Event()
+    pages = [f"/mano-organizacija/{member.slug}/" for member in members]
     ways = [[first.url, second.url], [first.url, second.url], [second.url]]
     with ThreadPoolExecutor(len(members)) as at_once:
         saving = [
@@ -206,7 +209,8 @@ def test_two_hosts_are_one_portal_and_one_of_them_may_die(hosts, inbox, settings
 
     eventually(all_went)
     eventually(lambda: OutgoingMail.objects.exclude(status="sent").count() <= MAILS_AT_ONCE)
-    mails, unknown = OutgoingMail.objects.count(), OutgoingMail.objects.exclude(status="sent").count()
+    mails = OutgoingMail.objects.count()
+    unknown = OutgoingMail.objects.exclude(status="sent").count()
     copies = Counter(message["Message-ID"] for _recipient, message in inbox.mails)
     assert set(copies.values()) == {1}
     assert mails - unknown <= len(copies) <= mails

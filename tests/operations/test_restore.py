@@ -115,9 +115,7 @@ class SlowServer(Inbox):
 
 
 def test_a_restored_portal_is_quiet_until_it_resumes(portal, tmp_path, monkeypatch, capsys):
-    """A worker that is sending emails during the restore stops too. Its emails are queued again in the restored
-    copy.
-    """
+    """A worker that is sending emails during the restore stops too. The restored copy has them queued."""
     call_command("resume", "--yes")
     application = factories.voting(factories.person(), factories.person(is_staff=True))
     factories.past_deadline(application)
@@ -192,9 +190,7 @@ def test_people_are_told_of_a_restored_portal(client, coordinator):
 
 
 def test_a_restored_database_knows_the_letters_that_the_present_one_knows(portal):
-    """The locale provider must be preserved. With the C library's rules, this database would know only ASCII
-    letters.
-    """
+    """The locale provider must be kept, because the C locale knows only ASCII letters."""
     if on_server("SHOW server_version_num")[0] < "17":
         pytest.skip("this server provides no rules itself")
     present = f"{portal.database}_letters"

@@ -38,7 +38,9 @@ def portal_role(transactional_db):
 
 def test_all_work_is_done_without_owning_a_table(portal_role):
     """This covers an application up to its emails, and work that needs privileges: table locks, erasing and pruning."""
-    founders, coordinator, applicant = factories.founders(), factories.person(is_staff=True), factories.person()
+    founders = factories.founders()
+    coordinator = factories.person(is_staff=True)
+    applicant = factories.person()
     application = factories.approved(applicant, coordinator, founders)
     admission.admit(application, coordinator)
     application = Application.objects.get(pk=application.pk)
@@ -100,7 +102,8 @@ def attacks(numbers: dict[str, int]) -> list[str]:
 def test_nothing_recorded_can_be_changed(transactional_db):
     guarded = create_records()
     seals.make_seal()
-    before, statements = everything(), attacks(guarded.numbers)
+    before = everything()
+    statements = attacks(guarded.numbers)
     answers = dict.fromkeys(statements, "")
     with as_the_portal():
         outside = psycopg2.connect(database_url())

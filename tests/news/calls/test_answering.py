@@ -15,7 +15,8 @@ from tests.news.events.moments import at
 from tests.processes import after
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("members")]
-PAGE, FORM = "/naujienos/stendas/", "/renginiai/stendas/atsakymas/"
+PAGE = "/naujienos/stendas/"
+FORM = "/renginiai/stendas/atsakymas/"
 
 
 def test_opening_the_link_changes_nothing_and_two_presses_are_one_answer(client):

@@ -119,7 +119,8 @@ def test_emails_that_have_not_left_get_the_new_day_or_stay_when_it_closes(desk):
 
 
 def test_the_coordinator_is_told_once_a_week_before_each_last_day(clock, coordinator):
-    call, counts = factories.call(), []
+    call = factories.call()
+    counts = []
     # This call is open for less than a week, so it causes no reminder.
     factories.call("skubus", answer_by=at(6, 0).date())
     answer(call, "alfa")
@@ -204,7 +205,8 @@ def test_merged_members_have_one_answer(members, coordinator, withdrawn, text):
 
 @pytest.mark.parametrize("how", ["account", "address", "age"])
 def test_an_answer_is_in_its_writers_download_and_is_erased_but_for_the_member(clock, how):
-    call, user = factories.call(), User.objects.get(email="alfa@example.org")
+    call = factories.call()
+    user = User.objects.get(email="alfa@example.org")
     Representative.objects.update(role="editor")  # A member's only main representative cannot be erased.
     answer(call, "alfa", "Pjausime.")
     assert [row["text"] for row in downloaded(logged_in("alfa"))[0]["person"]["call_answers"]] == ["Pjausime."]

@@ -131,7 +131,8 @@ def test_the_coordinator_learns_whom_no_email_reaches(desk, event):
 
 
 def test_a_guest_is_found_corrected_and_erased_without_a_trace(desk, event):
-    jonas, alfa = event.registrations.get(name="Jonas"), Member.objects.get()
+    jonas = event.registrations.get(name="Jonas")
+    alfa = Member.objects.get()
     page = f"/admin/news/registration/{jonas.pk}/change/"
     assert page in desk.get("/admin/search/?q=jonas").text
     assert desk.post(page, {"name": "Jonas Jonaitis", "member": alfa.pk}).url == step(event, "change/")

@@ -21,7 +21,8 @@ from tests.news.events.moments import at
 from tests.news.events.people import mails, register, statuses
 
 pytestmark = pytest.mark.django_db
-PAGE, FORM = "/naujienos/mokymai/", "/renginiai/mokymai/registracija/"
+PAGE = "/naujienos/mokymai/"
+FORM = "/renginiai/mokymai/registracija/"
 
 
 def own_page(client, event, who: str = "ona", name: str = "") -> str:
@@ -99,7 +100,8 @@ def test_no_public_page_has_a_name_or_the_link_to_join(client):
 
 
 def test_a_guest_is_registered_only_by_the_button_behind_the_emailed_link():
-    event, guest = factories.event(), Client(enforce_csrf_checks=True)
+    event = factories.event()
+    guest = Client(enforce_csrf_checks=True)
     asked = guest.post(FORM, {"name": "Ona Pirk.lt", "email": "Ona@Example.org"}, follow=True)
     assert "Išsiuntėme laišką adresu ona@example.org." in asked.text
     (mail,) = mails("ona")
@@ -198,10 +200,8 @@ def test_a_posts_page_shows_its_summary_once(client, text):
 
 
 def test_a_members_person_who_is_logged_in_registers_on_the_page_and_no_other_site_does():
-    event, ona = (
-        factories.event(admits_guests=False),
-        factories.person("ona@example.org", first_name="Ona", last_name="O"),
-    )
+    event = factories.event(admits_guests=False)
+    ona = factories.person("ona@example.org", first_name="Ona", last_name="O")
     Representative.objects.create(member=factories.member("Alfa"), user=ona, role="editor")
     client = Client(enforce_csrf_checks=True)
     client.force_login(ona, backend="django.contrib.auth.backends.ModelBackend")

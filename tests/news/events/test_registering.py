@@ -26,7 +26,9 @@ from tests.news.events.people import edit, entry, mails, register, statuses, sub
 from tests.processes import after
 
 pytestmark = pytest.mark.django_db
-CONFIRMED, WAITING, MOVED_UP = "Registracija patvirtinta", "Esate laukiančiųjų sąraše", "Jums skirta vieta"
+CONFIRMED = "Registracija patvirtinta"
+WAITING = "Esate laukiančiųjų sąraše"
+MOVED_UP = "Jums skirta vieta"
 
 
 def test_the_confirmation_has_day_hour_place_and_an_entry():
@@ -116,7 +118,8 @@ def test_until_when_and_who_may_register(clock, fields, moment, why):
 
 
 def test_members_are_known_by_their_peoples_addresses_and_never_by_what_a_guest_types():
-    alfa, beta = factories.member("Alfa"), factories.member("Beta", contact_email="Jonas@example.org")
+    alfa = factories.member("Alfa")
+    beta = factories.member("Beta", contact_email="Jonas@example.org")
     Representative.objects.create(member=alfa, user=factories.person("ona@example.org"), role="editor")
     factories.member("Gama", email="buves@example.org", status="suspended")
     event = factories.event()
@@ -267,7 +270,8 @@ def test_however_many_act_at_once_no_place_is_given_twice_and_nobody_waits_while
 
     def change_places(places: int) -> None:
         post = registering.locked(event.pk)
-        before, post.places = copy(post), max(places, post.registrations.coming().count())
+        before = copy(post)
+        post.places = max(places, post.registrations.coming().count())
         post.save()
         registering.changed(post, before)
 
@@ -282,7 +286,8 @@ def test_however_many_act_at_once_no_place_is_given_twice_and_nobody_waits_while
         dice = random.Random(f"{seed} {thread}")
         try:
             for _turn in range(15):
-                who, roll = f"p{dice.randrange(8)}", dice.random()
+                who = f"p{dice.randrange(8)}"
+                roll = dice.random()
                 with suppress(RegistrationRefused), transaction.atomic():
                     if roll < 0.5:
                         register(event, who, *dice.sample("ABC", dice.randint(1, 2)))
