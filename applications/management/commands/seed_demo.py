@@ -1,4 +1,4 @@
-"""Create the demo data: accounts, example members with their news, and an example application at each stage.
+"""Creates the demo data: accounts, example members, their news and applications.
 
 The members, news, events and calls come from `seed_demo.toml`. The applications go through the real workflow. The data
 is created only once, so running the command again keeps what users have changed.

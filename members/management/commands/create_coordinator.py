@@ -1,4 +1,4 @@
-"""A command that gives a person desk access and prints a one-time log-in link, without sending an email."""
+"""Gives a person desk access and prints a one-time log-in link. It sends no email."""
 
 from argparse import ArgumentParser
 from datetime import timedelta

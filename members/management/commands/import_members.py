@@ -1,4 +1,4 @@
-"""A command that adds or updates members from a file. If any row has an error, nothing is imported."""
+"""Adds or updates members from a file. If any row has an error, nothing is imported."""
 
 from argparse import ArgumentParser
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""A command that generates plausible Lithuanian members for benchmarks. Each is marked as an example."""
+"""Generates plausible Lithuanian members for benchmarks, marked as examples."""
 
 from argparse import ArgumentParser
 from datetime import date, timedelta

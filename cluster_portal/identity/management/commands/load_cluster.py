@@ -1,4 +1,4 @@
-"""The command that sets a cluster up from a TOML file."""
+"""Sets a cluster up from a TOML file."""
 
 from argparse import ArgumentParser
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The command that loads the cluster file included with the code."""
+"""Loads the cluster file included with the code."""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-"""The command that makes a backup."""
+"""Makes a backup."""
 
 from argparse import ArgumentParser
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The command that checks the portal's health and prints one line per check."""
+"""Checks the portal's health and prints one line per check."""
 
 import json
 import sys

@@ -1,4 +1,4 @@
-"""The command that erases the email address of a person who has no account."""
+"""Erases the email address of a person who has no account."""
 
 from argparse import ArgumentParser
 from typing import Any

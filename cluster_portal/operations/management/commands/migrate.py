@@ -1,4 +1,4 @@
-"""Django's `migrate` command, extended to run as the owner of the tables and to protect the history tables."""
+"""Runs Django's `migrate` as the owner of the tables, and protects the history."""
 
 from pathlib import Path
 from typing import Any

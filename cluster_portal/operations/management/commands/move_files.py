@@ -1,4 +1,4 @@
-"""The command that moves the uploaded files between the local disk and a bucket."""
+"""Moves the uploaded files between the local disk and a bucket."""
 
 import re
 import sys

@@ -1,4 +1,4 @@
-"""The command that restores a backup in place of the current portal."""
+"""Restores a backup in place of the current portal."""
 
 import os
 from argparse import ArgumentParser

@@ -1,4 +1,4 @@
-"""The command that lets a restored portal send emails and run tasks again."""
+"""Lets a restored portal send emails and run tasks again."""
 
 import sys
 from argparse import ArgumentParser
