@@ -112,6 +112,14 @@ def test_an_area_in_use_is_not_removed_and_the_page_says_by_what(desk, applicant
     assert "Ši sritis naudojama (prašymai: 1)." in desk.get(delete(area)).content.decode()
 
 
+def test_a_refused_removal_does_not_warn_of_unsaved_changes(desk):
+    area = required(Area.objects.first())
+    factories.member("Alfa").areas.add(area)
+    page = desk.post(delete(area)).content.decode()
+    assert "Ši sritis naudojama" in page
+    assert 'data-asks="changed"' not in page
+
+
 def test_an_area_that_nothing_uses_is_removed_and_its_history_stays(desk, coordinator):
     area, other = Area.objects.all()[:2]
     assert "Šios srities niekas nenaudoja." in desk.get(delete(area)).content.decode()
