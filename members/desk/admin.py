@@ -25,7 +25,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.history import HistoryEntry
 from cluster_portal.country.lt.search import array, query_words, searched
-from cluster_portal.desk.admin import DeskAdmin, parse_pk
+from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
 from members.desk import merging
 from members.desk.certificates import CertificateSteps
 from members.desk.entering import EntryForm
@@ -405,7 +405,7 @@ class MemberAdmin(CertificateSteps):
             return redirect("admin:members_member_changelist")
         members = changelist.get_queryset(request)
         filters = chosen_filters(changelist)
-        form = DownloadForm(request.POST if request.method == "POST" else None)
+        form = DownloadForm(submitted_data(request))
         if form.is_valid():
             with EXPORTS.slot():
                 content, filename, row_count = form.make(members)
