@@ -10,7 +10,8 @@ from tests import factories
 from tests.processes import after
 
 pytestmark = pytest.mark.django_db
-LIST, ADD = "/admin/members/area/", "/admin/members/area/add/"
+LIST = "/admin/members/area/"
+ADD = "/admin/members/area/add/"
 NEW = {"name_lt": "Žaliasis vandenilis", "name_en": "Green hydrogen", "description_lt": "", "description_en": ""}
 
 
@@ -136,7 +137,8 @@ def test_an_area_that_nothing_uses_is_removed_and_its_history_stays(desk, coordi
 @pytest.mark.django_db(transaction=True)
 def test_an_area_that_is_being_chosen_in_this_moment_is_not_removed(coordinator, client):
     client.force_login(coordinator)
-    area, member = required(Area.objects.first()), factories.member("Alfa")
+    area = required(Area.objects.first())
+    member = factories.member("Alfa")
     answer = after(lambda: member.areas.add(area), lambda: client.post(delete(area)))
     assert "Ši sritis naudojama (nariai: 1)." in answer.content.decode()
     assert list(member.areas.all()) == [area]
