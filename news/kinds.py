@@ -195,6 +195,15 @@ def registered_kinds() -> list[type[PostKind]]:
     return [import_string(path) for path in KINDS]
 
 
+def flag_fields() -> list[str]:
+    """Return the names of the kinds' flags.
+
+    A query that uses `only()` must include them. Otherwise `post.kind` and `post.get_absolute_url()` load each flag
+    with a further query for every post.
+    """
+    return [kind.flag for kind in registered_kinds()]
+
+
 def kind_of(post: "Post") -> PostKind:
     """Return the kind whose flag is set on the post, or `NewsKind` if no flag is.
 

@@ -28,7 +28,7 @@ from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
 from members.models import Member, User
 from members.people.represented import represented_by
 from news import text
-from news.kinds import PostKind, kind_of, registered_kinds
+from news.kinds import PostKind, flag_fields, kind_of, registered_kinds
 from news.models.call import CallDetails
 from news.models.document import Document
 from news.models.event import EventDetails
@@ -94,8 +94,7 @@ class PostQuerySet(SearchQuerySet):
             "starts_at",
             "cancelled_at",
         )
-        flags = [kind.flag for kind in registered_kinds()]
-        return self.published().in_news().filter(member=member).only(*fields, *flags)[:POSTS_ON_MEMBER_PAGE]
+        return self.published().in_news().filter(member=member).only(*fields, *flag_fields())[:POSTS_ON_MEMBER_PAGE]
 
     def open_calls(self) -> "PostQuerySet":
         """Return the calls that still take answers, ordered by their last day."""

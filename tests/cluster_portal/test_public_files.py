@@ -5,6 +5,8 @@ from xml.etree import ElementTree
 import pytest
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
 
 from cluster_portal.base.required import required
 from news.models import Post
@@ -50,6 +52,16 @@ def test_the_sitemap_has_every_public_page_in_both_languages(client, db, setting
     ]
     everything = [*lithuanian, *(f"/en/{path}" for path in english)]
     assert found == {address: {"lt", "en"} for address in everything}
+
+
+def test_the_sitemap_needs_no_further_query_for_each_post(client, db):
+    def count_queries(new_slug: str) -> int:
+        Post.objects.create(slug=new_slug, title_lt="A", body_lt="A", status="published")
+        with CaptureQueriesContext(connection) as queries:
+            assert f"/naujienos/{new_slug}/" in client.get("/sitemap.xml").text
+        return sum("news_post" in query["sql"] for query in queries)
+
+    assert count_queries("first") == count_queries("second")
 
 
 def test_the_numbered_files_of_the_sitemap_are_one(client, db):
