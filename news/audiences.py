@@ -22,7 +22,7 @@ class Audience:
     people: list[Recipient]
     # This is NEWS for subscribers and MAILINGS for members. It decides what the email's unsubscribe link stops.
     announcement: str
-    # The staff member who chose to email all members. It is None for every other audience.
+    # The staff member who chose to email all members when publishing the post. It is None for every other audience.
     ordered_by: User | None = None
 
 

@@ -1,4 +1,6 @@
-"""Who may do what with posts. Access is denied by default: each view uses one of these functions.
+"""The rules on who may read posts, open their files and links, and email them.
+
+The feed, the calendar and the API ignore the user and serve only `Post.objects.published()`.
 
 Where a function returns a queryset, a view answers 404 for every record outside it. A visitor therefore cannot find
 out that a members-only post exists.
@@ -50,5 +52,5 @@ def may_choose_member(user: User | AnonymousUser) -> bool:
 
 
 def may_email_all_members(user: User | AnonymousUser) -> bool:
-    """Return whether the user may have a post emailed to all members when publishing it."""
+    """Return whether the user may have a post emailed to all members."""
     return works_on(user, DeskArea.MEMBERS)

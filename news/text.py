@@ -27,7 +27,6 @@ TABLE = re.compile(r"<table>.*?</table>", re.DOTALL)
 MAIN_HEADING = re.compile(r"(</?)h1>")
 # The start of a picture in Markdown. The groups are its description and the first two characters of its URL.
 MARKDOWN_PICTURE = re.compile(r"!\[([^\[\]]*)\]\(\s*<?(\S?\S?)")
-WRITTEN_PICTURE = re.compile(r"!\[([^\[\]]*)\]\(\s*<?(\S?\S?)")
 
 
 def drop_foreign_pictures(element: str, attribute: str, value: str) -> str | None:

@@ -7,7 +7,6 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import parse_pk
-from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.models import Announcement
 from members.models import Member, User
@@ -18,6 +17,7 @@ from news.calls.answering import save_answer
 from news.emails import send_post
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
+from news.permissions import may_email_all_members
 from news.writing import WriteToRespondents
 
 
@@ -80,7 +80,7 @@ class SendCall(CallStep):
         return Preview([_("Every representative gets the call, unless they have opted out or have it already.")])
 
     def take(self, by: User) -> str:
-        if self.cleaned_data["to"] == "all" and not works_on(by, DeskArea.MEMBERS):
+        if self.cleaned_data["to"] == "all" and not may_email_all_members(by):
             raise StepRefused(gettext("Only a colleague who works on the members can email all of them."))
         people = self.reach[self.cleaned_data["to"]].recipients
         send_post(self.record, Audience(people, Announcement.MAILINGS))

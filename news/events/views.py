@@ -15,6 +15,7 @@ from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
 from news.events.calendar import for_everybody
 from news.models import Post
+from news.permissions import readable_posts
 
 PAGE_SIZE = 20
 # The list shows only the latest closed calls. Older ones can still be found in the news.
@@ -28,7 +29,7 @@ IN_CALENDAR = 200
 @public_page("page")
 def event_list(request: HttpRequest) -> HttpResponse:
     """List the calls, then the coming events from the nearest on, then the past events from the latest back."""
-    posts = Post.objects.visible_to(request.user)
+    posts = readable_posts(request.user)
     page = Paginator(posts.agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
     calls = []
     if page.number == 1:
