@@ -4,13 +4,13 @@ from collections.abc import Iterable
 
 from django.contrib import admin, messages
 from django.db.models import QuerySet
-from django.http import Http404, HttpRequest, HttpResponse, QueryDict
+from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import URLPattern, path, reverse
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.desk.admin import DeskAdmin, parse_pk
+from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
 from members.permissions import signed_in
 from news import emails
 from news.models import Post, PostQuerySet
@@ -57,26 +57,19 @@ class PublishingPages(DeskAdmin):
     def publish_view(self, request: HttpRequest) -> HttpResponse:
         """Show the publishing step on GET. On POST, publish the posts or send the user a test email."""
         posts = _selected_posts(request)
-        step = PublishStep(_submitted_data(request), posts, may_email_all=may_email_all_members(request.user))
+        step = PublishStep(submitted_data(request), posts, may_email_all=may_email_all_members(request.user))
         if TEST_BUTTON in request.POST:
             _send_test_emails(request, posts)
         return self.run_step(request, step)
 
     def unpublish_view(self, request: HttpRequest) -> HttpResponse:
         """Show the unpublishing step on GET, and unpublish the posts on POST."""
-        return self.run_step(request, UnpublishStep(_submitted_data(request), _selected_posts(request)))
+        return self.run_step(request, UnpublishStep(submitted_data(request), _selected_posts(request)))
 
 
 def _redirect_to_step(url_name: str, posts: Iterable[Post]) -> HttpResponse:
     """Redirect to a step's page, with the primary keys of the posts in the query string."""
     return redirect(reverse(url_name, query={"post": [post.pk for post in posts]}))
-
-
-def _submitted_data(request: HttpRequest) -> QueryDict | None:
-    """Return the data to bind a form to, or None on a GET. An empty POST also counts as a submit."""
-    if request.method == "POST":
-        return request.POST
-    return None
 
 
 def _selected_posts(request: HttpRequest) -> PostQuerySet:
