@@ -25,7 +25,7 @@ from cluster_portal.base.requests.emailed_links import (
     only_for,
     reference,
 )
-from cluster_portal.base.requests.rate_limits import count_and_allow
+from cluster_portal.base.requests.rate_limits import HOUR, count_and_allow
 from members.models import Member, User
 from members.permissions import founder_of, signed_in
 
@@ -92,7 +92,7 @@ class Paper:
         The limit exists because every action sends emails to other people.
         """
         key = f"{self.application.ballot.pk} {self.founder.pk}"
-        if not count_and_allow("steps on a ballot", key, amount=STEPS_AN_HOUR, seconds=3600):
+        if not count_and_allow("steps on a ballot", key, amount=STEPS_AN_HOUR, seconds=HOUR):
             raise Refused(
                 gettext("Your organisation has changed its vote too often. Wait an hour, then cast your final vote.")
             )

@@ -16,7 +16,7 @@ from applications.workflow.admission import already_member
 from applications.workflow.joining import PROMPTS, REGISTERED_ONLY_FIELDS
 from cluster_portal.base.forms.changes import comparable, own_field
 from cluster_portal.base.forms.editing import OpenedForm
-from cluster_portal.base.requests.rate_limits import count_and_allow
+from cluster_portal.base.requests.rate_limits import DAY, count_and_allow
 from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from members.models import User
@@ -191,7 +191,7 @@ class CompanyCodeForm(CodeForm):
         others = Application.objects.open().exclude(applicant=self.instance.applicant_id).filter(company_code=code)
         if not others.exists():
             return False
-        return count_and_allow("known codes", str(self.instance.applicant_id), amount=TOLD_A_DAY, seconds=24 * 3600)
+        return count_and_allow("known codes", str(self.instance.applicant_id), amount=TOLD_A_DAY, seconds=DAY)
 
     def help_link(self, code: str) -> "tuple[str, StrOrPromise]":
         """Return the URL and text of a link for requesting access to the organisation with this company code."""

@@ -31,7 +31,7 @@ from applications.workflow.admission import already_member, member_to_be
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed
-from cluster_portal.base.requests.rate_limits import count_and_allow
+from cluster_portal.base.requests.rate_limits import DAY, count_and_allow
 from cluster_portal.mail.models import LETTER, OutgoingMail
 from members.directory import member_page
 from members.models import User
@@ -59,7 +59,7 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
     person = signed_in(request)
     form = QuestionForm(request.POST if request.method == "POST" else unsent.typed(request))
     if request.method == "POST" and form.is_valid():
-        if count_and_allow("questions", str(person.pk), amount=A_DAY, seconds=24 * 3600):
+        if count_and_allow("questions", str(person.pk), amount=A_DAY, seconds=DAY):
             queue_question(application, person, form.cleaned_data["question"])
             messages.success(
                 request,

@@ -125,7 +125,10 @@ def request_information(
 
 @verb(Actor.CLOCK, sources=(Status.INFORMATION_REQUESTED,), targets=(Status.INFORMATION_REQUESTED,))
 def remind_applicant(application: Application, by: None) -> Application:
-    """Email the coordinator's question again, a week and a day before the deadline. Raise Refused at other times."""
+    """Email the coordinator's question again if a reminder is due, and otherwise raise Refused.
+
+    Reminders are due seven days before the deadline and again one day before it.
+    """
     now = timezone.now()
     if not application.reminder_due(now):
         raise Refused(gettext("No reminder is due."))

@@ -87,7 +87,7 @@ class RecordChoiceField(forms.ModelChoiceField):
 class StaffOnly(BaseModelAdmin):
     """A mixin for admins and inlines that lets the staff who work on `area` view, add and change records.
 
-    Nobody may delete them, because they are the cluster's permanent record.
+    Deleting is forbidden unless a subclass allows it, because most records are permanent.
     """
 
     # A `DeskArea`. If it is empty, only superusers have access.
@@ -192,8 +192,8 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def lookup_allowed(self, lookup: str, value: str, request: HttpRequest) -> bool:
         """Allow only the query parameters of the list's own filters.
 
-        Django allows lookups on any field of the record. A password hash, or a log-in code in an email, could then be
-        guessed letter by letter.
+        Django allows lookups on any field of the record and of some related records. A password hash, or a log-in code
+        in an email, could then be guessed letter by letter.
         """
         return lookup in self.lookups(request)
 

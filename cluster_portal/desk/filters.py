@@ -59,9 +59,7 @@ class TextFilter(admin.SimpleListFilter):
         return [("", "")]
 
     def choices(self, changelist: ChangeList) -> Iterator[Any]:
-        """Yield the other query parameters for the template to submit along, and the query string that
-        clears this one.
-        """
+        """Yield the other query parameters, which the template resubmits, and a query string without this filter."""
         left_out = (self.parameter_name, "p")
         yield {
             "others": [(name, value) for name, value in self.request.GET.items() if name not in left_out],

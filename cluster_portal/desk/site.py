@@ -185,8 +185,9 @@ class CoordinatorSite(admin.AdminSite):
         messages.error(request, " ".join(str(error) for errors in form.errors.values() for error in errors))
 
     def snooze(self, request: HttpRequest) -> HttpResponse:
-        """Hide a to-do item until a date or until it changes. With `wake`, restore all that were hidden
-        until a date.
+        """Hide a to-do item until a date or until it changes.
+
+        If the POST contains `wake`, restore all items that were hidden until a date instead.
         """
         user_pk = required(request.user.pk)
         form = start_page.SnoozeForm(request.POST)

@@ -3,7 +3,7 @@
 `DeskAdmin.step_view` and `DeskAdmin.run_step` display and execute them.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
 
@@ -104,7 +104,7 @@ class Step(SeenForm, Generic[RecordT]):
         return []
 
     @classmethod
-    def read(cls, files: MultiValueDict[str, UploadedFile]) -> MultiValueDict[str, UploadedFile]:
+    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
         """Prepare the uploaded files for the form. This may be slow, so it runs before the record is locked."""
         return files
 

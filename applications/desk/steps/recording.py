@@ -1,10 +1,12 @@
 """The step that records votes cast at a meeting or on paper."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 from django import forms
+from django.core.files.uploadedfile import UploadedFile
 from django.utils import formats, timezone
+from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
@@ -72,7 +74,7 @@ class RecordVotes(ApplicationStep):
             )
 
     @classmethod
-    def read(cls, files: Any) -> Any:
+    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
         """Validate the uploaded scan. This is slow, so it happens before the application is locked."""
         return checked_files(files)
 

@@ -120,9 +120,7 @@ class OpenedForm(Prompts, forms.ModelForm):
         return json.dumps({**self.fingerprints(), **saved})
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
-        """Set `seen` to the fingerprints of `stored`, so that submitting the redisplayed form overwrites
-        those values.
-        """
+        """Set `seen` to the fingerprints of `stored`, so that the next submit overwrites those values."""
         self.data = _copy_with(self.data, self.add_prefix("seen"), json.dumps(digests(stored)))
 
     def stored_in_words(self, name: str) -> str:
