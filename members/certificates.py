@@ -56,8 +56,9 @@ def revoke(certificate: Certificate, by: User) -> bool:
 
 
 def pdf(certificate: Certificate) -> bytes:
-    """Render the certificate as a PDF. The bytes are the same each time, unless the cluster's name or
-    design changes.
+    """Render the membership certificate as a PDF.
+
+    The bytes are the same each time, unless the cluster's name or design changes.
     """
     with translation.override("lt"):
         url = settings.SITE_URL + reverse("certificate", args=[certificate.token])

@@ -7,7 +7,7 @@ from members.models import Member, User
 
 
 def founders_voters() -> Finding:
-    """Warn about founders that have no voter."""
+    """Return a health check result that warns about founding members with nobody appointed to vote for them."""
     names = Member.objects.founders().lacking("voter").values_list("name", flat=True)
     if names:
         problem = f"nobody can vote for {', '.join(names)}"
@@ -16,7 +16,10 @@ def founders_voters() -> Finding:
 
 
 def demo_accounts() -> Finding:
-    """Report demo accounts in a real portal, whose example members and applications would be taken for real ones."""
+    """Return a health check result that fails if a portal which is not a demo contains demo accounts.
+
+    Their example members and applications would be mistaken for real ones.
+    """
     if settings.DEMO:
         return fine("this is a demo")
     count = User.objects.filter(is_demo=True).count()

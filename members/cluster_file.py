@@ -23,7 +23,7 @@ class AreasTable(Table):
     fields = ("name_lt", "name_en", "description_lt", "description_en")
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Area:
-        """Build the unsaved area for one entry of the file."""
+        """Build an unsaved area of activity from one entry of the cluster's TOML file. `key` becomes its slug."""
         area = super().record(key, entry, file)
         area.slug = key
         area.position = list(self.entries(file)).index(key) + 1
@@ -41,7 +41,7 @@ class MembersTable(Table):
     filled_in = ("slug", "number")
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Member:
-        """Build the unsaved member for one entry of the file, looking up its municipality by name."""
+        """Build an unsaved member from one entry of the cluster's TOML file, looking up its municipality by name."""
         member = super().record(key, entry, file)
         try:
             member.municipality = municipality_named(entry.get("municipality", ""), Places(Municipality.objects.all()))
@@ -70,7 +70,7 @@ class FoundersTable(MembersTable):
     comes_whole = True
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Member:
-        """Build the unsaved founder for one entry of the file."""
+        """Build an unsaved founder from one entry of the cluster's TOML file, and mark it if it is the coordinator."""
         founder = super().record(key, entry, file)
         founder.is_founder = True
         founder.is_coordinator = key == file.get("coordinator")
@@ -82,7 +82,7 @@ class FoundersTable(MembersTable):
         super().save(record, key, entry, loaded)
 
     def faults(self, file: File) -> Iterator[Fault]:
-        """Yield the errors in this table, including a `coordinator` key that names no founder."""
+        """Yield the errors in the TOML file's list of founders, including a `coordinator` key that names no founder."""
         yield from super().faults(file)
         if not isinstance(self.entries(file), dict) or file.get("coordinator") not in list(self.entries(file)):
             yield Fault("coordinator", _("Must be the key of one of the founders."))

@@ -36,9 +36,10 @@ ERASED = "erased"
 def notify(
     kind: str, people: Iterable[User], about: Organisation | None = None, *, confidential: bool = False, **context: Any
 ) -> None:
-    """Queue the email `members/emails/<kind>` to users, about an organisation or else about their account.
+    """Queue the email with the template `members/emails/<kind>` for each of the users.
 
-    Every call sends a new email.
+    `about` is the organisation that it concerns, or None if it concerns their account. Repeated calls are not
+    deduplicated.
     """
     queue_notification(
         f"members/emails/{kind}",
@@ -79,7 +80,7 @@ def confirmation_asked(asked: YearlyConfirmation, owner: User, path: str) -> Non
 
 
 def departure(announced: Departure) -> None:
-    """Email a member's representatives and the staff that it has announced its departure, or withdrawn that."""
+    """Email a member's representatives and the staff that the member has given or withdrawn notice to leave."""
     editors, voters = people_acting_for(announced.member)
     others = staff(DeskArea.MEMBERS).exclude(pk__in=editors).exclude(pk__in=voters)
     for people in (editors, voters, others):
@@ -96,9 +97,10 @@ def departure(announced: Departure) -> None:
 
 
 def voters_changed(founder: Member, changes: list[Any]) -> None:
-    """Email a founder's new voters about their appointment, and the others concerned about the change.
+    """Email a founder's new voters that they were appointed, and announce the change to everyone else concerned.
 
-    `changes` are the `VoterEvent` rows of one transaction.
+    Those are the founder's representatives, its removed voters and the other founders' voters. `changes` are the
+    history rows (`VoterEvent`) of one transaction.
     """
     for change in changes:
         if change.pgh_label == "appointed" and change.user.is_active:
@@ -111,7 +113,7 @@ def voters_changed(founder: Member, changes: list[Any]) -> None:
 
 
 def founder_status_changed(founder: Member, by: User | None) -> None:
-    """Announce that a founder has lost or regained its vote because its status changed."""
+    """Email a founder's representatives and all founders' voters that the founder has lost or regained its vote."""
     _announce_voter_changes(founder, by, changes=[])
 
 
@@ -230,12 +232,15 @@ def message_code(address: str, code: str) -> None:
 
 
 def topic_of(organisation: Organisation) -> str:
-    """Return the topic of the emails about a member or an application, such as "member:12"."""
+    """Return the label that groups outgoing emails about a member or an application, such as "member:12"."""
     return f"{organisation._meta.model_name}:{organisation.pk}"
 
 
 def invitation_key(invitation: Invitation) -> str:
-    """Return the `OutgoingMail.series` of an invitation's emails, such as "memberinvitation:12"."""
+    """Return the identifier that links outgoing emails to this invitation, such as "memberinvitation:12".
+
+    It is stored in `OutgoingMail.series`.
+    """
     return f"{invitation._meta.model_name}:{invitation.pk}"
 
 
@@ -257,10 +262,10 @@ def invited(invitation: Invitation, person: User | None, token: str) -> None:
 
 
 def people_changed(access: Access, changes: list[tuple[User, list[Any]]], by: User | None) -> None:
-    """Email the changed roles in an organisation to the people affected and to those who manage its access.
+    """Email the people whose roles in an organisation changed, and those who manage access to it.
 
-    `changes` pairs each person with the labels of their new roles. A person who has no role left gets no link to the
-    organisation's page.
+    `access` is an invitation or access request, which identifies the organisation. `changes` pairs each person with the
+    labels of their new roles. A person who has no role left gets no link to the organisation's page.
     """
     remaining = {host.pk: host for host in access.hosts()}
     remaining.update({person.pk: person for person, _roles in changes})

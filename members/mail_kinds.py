@@ -25,7 +25,7 @@ _LATER_MOMENT = _("17 May 2027, 10:30")
 
 
 def kind(template: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
-    """Declare a kind of email, with its placeholders as separate arguments."""
+    """Return an `EmailKind`, which defines a type of email by its template, title and allowed placeholders."""
     return EmailKind(template, title, placeholders, **fields)
 
 
@@ -33,6 +33,7 @@ def changes_placeholder(old_label: str | Promise, new_label: str | Promise) -> P
     """Return the placeholder {changes}, which lists each edited field of a member with its old and new value."""
 
     def describe_edits(context: Context) -> str:
+        """Return the text that lists each edited field with its shortened old and new value."""
         blocks = []
         for edit in context["edits"]:
             if edit.is_picture:
@@ -62,9 +63,9 @@ def changed_by(context: Context) -> str:
 
 
 def voter_changes(context: Context) -> str:
-    """List a founder's new and removed voters, and say who made the change.
+    """Return email text that lists a founder's new and removed voters, and says who made the change.
 
-    If no voter changed, the founder's status did. The text then says whether its voters can vote.
+    If the founder's membership status changed instead of its voters, the text says whether they can vote.
     """
     lines = []
     if not context["changes"]:
@@ -113,7 +114,7 @@ def on_behalf_of(context: Context) -> str:
 
 
 def page_path(context: Context) -> str:
-    """Return the path for `context["page"]`, a pair of URL name and argument. Without a page it is empty."""
+    """Return the URL path for `context["page"]`, a pair of URL name and argument, or "" if there is no page."""
     if not context["page"]:
         return ""
     name, argument = context["page"]

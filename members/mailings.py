@@ -37,8 +37,8 @@ def departed_members(mailing: Mailing) -> QuerySet[Member]:
 def people_of(member: Member, roles: list[str], listed: Mapping[int, str] | None = None) -> list[Recipient]:
     """Return the member's representatives who have one of the `roles`, as recipients, main representatives first.
 
-    With empty `roles`, return all representatives and then the member's listed email address (see
-    `people/represented.py`). A loop over members passes their `listed_addresses` as `listed` to save queries.
+    With empty `roles`, return all representatives, followed by the email address in the member's record that also has
+    access. To save queries in a loop, pass those addresses by member primary key as `listed` (see `listed_addresses`).
     """
     order = Representative.Role.values
     rows = sorted(member.representatives.all(), key=lambda row: (order.index(row.role), row.pk))
@@ -55,7 +55,7 @@ def people_of(member: Member, roles: list[str], listed: Mapping[int, str] | None
 
 
 def people_by_member(members: QuerySet[Member], roles: list[str] | None = None) -> dict[Member, list[Recipient]]:
-    """Return the result of `people_of` for each member, using a fixed number of queries."""
+    """Map each member to its email recipients, limited to `roles` if given, using a fixed number of queries."""
     listed = listed_addresses(members)
     rows = members.prefetch_related("representatives__user")
     return {member: people_of(member, roles or [], listed) for member in rows}
@@ -85,7 +85,7 @@ def reach(mailing: Mailing) -> Reach:
 
 
 def _in_languages_of(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
-    """Return the recipients, switching to the mailing's other language for those whose own language it lacks."""
+    """Return the recipients, each with a language that the mailing is written in: their own if possible."""
     recipients = []
     for person in people:
         if person.language not in mailing.languages:
@@ -141,10 +141,10 @@ def obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
 
 
 def send(mailing: Mailing, by: User, shown: str | None = None) -> int:
-    """Lock the mailing, queue it for all its recipients, and return how many they are.
+    """Lock the mailing, queue it for all its recipients, mark it as sent, and return the number of recipients.
 
-    Raise MailingRefused if it was already sent or has no recipients. If `shown` is given, also raise it unless the
-    emails and recipients still have that checksum (see `seen`).
+    Raise MailingRefused if it was already sent or has no recipients. `shown` is the checksum of the preview that the
+    user saw (see `seen`). If it is given and the emails or recipients have changed since, MailingRefused is raised too.
     """
     with transaction.atomic():
         locked = Mailing.objects.select_for_update().get(pk=mailing.pk)

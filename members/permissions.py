@@ -58,10 +58,9 @@ def editing(user: User) -> QuerySet[Representative]:
 
 
 def keeps_organisation(user: User, member: Member) -> bool:
-    """Check again that the user may edit the member's page, and lock the rows that grant this.
+    """Return whether the user may still edit the member's page, and lock the rows that grant this.
 
-    The permission then cannot be taken away until the transaction ends (see `keeps_rights`). The caller must lock the
-    member table first.
+    The permission then cannot be taken away until the transaction ends. The caller must lock the member table first.
     """
     return (
         keeps_rights(user)
@@ -81,7 +80,7 @@ def owning(user: User) -> QuerySet[Representative]:
 
 
 def keeps_ownership(user: User, member: Member) -> bool:
-    """Check again that the user is the member's main representative, and lock the rows that grant this.
+    """Return whether the user is still the member's main representative, and lock the rows that grant this.
 
     The locks last until the transaction ends. The caller must lock the member table first.
     """
@@ -89,9 +88,9 @@ def keeps_ownership(user: User, member: Member) -> bool:
 
 
 def keeps_vote(user: User, founder: Member) -> bool:
-    """Check again that the user is a voter of this active founder, and lock the rows that grant this.
+    """Return whether the user still votes for this active founder, and lock the rows that grant this.
 
-    The vote then cannot be taken away until the transaction ends (see `keeps_rights`).
+    The right to vote then cannot be taken away until the transaction ends.
     """
     role = Representative.objects.filter(user=user, member=founder, role=Representative.Role.VOTER)
     return (
@@ -103,6 +102,7 @@ class Roles:
     """The user's roles, as the site's menu needs them. Each is queried lazily and at most once per request."""
 
     def __init__(self, user: User | AnonymousUser) -> None:
+        """Store the user whose roles are looked up on first use."""
         self.user = user
 
     @cached_property

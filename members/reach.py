@@ -24,7 +24,7 @@ class Reach:
 
     @property
     def reached_count(self) -> int:
-        """The number of members that the email reaches."""
+        """Return the number of members that the email reaches."""
         return self.member_count - sum(map(len, self.left_out.values()))
 
 
@@ -37,10 +37,12 @@ def reach_among(
     already_emailed: Collection[str] = (),
     also_refuse: Callable[[Recipient], str] | None = None,
 ) -> Reach:
-    """Choose the recipients of an email among each member's `people`, who are listed in order of preference.
+    """Return the recipients of an email to members, and which members it misses and why.
+
+    `people` maps each member to its possible recipients, in order of preference.
 
     Arguments:
-        announcement: The announcement that people may have opted out of. It is empty if they cannot opt out.
+        announcement: The category of email that people may have opted out of. It is empty if they cannot opt out.
         one_of_each: Choose only one person for each member.
         excluded: The reason for leaving out a member altogether, by its primary key.
         already_emailed: The lower-case email addresses that already have this email.

@@ -23,9 +23,10 @@ def delete_old_log_ins(period: timedelta) -> int:
 
 
 def old_invitations_and_requests(period: timedelta) -> list[QuerySet[Any]]:
-    """Return the invitations and access requests that ended before the retention period, as one queryset per model.
+    """Return the invitations and access requests that ended more than `period` ago, as one queryset per model.
 
-    An accepted invitation is left out if it is what grants the access (`IS_THE_RIGHT`), until it is revoked.
+    Some accepted invitations are themselves what grants the access (`IS_THE_RIGHT`). Those end only when they are
+    revoked.
     """
     cutoff = timezone.now() - period
     querysets = []
@@ -38,7 +39,7 @@ def old_invitations_and_requests(period: timedelta) -> list[QuerySet[Any]]:
 
 
 def delete_old_invitations_and_requests(period: timedelta) -> int:
-    """Delete the invitations and access requests that ended before the retention period, and return their number."""
+    """Delete the invitations and access requests that ended more than `period` ago, and return their number."""
     total = 0
     for rows in old_invitations_and_requests(period):
         deleted, _by_model = rows.delete()

@@ -63,7 +63,10 @@ def forget_sessions() -> None:
 
 @shared_task
 def forget_log_ins() -> None:
-    """Delete old log-in attempts whose email address has no account. The others follow a retention rule."""
+    """Delete the log-in attempts older than a week whose email address has no account.
+
+    Attempts on existing accounts are deleted separately, after their retention period.
+    """
     LogIn.objects.filter(user=None, at__lt=timezone.now() - UNKNOWN_LOG_INS_KEPT).delete()
 
 
@@ -83,7 +86,7 @@ def forget_account_changes() -> None:
 
 @shared_task
 def forget_told_of_erasure() -> None:
-    """Remove the email address from each notice of erased data, once that notice is sent or has failed."""
+    """Remove the recipient's email address from each "your data are erased" email that is sent or has failed."""
     erasure.forget_told()
 
 
@@ -95,7 +98,7 @@ def forget_uploads() -> None:
 
 @shared_task
 def take_up_uploads() -> int:
-    """Delete old uploads, check or import those that wait for a worker, and return how many waited.
+    """Delete old uploaded member lists, validate or import those that wait for a worker, and return how many waited.
 
     Only version 1.0.0 leaves uploads to a worker and queues this task, so it is not scheduled.
     """

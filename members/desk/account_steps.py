@@ -25,32 +25,40 @@ class ErasePerson(Step[User]):
     is_final = True
 
     def __init__(self, *args: Any, record: User, erasure_request: ErasureRequest | None) -> None:
+        """Create the form that erases the user `record`, given their open request for erasure or None."""
         self.erasure_request = erasure_request
         super().__init__(*args, record=record)
 
     def state(self) -> str:
-        """Return the time of the erasure request, so that a new or withdrawn request is detected."""
+        """Return when the person asked for erasure, as ISO text, or "" if they have no open request.
+
+        The form compares this value on submit, to notice a request that was made or withdrawn while the page was open.
+        """
         if self.erasure_request is None:
             return ""
         return self.erasure_request.asked_at.isoformat()
 
     def why_stale(self) -> str:
-        """Return the error message that says how the request changed since the page was opened."""
+        """Return the error saying that the person made or withdrew an erasure request while the page was open."""
         if self.erasure_request is None:
             return gettext("While this page was open, the person withdrew the request. Nothing has been erased.")
         return gettext("The person has asked for it since you opened this page. Look at it again.")
 
     def obstacles(self) -> list[str]:
-        """Return the reasons against erasing, except on a valid POST, where `take` checks them under its locks."""
+        """Return the reasons why the person's data cannot be erased.
+
+        For a valid submitted form the list is empty, because `take` makes the same checks while it holds its locks.
+        """
         if self.is_valid():
             return []
         return erasure.obstacles(self.record)
 
     def preview(self) -> Preview:
+        """Describe what erasing the person's data will do, for the confirmation page."""
         return Preview(erasure.effects(self.record))
 
     def take(self, by: User) -> str:
-        """Erase the person's data, or return an error message if the data are still needed."""
+        """Erase the person's data and return the message to show, which is an error if the data are still needed."""
         try:
             erasure.anonymise(self.record, by)
         except erasure.StillNeeded as refusal:
@@ -59,6 +67,7 @@ class ErasePerson(Step[User]):
         return gettext("The personal data have been erased.")
 
     def extra_context(self) -> dict[str, Any]:
+        """Add a line about the person's erasure request to the confirmation page, if they have made one."""
         if self.erasure_request is None:
             return {}
         return {"also": [erasure.asked_for(self.erasure_request)]}
@@ -68,6 +77,7 @@ class SuperuserStep(Step[User]):
     """The base of the steps whose obstacles depend on the superuser who takes them, `asked_by`."""
 
     def __init__(self, *args: Any, record: User, asked_by: User) -> None:
+        """Create the form for an action that the superuser `asked_by` performs on the account `record`."""
         self.asked_by = asked_by
         super().__init__(*args, record=record)
 
@@ -84,6 +94,7 @@ class ResetSecondFactor(SuperuserStep):
         return lost_factor.obstacles(self.record, self.asked_by)
 
     def preview(self) -> Preview:
+        """Describe, for the confirmation page, the emailed link and what is removed once the person uses it."""
         make_sure = gettext(
             "First make sure, by phone or in person, that it is really this person who has lost the device."
         )
@@ -97,7 +108,7 @@ class ResetSecondFactor(SuperuserStep):
         return Preview([make_sure, emailed % {"address": self.record.email}, removed])
 
     def take(self, by: User) -> str:
-        """Email the reset link to the person, and return the success message."""
+        """Email the person a link that resets their two-factor authentication, and return the success message."""
         person = self.record
         token = lost_factor.token_for(person, by)
         emails.reset_second_factor(person, by, reverse("reset-second-factor", args=[token]))
@@ -121,7 +132,10 @@ class ChangeSuperuserStatus(SuperuserStep):
         return []
 
     def take(self, by: User) -> str:
-        """Set the person's superuser status, and return the success message."""
+        """Grant or revoke the person's superuser status, and return the success message.
+
+        A new superuser also gets permanent staff access to every area of the desk.
+        """
         person = self.record
         person.is_superuser = self.new_status
         if person.is_superuser:
@@ -140,6 +154,7 @@ class GrantSuperuser(ChangeSuperuserStatus):
     new_status = True
 
     def preview(self) -> Preview:
+        """Describe what the person may do as a superuser, for the confirmation page."""
         return Preview(
             [
                 gettext("The person may do everything at this desk, as you may: also give and take the right to it."),
@@ -156,4 +171,5 @@ class RevokeSuperuser(ChangeSuperuserStatus):
     new_status = False
 
     def preview(self) -> Preview:
+        """Explain on the confirmation page that the person stays staff after losing superuser status."""
         return Preview([gettext("The person still works at this desk; that right ends under Settings, Colleagues.")])

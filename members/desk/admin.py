@@ -169,7 +169,7 @@ class MemberAdmin(CertificateSteps):
     def has_add_permission(self, request: HttpRequest, obj: Member | None = None) -> bool:
         """Return False, so that Django shows no "add" button beside the fields that select a member.
 
-        Only the member list links to `add_view`.
+        Staff can still add a member from the member list, because `add_view` does not check this permission.
         """
         return False
 
@@ -200,22 +200,26 @@ class MemberAdmin(CertificateSteps):
         return super().has_change_permission(request, obj) and not is_closed
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Member]:
-        """Include records that were entered by mistake only when the list is filtered by that status."""
+        """Return the members, leaving out those entered by mistake unless the list is filtered by that status."""
         if request.GET.get("status__exact") == Member.Status.MISTAKE:
             return Member.with_mistakes.all()
         return super().get_queryset(request)
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Member | None:
-        """Also find records that were entered by mistake, because the log links to their pages."""
+        """Return the member with this primary key, or None.
+
+        Members that were entered by mistake are found too, because the audit log links to their pages.
+        """
         found = super().get_object(request, object_id, from_field)
         return found or Member.with_mistakes.filter(pk=parse_pk(Member, object_id)).first()
 
     def get_search_results(
         self, request: HttpRequest, queryset: models.QuerySet[Member], search_term: str
     ) -> tuple[models.QuerySet[Member], bool]:
-        """Search like the public directory, and also by part of a name or of the contact's name or email address.
+        """Filter the members by the directory's full-text search, or by part of their name or contact details.
 
-        Former members are included. If nothing matches, the search is repeated with corrected spelling.
+        Former members are included. Records that were merged into another are left out, unless the list is filtered by
+        that status. If nothing matches, the search is repeated with corrected spelling.
         """
         if request.GET.get("status__exact") != Member.Status.MERGED:
             queryset = queryset.exclude(status=Member.Status.MERGED)
@@ -235,6 +239,7 @@ class MemberAdmin(CertificateSteps):
         return queryset.filter(pk__in=corrected_matches), False
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URLs for exporting the list, for invitations, and for actions on a member such as renaming it."""
         wrap = self.admin_site.admin_view
         return [
             path("export/", wrap(self.export), name="members_member_export"),
@@ -254,6 +259,7 @@ class MemberAdmin(CertificateSteps):
         ]
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """Show the member list, with the members whose contact person can be invited to represent them."""
         return super().changelist_view(request, {**to_invite(), **(extra_context or {})})
 
     def invite_view(self, request: HttpRequest) -> HttpResponse:
@@ -274,6 +280,7 @@ class MemberAdmin(CertificateSteps):
         return redirect("admin:members_member_changelist")
 
     def revoke_invitation_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Revoke the invitation, or resend it if the POST has `again`, and redirect to its member's page."""
         invitation = get_object_or_404(MemberInvitation, pk=pk)
         revoke(request, invitation)
         return redirect("admin:members_member_change", invitation.organisation_id)
@@ -281,9 +288,10 @@ class MemberAdmin(CertificateSteps):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the member's page with the steps that are possible and the people who have access.
+        """Show the member's edit page, with the possible membership actions and the people who have access.
 
-        A POST for a record that was merged in the meantime saves nothing and redirects to the remaining record.
+        A POST for a member that was merged into another in the meantime saves nothing and redirects to that other
+        member.
         """
         member = self.get_object(request, unquote(object_id))
         if member is None:
@@ -315,6 +323,7 @@ class MemberAdmin(CertificateSteps):
         return super().change_view(request, object_id, form_url, context)
 
     def changeform_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:
+        """Resize an uploaded logo before any lock is taken, then show or process the member's form."""
         scale_logo(request)
         return super().changeform_view(request, *arguments, **options)
 
@@ -326,9 +335,10 @@ class MemberAdmin(CertificateSteps):
                 revoke(request, invitation)
 
     def save_related(self, request: HttpRequest, form: Any, formsets: Any, change: bool) -> None:
-        """Save the roles, then end the previous contact person's access if the contact's email address changed.
+        """Save the representatives' roles, and end the old contact person's access if the contact email changed.
 
-        The roles come first, because the previous contact person may have just been given one.
+        The roles are saved first, because the old contact person may have just been given one. Warnings tell the user
+        who lost access.
         """
         super().save_related(request, form, formsets, change)
         for formset in formsets:
@@ -342,13 +352,16 @@ class MemberAdmin(CertificateSteps):
         return revisions(record)
 
     def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
-        """Show or take the membership step that `kind` names, such as "suspend" or "end"."""
+        """Confirm (GET) or perform (POST) the change of membership that `kind` names, such as "suspend" or "end"."""
         if kind not in STEPS:
             raise Http404
         return self.step_view(request, pk, STEPS[kind])
 
     def mistake_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Show or take the step "Entered by mistake". A repeated submit redirects to the member's page."""
+        """Confirm (GET) or perform (POST) the removal of a member that was entered by mistake.
+
+        If the member is already removed, redirect to its page.
+        """
         if request.method == "POST":
             self.lock(str(pk))
         if Member.with_mistakes.filter(pk=pk, status=Member.Status.MISTAKE).exists():
@@ -356,9 +369,9 @@ class MemberAdmin(CertificateSteps):
         return self.step_view(request, pk, EnteredByMistake)
 
     def merge_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Ask which other record is the same organisation, then show or take the merge step.
+        """Let the user choose a duplicate of this member, then confirm and perform the merge of the two records.
 
-        The query parameter `other` is the primary key of the record that will be merged into this one.
+        The query parameter `other` is the primary key of the duplicate, which will be merged into this member.
         """
         if request.method == "POST":
             self.lock(str(pk))
@@ -375,7 +388,7 @@ class MemberAdmin(CertificateSteps):
         return self.step_view(request, pk, merging.Merge)
 
     def _show_merge_candidates(self, request: HttpRequest, member: Member) -> HttpResponse:
-        """List the members that match the search term or, without a term, those with a similar name."""
+        """Render the page that lists possible duplicates of the member: search results, or else similar names."""
         search_term = request.GET.get("q", "")
         others = Member.objects.unmerged().exclude(pk=member.pk).select_related("municipality")
         if search_term:
@@ -393,9 +406,9 @@ class MemberAdmin(CertificateSteps):
 
     @method_decorator(refused_while_busy)
     def export(self, request: HttpRequest) -> HttpResponseBase:
-        """Let the user download the listed members, or their people, with the list's current search and filters.
+        """Show the download options, and on POST return the listed members or their representatives as a file.
 
-        Each download is recorded as a `Transfer`.
+        The member list's current search and filters apply. Each download is logged as a `Transfer` row.
         """
         if not self.has_view_permission(request):
             raise PermissionDenied

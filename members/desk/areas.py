@@ -40,7 +40,7 @@ class RemoveArea(Step[Area]):
     is_final = True
 
     def obstacles(self) -> list[str]:
-        """Return a sentence that counts the records, of any app, which use the area.
+        """Return a message that counts the records which still use the area, or an empty list if it can be deleted.
 
         On POST this locks the many-to-many tables, to wait for transactions that are assigning the area.
         """
@@ -61,6 +61,7 @@ class RemoveArea(Step[Area]):
         return [message % {"uses": "; ".join(uses)}]
 
     def preview(self) -> Preview:
+        """Explain on the confirmation page that the area disappears everywhere, and that this cannot be undone."""
         return Preview(
             [
                 _("Nothing uses this area. It disappears from the forms, the filters and the public pages at once."),
@@ -76,6 +77,7 @@ class RemoveArea(Step[Area]):
         return _("The area “%(area)s” has been removed.") % {"area": area}
 
     def success_url(self) -> str:
+        """Return the URL of the list of areas, because the deleted area has no page to go back to."""
         return reverse("admin:members_area_changelist")
 
 
@@ -103,12 +105,14 @@ class AreaAdmin(DeskAdmin):
         lock_table(Area)
 
     def get_fields(self, request: HttpRequest, obj: Area | None = None) -> list[Any]:
+        """Return the name and description fields, and for an existing area also its position and slug."""
         fields = ["name_lt", "name_en", "description_lt", "description_en"]
         if obj:
             fields += ["position", "slug"]
         return fields
 
     def has_delete_permission(self, request: HttpRequest, obj: models.Model | None = None) -> bool:
+        """Allow the staff who manage members to delete areas of activity."""
         return works_on(request.user, DeskArea.MEMBERS)
 
     def save_model(self, request: HttpRequest, obj: Area, form: forms.ModelForm, change: bool) -> None:
@@ -121,5 +125,6 @@ class AreaAdmin(DeskAdmin):
     def delete_view(
         self, request: HttpRequest, object_id: str, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
+        """Ask for confirmation and delete the area, unless some record still uses it."""
         area = self.get_editable_or_404(request, unquote(object_id))
         return self.run_step(request, RemoveArea(submitted_data(request), record=area))

@@ -30,6 +30,7 @@ class IssueCertificate(Step[Member]):
         return ""
 
     def preview(self) -> Preview:
+        """Describe the new certificate for the confirmation page, and name the current one that it will revoke."""
         member = self.record
         message = gettext("%(name)s gets a certificate with today’s date and the next number.")
         sentences = [
@@ -42,7 +43,7 @@ class IssueCertificate(Step[Member]):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Issue the certificate, and return a success message with a download link."""
+        """Issue a certificate, revoking the member's current one, and return a message with a download link."""
         certificate = issue(self.record, by)
         message = gettext("Certificate no. %(number)s is issued.") % {"number": certificate}
         download_url = reverse("certificate-pdf", args=[certificate.token])
@@ -56,16 +57,21 @@ class RevokeCertificate(Step[Member]):
     is_final = True
 
     def __init__(self, *args: Any, certificate: Certificate) -> None:
+        """Create the form that confirms revoking this certificate."""
         self.certificate = certificate
         super().__init__(*args, record=certificate.member)
 
     def obstacles(self) -> list[str]:
-        """Report a revoked certificate, except on a valid POST, where `take` finds that out atomically."""
+        """Return an error if the certificate is already revoked, and otherwise an empty list.
+
+        For a valid submitted form the list is always empty, because `take` makes the same check atomically.
+        """
         if self.certificate.revoked_at and not self.is_valid():
             return [gettext("The certificate was revoked already.")]
         return []
 
     def preview(self) -> Preview:
+        """Explain on the confirmation page that the certificate becomes invalid for good."""
         return Preview(
             [
                 gettext("The page to which the certificate’s code leads says that it is not valid."),
@@ -81,6 +87,7 @@ class RevokeCertificate(Step[Member]):
         return gettext("Certificate no. %(number)s is revoked.") % {"number": self.certificate}
 
     def extra_context(self) -> dict[str, Any]:
+        """Show the certificate below the member's name on the confirmation page."""
         return {"also": [self.certificate]}
 
 
@@ -88,6 +95,7 @@ class CertificateSteps(DeskAdmin):
     """A base class of `MemberAdmin` that adds the views for issuing and revoking certificates."""
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URLs that issue and revoke a membership certificate."""
         wrap = self.admin_site.admin_view
         return [
             path("<int:pk>/certificate/", wrap(self.issue_view), name="members_certificate_issue"),
@@ -96,13 +104,13 @@ class CertificateSteps(DeskAdmin):
         ]
 
     def issue_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Run the step that issues a certificate to the member with this primary key."""
+        """Confirm (GET) or perform (POST) issuing a certificate to the member with this primary key."""
         if request.method == "POST":
             lock_table(Member)
         member = get_object_or_404(Member, pk=pk)
         return self.run_step(request, IssueCertificate(submitted_data(request), record=member))
 
     def revoke_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Run the step that revokes the certificate with this primary key."""
+        """Confirm (GET) or perform (POST) revoking the certificate with this primary key."""
         certificate = get_object_or_404(Certificate, pk=pk)
         return self.run_step(request, RevokeCertificate(submitted_data(request), certificate=certificate))

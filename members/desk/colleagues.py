@@ -57,11 +57,16 @@ class DeskColleagueForm(Prompts, forms.Form):
     )
 
     def __init__(self, by: User, data: QueryDict | None = None) -> None:
+        """Create the form with which the user `by` gives a colleague staff access."""
         super().__init__(data)
         self.by = by
         self.person: User | None = None  # Stays None if the email address has no account yet.
 
     def clean_email(self) -> str:
+        """Normalise the email address, and lock its account, if there is one, and store it in `self.person`.
+
+        Refuse a closed account, a superuser's account and the account of the user who submits the form.
+        """
         address = clean_address(self.cleaned_data["email"]).lower()
         self.person = people_with(address).select_for_update().first()
         if self.person and not self.person.is_active:
@@ -71,6 +76,7 @@ class DeskColleagueForm(Prompts, forms.Form):
         return address
 
     def clean_last_day(self) -> date | None:
+        """Refuse a last day of access that is in the past, or any last day for staff whose access is permanent."""
         day = self.cleaned_data["last_day"]
         if day and day < localdate():
             raise ValidationError(str(self.prompts["last_day"]))
@@ -84,10 +90,10 @@ class DeskColleagueForm(Prompts, forms.Form):
         return day
 
     def save(self) -> User:
-        """Give the person desk access and email them about it.
+        """Make the person staff with the chosen work areas and last day, and email them and the other staff.
 
-        If the email address has no account, one is created without a password. It can only be opened with a code sent
-        to that email address.
+        If the email address has no account, one is created without a password. Its owner logs in with an emailed code.
+        Return the account.
         """
         person = self.person or User.objects.create_user(self.cleaned_data["email"], language=get_language())
         person.is_staff = True
@@ -101,7 +107,10 @@ class DeskColleagueForm(Prompts, forms.Form):
 
 
 def may_change_access(by: User, person: User) -> bool:
-    """Return whether the lead `by` may change or end the person's desk access."""
+    """Return whether `by` may change the person's staff access: not their own, and not a superuser's.
+
+    The caller must check that `by` is a lead coordinator.
+    """
     return not person.is_superuser and person != by
 
 
@@ -109,7 +118,7 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
     """Return the URL pattern of the desk's "Colleagues" page."""
 
     def page(request: HttpRequest) -> HttpResponse:
-        """List the staff, and let a lead invite a colleague or end a colleague's desk access."""
+        """List the staff, and let a lead coordinator invite a colleague or end a colleague's staff access."""
         by = signed_in(request)
         form = DeskColleagueForm(by)
         if request.method == "POST":

@@ -51,10 +51,10 @@ class EntryForm(Prompts, forms.ModelForm):
     field_order = ("name", "kind", "company_code", "municipality", "decision", "decided_on", "joined_on")
 
     def check_for_duplicates(self) -> bool:
-        """Return True if the valid form may be saved, or add an error that lists similar members.
+        """Return True if the new member may be saved. If it resembles existing members, add an error and return False.
 
-        The error contains a hidden input for each similar member. Submitting the form again thus confirms that the new
-        organisation is none of them.
+        The error lists those members, each with a hidden input. Submitting the form again thus confirms that the new
+        organisation is none of them. The form must be valid.
         """
         organisation: Member = self.instance
         organisation.key_name = " ".join(key_words([organisation.name])[organisation.name])

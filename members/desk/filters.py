@@ -27,6 +27,7 @@ class AreaFilter(admin.RelatedFieldListFilter):
     empty_label = _("no area")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Set up the list filter, and label its choice for an empty value with `empty_label` instead of a dash."""
         super().__init__(*args, **kwargs)
         self.empty_value_display = escape(self.empty_label)
 
@@ -45,9 +46,11 @@ class LackingFilter(admin.SimpleListFilter):
     parameter_name = "lacks"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+        """Offer a choice for each thing that a member can lack, such as a logo or a main representative."""
         return list(LACKS.items())
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        """Filter to the members that lack the chosen thing, such as a logo or a main representative."""
         value = self.value()
         if value == "owner":
             return queryset.filter(pk__in=unrepresented().values("pk"))
@@ -60,6 +63,7 @@ class TagFilter(TextFilter):
     """A filter by any name of a tag. As in the directory, a text that names no tag matches nothing."""
 
     def __init__(self, *args: Any) -> None:
+        """Set up the list filter with the title that the public directory uses for the same parameter."""
         self.title = TITLES[self.parameter_name]
         super().__init__(*args)
 
@@ -101,7 +105,7 @@ class YearFilter(TextFilter):
     members_between: Callable[[date, date], QuerySet]
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
-        """Return the members that `members_between` selects for the year in `text`."""
+        """Filter to the members that joined or left (depending on the subclass) in the year typed in `text`."""
         try:
             first = date.fromisoformat(f"{text}-01-01")
         except ValueError:
@@ -141,9 +145,11 @@ class RoleFilter(admin.SimpleListFilter):
     parameter_name = "role"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+        """Offer each role of a representative as a choice, and also "no role"."""
         return [*Representative.Role.choices, ("none", _("no role"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        """Filter to the people who have the chosen role in some member, or to those who have no role at all."""
         role = self.value()
         if not role:
             return queryset
@@ -160,9 +166,11 @@ class LastLogInFilter(admin.SimpleListFilter):
     parameter_name = "last_log_in"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+        """Offer the choices "in the last 30 days", "more than a year ago" and "never"."""
         return [("month", _("in the last 30 days")), ("year", _("more than a year ago")), ("never", _("never"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        """Filter to the people who last logged in within 30 days, over a year ago or never, as chosen."""
         if self.value() == "month":
             return queryset.filter(last_login__gte=timezone.now() - timedelta(days=30))
         if self.value() == "year":

@@ -41,12 +41,13 @@ Describer = Callable[[Any, Any], Words]
 
 
 def with_message(message: "StrOrPromise", **placeholders: Callable[[Any], object]) -> Describer:
-    """Return a function that describes a row by filling in the message.
+    """Return a function that turns a database row into audit log text by filling in `message`.
 
     Each keyword argument is a function that computes the placeholder of that name from the row.
     """
 
     def describe(row: Model, before: Model | None) -> Words:
+        """Return the message filled in from the row, and an empty list of changed fields."""
         values = {name: get_value(row) for name, get_value in placeholders.items()}
         return message % values, []
 
@@ -56,8 +57,9 @@ def with_message(message: "StrOrPromise", **placeholders: Callable[[Any], object
 def action_trail(
     action: str, table: type[Model], about: dict[type[Model], str], describe: Describer, only: Q | None = None
 ) -> Trail:
-    """Return the log trail for an action that a table records in the columns `<action>_at` and `<action>_by`.
+    """Define audit log entries for the rows of `table`, whose time and user are `<action>_at` and `<action>_by`.
 
+    `about` maps each model that a row concerns to the foreign key that points to it. `describe` turns a row into text.
     Rows whose `<action>_at` is empty are left out, as are those that do not match `only`.
     """
     has_happened = ~Q(**{f"{action}_at": None})
@@ -118,9 +120,10 @@ def _join_non_empty(separator: str, *parts: str) -> str:
 
 
 def trails_of(invitations: type[Invitation], requests: type[AccessRequest], organisation: type[Model]) -> list[Trail]:
-    """Return the log trails for the invitations and access requests of one model, such as `Member`.
+    """Define the audit log entries for the invitations and access requests of a model such as `Member`.
 
-    The roles that result from them are logged by other trails.
+    The entries say who was invited or asked for access, and what the answer was. The resulting roles are logged
+    separately.
     """
     about = {organisation: "organisation"}
 

@@ -35,7 +35,7 @@ MEMBERS_SHOWN = 20
 
 
 def members_context(members: models.QuerySet[Member]) -> dict[str, Any]:
-    """Return the template context that names the first members an email goes to, and counts all of them."""
+    """Return the template context with the first MEMBERS_SHOWN of the members, and the number of all of them."""
     return {"members": members[:MEMBERS_SHOWN], "member_count": members.count()}
 
 
@@ -66,6 +66,7 @@ class MailingForm(EditForm):
         }
 
     def clean(self) -> dict[str, Any]:
+        """Require a subject and a text together, in at least one language, and refuse placeholders in them."""
         super().clean()
         cleaned = self.cleaned_data
         for language in ("lt", "en"):
@@ -113,16 +114,19 @@ class MailingAdmin(DeskAdmin):
         return format_html('<a href="{}">{}</a>', url, gettext("Delete the draft …"))
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """Return the allowed URL filter parameters, including the one that the readiness report links to."""
+        """Return the allowed URL filter parameters, including `sent_at__gte`, which a link in a report uses."""
         return super().lookups(request) | {"sent_at__gte"}
 
     def has_change_permission(self, request: HttpRequest, obj: Mailing | None = None) -> bool:
+        """Make an email read-only once it has been sent."""
         return super().has_change_permission(request, obj) and (obj is None or not obj.sent_at)
 
     def has_delete_permission(self, request: HttpRequest, obj: Mailing | None = None) -> bool:
+        """Allow deleting a single email while it is still a draft."""
         return obj is not None and self.has_change_permission(request, obj)
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URLs of the page that previews and sends an email, and of the rendered email within that page."""
         wrap = self.admin_site.admin_view
         return [
             path("<int:pk>/send/", wrap(self.send_view), name="members_mailing_send"),
@@ -131,6 +135,7 @@ class MailingAdmin(DeskAdmin):
         ]
 
     def save_model(self, request: HttpRequest, obj: Mailing, form: forms.ModelForm, change: bool) -> None:
+        """Save the draft. A new one gets the user as its author, and goes to the members that the URL selects."""
         if change:
             return super().save_model(request, obj, form, change)
         obj.author = signed_in(request)
@@ -156,10 +161,12 @@ class MailingAdmin(DeskAdmin):
     def add_view(
         self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
+        """Show the form for a new email, together with the members that it will go to."""
         context = members_context(self.members_for_new_mailing(request))
         return super().add_view(request, form_url, {**context, **(extra_context or {})})
 
     def response_add(self, request: HttpRequest, obj: Mailing, post_url_continue: str | None = None) -> HttpResponse:
+        """Redirect to the page that previews and sends the saved draft."""
         return redirect("admin:members_mailing_send", obj.pk)
 
     response_change = response_add
@@ -167,6 +174,10 @@ class MailingAdmin(DeskAdmin):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
+        """Show the draft's form with the members that it goes to, or redirect if the email has been sent.
+
+        Text that is posted for an email which was sent in the meantime is saved as a new draft.
+        """
         if request.method == "POST":
             self.lock(object_id)  # Another user may be sending this email right now.
         mailing = self.get_object(request, object_id)
@@ -179,9 +190,9 @@ class MailingAdmin(DeskAdmin):
         return super().change_view(request, object_id, form_url, {**context, **(extra_context or {})})
 
     def save_as_new_draft(self, request: HttpRequest, sent: Mailing) -> Mailing:
-        """Save the posted text as a new draft, because another user sent the email while this one was editing it.
+        """Save the posted text as a new draft to the same members, because the edited email has already been sent.
 
-        Return the new draft, or the sent email if no valid form was posted.
+        Return the new draft and warn the user. Return `sent` if no valid form was posted.
         """
         form = MailingForm(request.POST or None, instance=Mailing(author=signed_in(request)))
         if not form.is_valid():

@@ -154,6 +154,10 @@ class Merge(Step):
     from_address = ("other",)
 
     def __init__(self, *args: Any, record: Member, initial: dict[str, Any]) -> None:
+        """Create the form for merging the member `initial["other"]` into the member `record`.
+
+        It has a choice of values for each field in which the two members differ.
+        """
         self.other = Member.objects.get(pk=initial["other"])
         self.stored = {"kept": values(record, FIELDS), "other": values(self.other, FIELDS)}
         super().__init__(*args, record=record)
@@ -191,7 +195,7 @@ class Merge(Step):
         )
 
     def _kept_has_value(self, name: str) -> bool:
-        """Return whether the remaining record has a value in this field.
+        """Return whether the member that remains after the merge has a value in this field.
 
         The contact person's fields count as one, so that one person's name is not combined with another's phone number.
         """
@@ -205,6 +209,7 @@ class Merge(Step):
         return json.dumps(digests(self.stored))
 
     def clean_joined_on(self) -> str:
+        """Refuse the other member's joining date if it is too late for the history of the member that remains."""
         choice: str = self.cleaned_data["joined_on"]
         if choice == "other":
             refuse_joining_too_late(self.other.joined_on, self.record, self.record.joined_on)
@@ -221,6 +226,7 @@ class Merge(Step):
             raise StepRefused(" ".join(reasons))
 
     def preview(self) -> Preview:
+        """Describe what the merge will do, for the confirmation page. Raise StepRefused if it is not possible."""
         self._refuse_if_blocked()
         kept = self.record
         other = self.other
@@ -246,7 +252,10 @@ class Merge(Step):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Merge the records, and return a message that also says what became of a replaced contact person."""
+        """Merge the other member into this one with the chosen values, and return the success message.
+
+        The message also says what a replaced contact person has lost. Raise StepRefused if the merge is not possible.
+        """
         self._refuse_if_blocked()
         consequences = merge(self.record, self.other, self.chosen_values(), by)
         return " ".join([str(self.done), *consequences])

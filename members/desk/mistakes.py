@@ -54,6 +54,7 @@ class EnteredByMistake(Step):
         return ""
 
     def preview(self) -> Preview:
+        """Describe the effects of removing the wrongly entered member, for the confirmation page."""
         member = self.record
         sentences = [
             _("Use this only for an organisation that was never a member. If it has left, end its membership instead."),
@@ -77,7 +78,11 @@ class EnteredByMistake(Step):
 
     @transaction.atomic
     def take(self, by: User) -> str:
-        """Mark the member as a mistake, and end its requests, certificates and roles. Return the success message."""
+        """Remove a wrongly entered member from the register, and return the success message.
+
+        Its row stays, with the status "mistake". Its open requests are closed, its certificates are revoked and its
+        people lose access.
+        """
         member = self.record
         reason = self.cleaned_data["reason"]
         MembershipStep.objects.create(

@@ -80,6 +80,7 @@ class UserAdmin(DeskAdmin):
         super().lock(object_id)
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[User]:
+        """Return the users with their roles and members prefetched for the list."""
         return super().get_queryset(request).prefetch_related("representations__member")
 
     @admin.display(description=_("acts for"))
@@ -134,9 +135,10 @@ class UserAdmin(DeskAdmin):
         return super().has_change_permission(request, obj)
 
     def get_readonly_fields(self, request: HttpRequest, obj: User | None = None) -> list[str]:
-        """Stop users from closing their own account, and all but superusers from closing a colleague's.
+        """Make the account's dates and work areas read-only, and also what this user must not change.
 
-        The email address is read-only too if only the person may change it.
+        `is_active` is read-only on the user's own account, and on other staff accounts unless the user is a superuser.
+        The email address is read-only if only its owner may change it.
         """
         if obj is None:
             return []
@@ -176,6 +178,7 @@ class UserAdmin(DeskAdmin):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
+        """Show the person's edit page, with the flags that decide which account actions its template offers."""
         context = {
             "anonymise_offered": True,
             "gives_data": works_on(request.user, *DeskArea.values),
@@ -185,6 +188,7 @@ class UserAdmin(DeskAdmin):
         return super().change_view(request, object_id, form_url, context)
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URLs for actions on an account, such as downloading its data, erasing it or making it a superuser."""
         wrap = self.admin_site.admin_view
         return [
             path("address/<int:pk>/", wrap(self.address_view), name="members_user_address"),
@@ -233,7 +237,7 @@ class UserAdmin(DeskAdmin):
         return file
 
     def anonymise_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Run the step that erases a person's data. If it is already erased, say so and redirect."""
+        """Confirm (GET) or perform (POST) erasing a person's data. If they are already erased, say so and redirect."""
         account = self.get_object(request, str(pk))
         if account and account.is_erased:
             messages.info(request, " ".join(obstacles(account)))

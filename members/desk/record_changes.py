@@ -30,19 +30,23 @@ class ChangeAnswer(Step):
     )
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
+        """Load the member's pending change request, and note whether the user chose to accept or refuse it."""
         self.change = RecordChange.waiting_of(record)
         super().__init__(*args, record=record, **kwargs)
         self.accepts = "refuse" not in self.data
 
     @classmethod
     def obstacle(cls, record: Member) -> str:
-        """Return an error message if the member has no pending request, and otherwise an empty string."""
+        """Return an error message if the member has no pending request to change its data, and otherwise ""."""
         if RecordChange.waiting_of(record):
             return ""
         return gettext("No answer is needed: the request has been answered or withdrawn.")
 
     def state(self) -> str:
-        """Return the time of the request, so that a request changed since the page was opened is detected."""
+        """Return when the member's pending change request was made, as ISO text, or "" if there is none.
+
+        The form compares this value on submit, to notice a request that was altered while the page was open.
+        """
         if self.change is None:
             return ""
         return self.change.asked_at.isoformat()
@@ -54,19 +58,24 @@ class ChangeAnswer(Step):
         return changes(Member, values(self.record, change.asked), change.after)
 
     def clean_answer(self) -> str:
+        """Require a reply to the member's representatives if their requested change is refused."""
         answer: str = self.cleaned_data["answer"]
         if not (answer or self.accepts):
             raise ValidationError(gettext("Write why it is refused: the member’s representatives read it."))
         return answer
 
     def clean(self) -> dict[str, Any]:
-        """Validate the requested values again, because another member may have taken the name or code since."""
+        """When accepting, validate the requested values again and store the updated member in `changed_member`.
+
+        Another member may have taken the name or company code since the request was made.
+        """
         cleaned = super().clean()
         if self.change and self.accepts and not self.errors:
             self.changed_member = member_with_change(self.change)
         return cleaned
 
     def preview(self) -> Preview:
+        """Describe what answering the member's change request will do, for the confirmation page."""
         return Preview(
             [
                 _("If you accept it, the record and the public page change at once."),

@@ -33,6 +33,7 @@ class Rename(Step):
     follows = forms.BooleanField(label=_("The address in the directory follows the name"), required=False, initial=True)
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
+        """Create the form for renaming the member `record`, prefilled with its current name and legal name."""
         self.current_names = values(record, ["name", "legal_name"])
         super().__init__(*args, record=record, **kwargs)
         self.initial.update(self.current_names)
@@ -47,11 +48,13 @@ class Rename(Step):
         return search(self.current_names["name"], TITLED)
 
     def clean_name(self) -> str:
+        """Validate the new name as the model does, and refuse a name that another member has."""
         name: str = Member._meta.get_field("name").clean(self.cleaned_data["name"], self.record)
         refuse_taken_name(name, self.record)
         return name
 
     def preview(self) -> Preview:
+        """Explain on the confirmation page where the new name will appear, and that the old URL keeps working."""
         address = {"address": self.record.get_absolute_url()}
         return Preview(
             [
@@ -62,7 +65,7 @@ class Rename(Step):
         )
 
     def take(self, by: User) -> str:
-        """Save the new names, and return the success message."""
+        """Save the member's new name and legal name, update its slug if requested, and return the success message."""
         member = self.record
         old_name = self.current_names["name"]
         member.name = self.cleaned_data["name"]
@@ -75,7 +78,7 @@ class Rename(Step):
 
 
 def add_old_name_link(message: str, old_name: str, member: Member) -> str:
-    """Append a link to the message if any records still have the member's old name in their title."""
+    """Return the message, with a link to a search for `old_name` if some records still have it in their title."""
     if old_name == member.name or not search(old_name, TITLED):
         return message
     link = format_html('<a href="{}">{}</a>', reverse("admin:search", query={"q": old_name}), old_name)

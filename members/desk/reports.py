@@ -42,7 +42,7 @@ def _joining_date(member: Member, year: int) -> date:
     """Return the date on which the member joined in the given year.
 
     If the member has since left and rejoined, `joined_on` is the later date. The earlier one is then read from the
-    step that ended the membership.
+    `MembershipStep` row that records its leaving.
     """
     if member.joined_on and member.joined_on.year == year:
         return member.joined_on
@@ -66,7 +66,7 @@ def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[Repor
 
 
 def figures(year: int) -> list[ReportRow]:
-    """Return the rows about members for the table "In figures" of the yearly report.
+    """Return the yearly report's rows with the number of members and of messages sent to them through the portal.
 
     Members are counted on 31 December, or today if the year is not over. Messages are counted over the whole year.
     """
@@ -123,9 +123,11 @@ def _counted_members(
     """
 
     def count(first: date, last: date) -> int:
+        """Return how many members `members_between` selects for the period from `first` to `last`."""
         return members_between(first, last).count()
 
     def list_url(year: int) -> str:
+        """Return the URL of the desk's member list, filtered to the members that are counted for this year."""
         return f"{reverse(MEMBER_LIST)}?{list_query.format(year=year)}"
 
     return Counted(title, count, list_url)

@@ -28,9 +28,9 @@ def may_vote_from(representative: Representative) -> str:
 
 
 def show_consequences(request: HttpRequest, sentences: list[str]) -> None:
-    """Show warnings that say what happened to the people who lost access.
+    """Show each sentence as a warning message. The sentences say what happened to people who lost access.
 
-    A record's page has no preview, so the user learns this only after saving.
+    An admin edit page has no preview, so the user learns this only after saving.
     """
     for sentence in sentences:
         messages.warning(request, single_marks(sentence))
@@ -51,14 +51,17 @@ class RepresentativeInline(StaffOnly, admin.TabularInline):
     readonly_fields: ClassVar[list] = [may_vote_from]
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Representative]:
+        """Return the representatives with their user and member loaded in the same query."""
         return super().get_queryset(request).select_related("user", "member")
 
     def get_formset(
         self, request: HttpRequest, obj: models.Model | None = None, **kwargs: Any
     ) -> type[BaseInlineFormSet]:
+        """Return the formset class, with `by` set to the logged-in user who is changing the roles."""
         formset = cast(type[RepresentativeFormSet], super().get_formset(request, obj, **kwargs))
         formset.by = signed_in(request)
         return formset
 
     def has_delete_permission(self, request: HttpRequest, obj: models.Model | None = None) -> bool:
+        """Allow the staff who manage members to remove a representative's role."""
         return works_on(request.user, DeskArea.MEMBERS)

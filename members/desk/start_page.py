@@ -33,7 +33,7 @@ def people_requesting_erasure() -> QuerySet[User]:
 
 
 def undeliverable_addresses() -> QuerySet[BadAddress]:
-    """Return the email addresses of active people and active members that do not accept email."""
+    """Return the undeliverable email addresses that belong to an active user or an active member."""
     people = User.objects.filter(is_active=True, email=OuterRef("address"))
     contact = Q(contact_email__iexact=OuterRef("address")) | Q(email__iexact=OuterRef("address"))
     return BadAddress.objects.filter(Exists(people) | Exists(Member.objects.public().filter(contact)))
@@ -196,7 +196,8 @@ LOG_IN_CHECKLIST = [
 def search_members(text: str) -> QuerySet:
     """Search current and former members by name, company code or contact person.
 
-    Each result is annotated with the label `shown`. It includes the former names if the text matched only those.
+    Each result is annotated with `shown`, the name to display. The member's former names are appended to it if the
+    search matched only a former name.
     """
     bare_text = bare(Value(text))
     matches_former_name = Q(former__contains=bare_text) & ~Q(search_name__contains=bare_text) & ~Q(company_code=text)

@@ -45,6 +45,10 @@ class MemberStep(Step):
     tells = forms.BooleanField(label=gettext_lazy("Email its representatives"), required=False, initial=True)
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
+        """Create the form for a change of membership, prefilled with today's date or the member's notice to leave.
+
+        The checkbox for emailing the member's representatives is removed if there is no email to send.
+        """
         # The departure that the member has announced. Only the step that ends a membership uses it.
         self.announced = pending_departure(record, self.kind)
         super().__init__(*args, record=record, **kwargs)
@@ -62,28 +66,34 @@ class MemberStep(Step):
 
     @property
     def ends_access(self) -> bool:
-        """Return whether the step makes the member inactive. The preview then lists what its people lose."""
+        """Return whether this action suspends or ends the membership, so that the member's people lose access."""
         return False
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """Return the sentences that tell the user what the step will do."""
+        """Return the sentences that tell the user what this change of membership will do. Subclasses implement it."""
         raise NotImplementedError
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
-        """Apply the step to the member with effect from `day`, and save it. The caller must hold the row lock."""
+        """Apply this change of membership from `day` and save the member. Subclasses implement it.
+
+        The caller must hold the member's row lock.
+        """
         raise NotImplementedError
 
     def state(self) -> str:
-        """Return when the departure was announced or confirmed, so that a concurrent change to it is detected."""
+        """Return when the member's notice to leave was confirmed or else given, as ISO text, or "" without a notice.
+
+        The form compares this value on submit, to notice a change that was made while the page was open.
+        """
         if not self.announced:
             return ""
         changed_at = self.announced.confirmed_at or self.announced.asked_at
         return changed_at.isoformat()
 
     def why_stale(self) -> str:
-        """Return the error message that says how the announced departure changed since the page was opened."""
+        """Return the error saying that the member's notice to leave was withdrawn, changed or confirmed meanwhile."""
         if not self.announced:
             return _(
                 "While this page was open, the member’s representatives withdrew their notice: the member stays. Its"
@@ -95,10 +105,14 @@ class MemberStep(Step):
         return confirmed % {"person": self.announced.confirmed_by, "day": short_date(self.announced.confirmed_day)}
 
     def clean_day(self) -> date:
+        """Return the entered date, or today if the field was left empty."""
         return self.cleaned_data["day"] or timezone.localdate()
 
     def clean(self) -> dict[str, Any]:
-        """Validate the date after the check for a stale page, because the allowed dates depend on the departure."""
+        """Refuse a date on which this change of membership cannot take effect.
+
+        The check for an outdated page runs first, because the allowed dates depend on the member's notice to leave.
+        """
         cleaned = super().clean()
         if "day" in cleaned:
             error = date_error(self.record, self.kind, cleaned["day"])
@@ -107,6 +121,7 @@ class MemberStep(Step):
         return cleaned
 
     def preview(self) -> Preview:
+        """Describe the effects of this change of membership and the emails it sends, for the confirmation page."""
         sentences = self.effects(self.record)
         if self.ends_access:
             sentences += shutting_out.preview(shutting_out.loss_of_membership(self.record))
@@ -143,7 +158,11 @@ class MemberStep(Step):
         return preview.letters
 
     def take(self, by: User) -> "StrOrPromise":
-        """Take the step with the form's values, and return the success message."""
+        """Apply the change of membership with the form's date and reason, and return the success message.
+
+        The member's representatives are emailed if the user chose that. A future date only schedules the end of the
+        membership.
+        """
         day = self.cleaned_data["day"]
         take_step(
             self.record,
@@ -216,7 +235,7 @@ class EndOfFounding(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """Return the preview's sentences about losing the vote, and about the people who lose access."""
+        """Return sentences that explain to the user that the founder loses its vote, and which people lose access."""
         sentences = [
             _("It stays a member, but has no vote on the applications that are put to the vote from now on."),
             _(
@@ -306,6 +325,7 @@ class StatusStep(MemberStep):
 
     @property
     def ends_access(self) -> bool:
+        """Return whether the member's new status is suspended or former, so that its people lose access."""
         return self.status != Status.ACTIVE
 
     @classmethod
@@ -418,7 +438,7 @@ STEPS: dict[str, type[MemberStep]] = {
 
 
 def legal_steps(member: Member) -> list[tuple[str, type[MemberStep]]]:
-    """Return the steps that can be taken with the member now, as (kind, step class) pairs."""
+    """Return the changes of membership, such as suspension, that are possible now, as (kind, form class) pairs."""
     return [(kind, step) for kind, step in STEPS.items() if not step.obstacle(member)]
 
 
@@ -432,12 +452,14 @@ def pending_departure(member: Member, kind: str) -> Departure | None:
 def take_step(
     member: Member, kind: str, by: User | None = None, day: date | None = None, reason: str = "", tells: bool = False
 ) -> None:
-    """Take a membership step in one transaction, with effect from `day` (today by default).
+    """Apply and record the change of membership `kind`, such as "suspend", from `day` (today by default).
 
-    If `tells` is true, the member's representatives get an email. If the member has announced its departure, `day` may
-    be in the future. The departure is then only confirmed, and `end_confirmed` ends the membership on that day.
+    If `tells` is true, the member's representatives get an email. A change of a founder's status is always announced to
+    the founders' voters. If the member has given notice to leave, `day` may be in the future. The notice is then only
+    confirmed, and `end_confirmed` ends the membership on that day.
 
-    Raise StepRefused if the member's state or the date does not allow the step.
+    This locks the member table and runs in one transaction. Raise StepRefused if the member's state or the date does
+    not allow the change.
     """
     day = day or timezone.localdate()
     with transaction.atomic():
@@ -474,7 +496,7 @@ def take_step(
 def end_confirmed() -> int:
     """End the memberships whose confirmed departure date has come, and return how many were ended.
 
-    The representatives get no email about the step, because it was sent when the departure was confirmed.
+    The representatives get no email about the ending, because they got one when the departure was confirmed.
     """
     due = Departure.objects.waiting().filter(confirmed_day__lte=timezone.localdate())
     if not due.exists():
@@ -498,7 +520,7 @@ def end_confirmed() -> int:
 
 
 def date_error(member: Member, kind: str, day: date) -> str:
-    """Return the reason why a step of this kind cannot be dated `day`, or an empty string if it can."""
+    """Return why the change of membership `kind` cannot take effect on `day`, or an empty string if it can."""
     today = timezone.localdate()
     if pending_departure(member, kind):
         if day > today + Departure.AHEAD:

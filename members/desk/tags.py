@@ -34,6 +34,7 @@ class TagForm(EditForm):
     prompts = {"name_lt": _("Enter the name in Lithuanian.")}
 
     def clean(self) -> dict[str, Any]:
+        """Refuse a Lithuanian or English name that another tag already has."""
         cleaned = super().clean() or {}
         names = [name for name in (cleaned.get("name_lt"), cleaned.get("name_en")) if name]
         if any(tag.pk != self.instance.pk for tag in Tag.meant_by(names).values()):
@@ -45,6 +46,7 @@ class TagFormSet(RecordRows):
     """The formset for one page of the tag list. It rejects giving the same English name to two tags."""
 
     def clean(self) -> None:
+        """Refuse giving the same English name to two tags on the page."""
         super().clean()
         english_names = [form.cleaned_data.get("name_en") for form in self.forms]
         names = [name.casefold() for name in english_names if name]
@@ -101,6 +103,7 @@ class TagAdmin(DeskAdmin):
         obj.rename(obj.name_lt, obj.name_en)
 
     def get_changelist_formset(self, request: HttpRequest, **kwargs: Any) -> type[forms.BaseModelFormSet]:
+        """Validate the list's editable rows with `TagFormSet`, which refuses duplicate English names."""
         return super().get_changelist_formset(request, formset=TagFormSet, **kwargs)
 
     @admin.action(description=_("Merge the chosen tags into one"), permissions=["change"])

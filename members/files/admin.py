@@ -70,6 +70,7 @@ class MatchingForm(Prompts, forms.Form):
     """The form that matches each column of the file to a member field. Unmatched columns are not imported."""
 
     def __init__(self, upload: Upload, *args: Any) -> None:
+        """Add a select box for each column of the uploaded file, to choose the member field that it fills."""
         super().__init__(*args)
         choices = [("", gettext("Leave out"))]
         for column in CSV_COLUMNS:
@@ -113,19 +114,22 @@ class TransferAdmin(StaffReads):
     change_title = _("Import or download")
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """Redirect to the audit log, filtered to imports and downloads."""
         return redirect(f"{reverse('admin:log')}?of={self.opts.label_lower}")
 
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
+        """Redirect to the audit log entry of this import or download."""
         return self.history_view(request, object_id)
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URL of the page that imports members from a file."""
         view = self.admin_site.admin_view(self.import_view)
         return [path("import/", view, name="members_transfer_import"), *super().get_urls()]
 
     def import_view(self, request: HttpRequest) -> HttpResponse:
-        """Show the current stage of the user's import, or handle the button that they pressed on it."""
+        """Show the member import page, or handle a POST that uploads, maps, imports or discards the file."""
         uploads = Upload.objects.filter(person=signed_in(request))
         if request.method != "POST":
             return self.render_stage(request, uploads.first())
@@ -142,7 +146,10 @@ class TransferAdmin(StaffReads):
         return redirect("admin:members_transfer_import")
 
     def receive_file(self, request: HttpRequest, previous: Upload | None) -> HttpResponse:
-        """Store an uploaded file in place of the user's previous one, and check it if all its columns are known."""
+        """Store the uploaded member list as the user's `Upload`, and redirect to the import page.
+
+        If all its columns are recognised, the changes that it would make are worked out at once for review.
+        """
         form = UploadForm(request.POST, request.FILES)
         if not form.is_valid():
             return self.render_stage(request, None, form)
@@ -173,7 +180,7 @@ class TransferAdmin(StaffReads):
         return redirect("admin:members_transfer_import")
 
     def match_columns(self, request: HttpRequest, upload: Upload) -> HttpResponse:
-        """Save which member field the user chose for each column, and check the file."""
+        """Save which member field the user chose for each column, and work out what the import would change."""
         form = MatchingForm(upload, request.POST)
         if not form.is_valid():
             return self.render_stage(request, upload, form)
@@ -230,7 +237,7 @@ def upload_context(upload: Upload) -> dict[str, Any]:
 
 
 def can_import(upload: Upload) -> bool:
-    """Return whether the upload has been checked and would change something."""
+    """Return whether the upload's changes have been worked out for review, and there is at least one."""
     return upload.state == Upload.State.CHECKED and bool(upload.outcome.get("changes"))
 
 
@@ -272,9 +279,10 @@ def check(upload: Upload) -> Importer:
 
 
 def write(upload: Upload) -> bool:
-    """Lock the member table, import the checked upload and return True.
+    """Lock the member table, import the upload's members, log the import and return True.
 
-    Return False without importing if the changes differ from those that the user reviewed.
+    Invitations to replaced contact email addresses are revoked. Return False without importing if the changes differ
+    from those that the user reviewed.
     """
     lock_table(Member)
     reviewed_changes = upload.outcome["changes"]

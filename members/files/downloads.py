@@ -104,7 +104,7 @@ def translated_member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
 
 
 def people_rows(members: QuerySet[Member], *, translated: bool) -> Iterator[list[Any]]:
-    """Yield a header row and then one row for each representative of each member, with all their roles in it.
+    """Yield a header row and then one row for each person and member they represent, listing the person's roles.
 
     Closed accounts are left out. If `translated` is false, the rows contain field names and codes instead of labels.
     """

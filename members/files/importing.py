@@ -46,10 +46,10 @@ class Importer:
         rows: list[tuple[Line, list[str]]],
         failed_cells: Iterable[tuple[Line, int]] = (),
     ) -> None:
-        """Validate the rows and work out what they change.
+        """Validate the rows of a member list and work out what they change, without saving anything.
 
-        `columns` names the member field of each column. `failed_cells` are the cells with a formula error (see
-        `MemberTable`), which leave the stored values unchanged.
+        `titles` are the file's column titles, and `columns` names the member field of each. `failed_cells` has the line
+        and column index of each cell with a formula error. Such cells leave the stored values unchanged.
         """
         members = Member.objects.unmerged().select_related("municipality").defer("search_vector")
         self.members = list(members.prefetch_related("areas", "steps"))
@@ -237,7 +237,10 @@ class Importer:
         return duplicates
 
     def write(self) -> None:
-        """Save the new and changed members. Bulk queries are used because the member table is locked meanwhile."""
+        """Save the new and changed members, and end the access of contact persons who were replaced.
+
+        The caller must have locked the member table. Bulk queries keep that lock short.
+        """
         self._create_members()
         self._replace_areas()
         self._update_members()

@@ -11,7 +11,10 @@ from members.models import Upload
 
 
 def take_up() -> int:
-    """Check or import each waiting upload in its own transaction, and return how many there were."""
+    """Validate or import each uploaded member list that waits for a worker, and return how many there were.
+
+    Each upload has its own transaction.
+    """
     count = 0
     while _take_up_next():
         count += 1
@@ -20,7 +23,10 @@ def take_up() -> int:
 
 @transaction.atomic
 def _take_up_next() -> bool:
-    """Process the oldest waiting upload, and return False if there is none."""
+    """Validate or import the oldest waiting member list and return True, or return False if there is none.
+
+    The upload is deleted if its user has lost the permission to import.
+    """
     waiting = Upload.objects.filter(state__in=[Upload.State.CHECKING, Upload.State.IMPORTING]).order_by("changed_at")
     upload = waiting.select_for_update(skip_locked=True).first()
     if upload is None:

@@ -113,7 +113,10 @@ class SheetTable:
 
     @cached_property
     def keys(self) -> list[ColumnKey]:
-        """Return a key for each column, by which columns of different tables are matched whatever their order."""
+        """Return a (name, number) key for each column, so that columns can be matched between tables in any order.
+
+        The name is the member field or the normalised title. The number counts the earlier columns with the same name.
+        """
         names = [column_for_title(title) or title_key(title) for title in self.titles]
         return [(name, names[:index].count(name)) for index, name in enumerate(names)]
 
@@ -203,7 +206,10 @@ def last_year_in(text: str) -> int:
 
 
 def describe_unread_tables(tables: list[SheetTable], chosen: list[SheetTable]) -> list[str]:
-    """Name each table that was not chosen by its sheet, and by its first row if another part of the sheet was read."""
+    """Return a label for each of the `tables` that is not in `chosen`, to tell the user what was not read.
+
+    The label is the sheet's name. It includes the table's first row number if another table on that sheet was read.
+    """
     read_sheets = {table.sheet for table in chosen}
     names = []
     for table in tables:
@@ -285,7 +291,10 @@ def split_at_next_header(rows: list[Row], titles: list[str], last_header_row: li
 
 
 def columns_named_by(cells: list[str]) -> list[str | None]:
-    """Read each cell as a column title. The result is "" for an empty cell, and None for a text that is no title."""
+    """Return the member field that each cell names as a column title.
+
+    The entry is "" for an empty cell or a column that is not imported, and None for a text that is not a known title.
+    """
     return [column_for_title(cell) if cell else "" for cell in cells]
 
 
@@ -365,7 +374,10 @@ def count_known_titles(cells: list[str]) -> int:
 
 
 def workbook_sheets(content: bytes) -> dict[str, list[Row] | None]:
-    """Read a workbook in a confined subprocess, and return its rows by sheet name. Hidden sheets map to None."""
+    """Read a workbook in a restricted subprocess, and return its rows by sheet name. Hidden sheets map to None.
+
+    Raise ValidationError if the workbook is too large, has a password or cannot be read.
+    """
     process = read_by(sheet.__file__, content, ROWS_MAX + HEADER_SEARCH_ROWS, COLUMNS_MAX, CHARACTERS_MAX)
     if process.returncode == sheet.EXIT_TOO_MUCH_TEXT:
         raise ValidationError(TOO_LONG % {"max": ROWS_MAX})

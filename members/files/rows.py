@@ -188,7 +188,10 @@ def is_count(text: str) -> bool:
 
 
 def status_says_left(text: str) -> bool:
-    """Return whether a status cell marks a non-member, by a word like "former" or by a date or year that has come."""
+    """Return whether a status cell says that the organisation is not a member.
+
+    It does if it has a word such as "former", or a leaving date or year that is not in the future.
+    """
     today = timezone.localdate()
     days = possible_days(text)
     if days:
@@ -205,10 +208,10 @@ def filled_count(cells: Texts) -> int:
 
 
 def usual_filled_count(rows: list[Texts], certain: list[bool]) -> int:
-    """Return the number of filled cells that three quarters of the member rows reach.
+    """Return the typical number of filled cells in a member's row: three quarters of them have at least that many.
 
-    `certain` marks the rows that are definitely organisations. If there are too few of those, all rows are used and
-    the result is at most 2.
+    `certain` marks the rows that are definitely organisations. If there are too few of those, all rows are used and the
+    result is at most 2.
     """
     counts = sorted(filled_count(cells) for cells, is_certain in zip(rows, certain, strict=True) if is_certain)
     if len(counts) > max(1, len(rows) // 3):

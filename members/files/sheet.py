@@ -166,7 +166,7 @@ def _with_errors_as_text(content: bytes) -> bytes:
 
 
 def _xlsx_cell(cell: re.Match[bytes]) -> bytes:
-    """Return the XML of a text cell with ERROR for a matched XLSX cell, unless its formula has a result."""
+    """Return the XML that replaces a matched XLSX cell: the marker text ERROR if its formula has no valid result."""
     attributes = cell["of_error"] or cell["of_formula"]
     if cell["empty_value"] and re.search(rb"""\st=["']str["']""", attributes):
         return cell[0]  # The formula has a result, which is the empty text.
@@ -176,7 +176,7 @@ def _xlsx_cell(cell: re.Match[bytes]) -> bytes:
 
 
 def _ods_cell(cell: re.Match[bytes]) -> bytes:
-    """Return the XML of a text cell with ERROR for a matched ODS cell, unless its formula has a valid result."""
+    """Return the XML that replaces a matched ODS cell: the marker text ERROR if its formula has no valid result."""
     has_result = cell["content"] or b"value-type=" in cell["attributes"]
     if has_result and not ODS_ERROR.search(cell[0]):
         return cell[0]

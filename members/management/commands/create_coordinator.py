@@ -29,12 +29,14 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add the email address argument and the `--administrator` flag."""
         parser.add_argument("address", help="the person's email address")
         parser.add_argument(
             "--administrator", action="store_true", help="make this one an administrator too, as the first one is"
         )
 
     def handle(self, *args: Any, address: str, administrator: bool, **options: Any) -> None:
+        """Give the account with this email address staff access, creating it if needed, and print a log-in link."""
         address = clean_address(address).lower()
         try:
             validate_email(address)
@@ -50,10 +52,10 @@ class Command(ServerCommand):
 
 @transaction.atomic
 def grant_desk_access(address: str, *, as_administrator: bool) -> tuple[User, str]:
-    """Find or create the account with this email address, and give it desk access.
+    """Find or create the account with this email address, and give it staff access.
 
-    It also becomes a superuser if there is no active one yet. Return the account and a sentence that describes its
-    permissions. Raise CommandError if the account is closed.
+    It also becomes a superuser if `as_administrator` is true or there is no active superuser yet. Return the account
+    and a sentence that describes its permissions. Raise CommandError if the account is closed.
     """
     # All code that changes permissions locks the table of roles before any account, to avoid deadlocks.
     lock_table(Representative)

@@ -24,6 +24,7 @@ class Command(BaseCommand):
     help = "Adds or updates members by company code (else by name) from a workbook or a CSV file; all or nothing."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add the argument for the file to import and the `--dry-run` flag."""
         parser.add_argument("file", type=Path)
         parser.add_argument("--dry-run", action="store_true", help="show what would change, and change nothing")
 

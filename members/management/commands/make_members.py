@@ -72,12 +72,13 @@ class Command(BaseCommand):
     help = "Makes N synthetic Lithuanian organisations, the same ones for the same seed; for benchmarks only."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add the argument for the number of members and the `--seed` option."""
         parser.add_argument("count", type=int)
         parser.add_argument("--seed", type=int, default=1)
 
     @transaction.atomic
     def handle(self, *args: Any, count: int, seed: int, **options: Any) -> None:
-        """Create the members, skipping those whose company code already exists."""
+        """Create `count` random example members for benchmarks, skipping those whose company code already exists."""
         if not 0 <= count <= 1_000_000:
             raise CommandError("N must be from 0 to 1,000,000.")
         Tag.introduce({work: work_en for _word, work, work_en in TRADES})
