@@ -27,15 +27,16 @@ class PortalTask(Task):
     """
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
+        """Run the task, unless the database was restored from a backup and the portal has not been resumed yet."""
         stop_in_a_copy()
         return super().__call__(*args, **kwargs)
 
 
 def stop_in_a_copy(**signal: Any) -> None:
-    """Abort the current task if the database is a restored copy that has not been resumed.
+    """Abort the current Celery task if the portal was restored from a backup and has not been resumed yet.
 
-    This also runs on every new database connection. A restore closes all connections, so a task that was already
-    running stops when it reconnects.
+    This runs before each task and on every new database connection. A restore closes all connections, so a task that
+    was already running stops when it reconnects.
     """
     # Models cannot be imported yet when this module is loaded.
     from cluster_portal.base.restored import restored_copy
@@ -76,6 +77,7 @@ def adopt_request_id(task_id: str, task: Task, **_signal: Any) -> None:
 
 @signals.heartbeat_sent.connect
 def record_worker_heartbeat(**_signal: Any) -> None:
+    """Store in the database that a Celery worker is alive, for the health checks."""
     # Models cannot be imported yet when this module is loaded.
     from cluster_portal.operations import heartbeats
 

@@ -90,9 +90,10 @@ from news.models import Post
 
 @cache
 def register_all() -> None:
-    """Fill all the shared lists. `PagesConfig.ready()` calls this once the models are loaded.
+    """Register what each app adds to the shared parts of the portal: menus, reports, emails, checks and so on.
 
-    Django can call `ready()` more than once, as it does in tests. `@cache` makes the later calls do nothing.
+    `PagesConfig.ready()` calls this once the models are loaded. Django can call `ready()` more than once, as it does in
+    tests. `@cache` makes the later calls do nothing.
     """
     register_start_page()
     register_desk_navigation()
@@ -108,7 +109,7 @@ def register_all() -> None:
 
 
 def register_start_page() -> None:
-    """Fill the desk's start page: the to-do list, the set-up checklist, the coming dates and further sections."""
+    """Register each app's items for the admin's start page: to-dos, set-up checklist, coming dates and votes."""
     start_page.WAITING += [
         *applications.desk.start_page.WAITING,
         *news.start_page.WAITING,
@@ -135,7 +136,7 @@ def register_start_page() -> None:
 
 
 def register_desk_navigation() -> None:
-    """Fill the desk's menu, and name the help page of each of its sections."""
+    """Register the entries of the admin's menu, and the help template for each section of the menu."""
     navigation.MENU |= {
         "applications": [Application],
         "members": [Member, User],
@@ -180,7 +181,10 @@ def register_desk_navigation() -> None:
 
 
 def register_desk_urls() -> None:
-    """Add the desk's pages that belong to no model, its redirects from former URLs, and its entry checks."""
+    """Register the admin's pages that belong to no model, and its redirects from former URLs.
+
+    Also register the check for a second factor, which runs before a user enters the admin.
+    """
     site.PAGES += [
         members.desk.colleagues.urls,
         cluster_portal.operations.retention_page.urls,
@@ -200,7 +204,7 @@ def register_desk_urls() -> None:
 
 
 def register_desk_search_and_log() -> None:
-    """List the records that the desk's search looks in, and the histories that its log shows."""
+    """Register the records that the admin's search looks in, and the change histories that its log page shows."""
     rows.SEARCHED += [
         *applications.desk.start_page.SEARCHED,
         *news.start_page.SEARCHED,
@@ -218,7 +222,7 @@ def register_desk_search_and_log() -> None:
 
 
 def register_member_hooks() -> None:
-    """Let the other apps take part when a member is renamed, merged, or removed as a mistake."""
+    """Register the other apps' checks and clean-ups for when a member is renamed, merged or removed as a mistake."""
     members.desk.renaming.TITLED += news.start_page.SEARCHED
     members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
     members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer]
@@ -228,7 +232,10 @@ def register_member_hooks() -> None:
 
 
 def register_reports() -> None:
-    """Fill the yearly report, the readiness report and the figures of the monthly email."""
+    """Register each app's tables and figures for the reports and for the monthly email.
+
+    The reports are the yearly one and the one on the cluster's readiness for a quality label.
+    """
     month.COUNTED += [*applications.desk.reports.COUNTED, *members.desk.reports.COUNTED]
     tables.YEAR += [
         *members.desk.reports.YEAR,
@@ -241,7 +248,7 @@ def register_reports() -> None:
 
 
 def register_emails() -> None:
-    """List the kinds of email, in the order in which the coordinator sees them, and their topics."""
+    """Register every kind of email, in the order in which the admin lists them, and the topics that group them."""
     kinds.KINDS |= {
         kind.template: kind
         for kind in [
@@ -265,7 +272,7 @@ def register_emails() -> None:
 
 
 def register_public_pages() -> None:
-    """Add what the apps show on public pages, and the scheduled changes that invalidate the page cache."""
+    """Register the data that apps add to public pages, and the scheduled changes that invalidate the page cache."""
     current.READ_ALONG["events_are_for_members"] = cluster_portal.pages.context.events_are_for_members
     members.directory.member_page.FACTS |= {
         "decision": applications.member_facts.decision,
@@ -275,7 +282,7 @@ def register_public_pages() -> None:
 
 
 def register_account_hooks() -> None:
-    """Set each role's page after logging in, and what happens when a person changes email address or loses access."""
+    """Register where each role lands after logging in, and the hooks for a changed email address or lost access."""
     members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
         "is_coordinator": "admin:index",
         "is_voter": "ballots:list",
@@ -294,7 +301,7 @@ def register_account_hooks() -> None:
 
 
 def register_personal_data() -> None:
-    """List the tables with personal data for download and erasure, and the retention rules."""
+    """Register the tables with personal data, for download and erasure, and the rules for how long it is stored."""
     members.privacy.erasure.HOOKS += applications.erasure.HOOKS
     members.privacy.tables.TABLES += [*applications.erasure.TABLES, *news.erasure.TABLES]
     members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER, news.erasure.OF_MEMBER]
@@ -309,7 +316,10 @@ def register_personal_data() -> None:
 
 
 def register_operations() -> None:
-    """List the tables of a cluster's data file, the health checks and the metrics."""
+    """Register the other apps' tables of the TOML set-up file, their health checks and their metrics.
+
+    Also register the overdue work that `manage.py resume` lists after a restore.
+    """
     cluster_file.TABLES |= {
         table.name: table
         for table in [

@@ -21,11 +21,12 @@ class PortalWorker(ThreadWorker):
     """A threaded worker with separate threads for health checks, so that they never queue behind slow pages."""
 
     def init_process(self) -> None:
+        """Create a separate thread pool for health checks, and then start the gunicorn worker."""
         self.health_check_pool = ThreadPoolExecutor(max_workers=2)
         super().init_process()
 
     def enqueue_req(self, conn: TConn) -> None:
-        """Hand a connection to the health check threads or to the normal ones, depending on its first bytes."""
+        """Queue a connection in the health check thread pool if it requests /healthz, or else in the normal pool."""
         if self.alive and not conn.data_ready and not conn.initialized:
             # No data has arrived yet. Let gunicorn wait for it without occupying a thread.
             deferred: Future[object] = Future()

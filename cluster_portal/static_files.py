@@ -37,6 +37,7 @@ class NewFilesCompressor(Compressor):
     """A compressor that skips files which this or another release has already compressed."""
 
     def compress(self, path: str) -> list[str]:
+        """Write compressed copies of a static file and return their paths. Return [] if they are up to date."""
         # WhiteNoise writes the .gz file last and gives it the modification time of its source.
         gzipped = Path(f"{path}.gz")
         if gzipped.exists() and int(gzipped.stat().st_mtime) == int(os.stat(path).st_mtime):
@@ -58,9 +59,11 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
         """Do nothing, because another release may still be serving the file."""
 
     def get_available_name(self, name: str, max_length: int | None = None) -> str:
+        """Return the name unchanged, so that an existing file is overwritten instead of getting a renamed twin."""
         return name
 
     def _save(self, name: str, content: File) -> str:
+        """Write a static file atomically and return its name. Leave the file alone if it already has this content."""
         if self.exists(name):
             content.seek(0)
             with self.open(name) as present:
@@ -71,6 +74,7 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
         return name
 
     def create_compressor(self, **options: Any) -> Compressor:
+        """Return a compressor that skips the static files which have already been compressed."""
         # A demo skips Brotli, which would be the slowest part of its first start.
         return NewFilesCompressor(use_brotli=not settings.DEMO, **options)
 
@@ -82,10 +86,12 @@ class StaticFilesMiddleware(WhiteNoiseMiddleware):
     """
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
+        """Set up WhiteNoise so that it can also look in STATIC_ROOT for files that are collected later."""
         super().__init__(get_response)
         self.directories.append((f"{self.static_root}/", self.static_prefix))
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
+        """Serve a static file, even one collected after this process started. Pass other requests on."""
         url = request.path_info
         if url.startswith(self.static_prefix) and url not in self.files:
             new_file = self.find_file(url)

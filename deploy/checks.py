@@ -28,7 +28,10 @@ IMPLICIT_TLS_PORT = 465
 
 
 def check_system(without_systemd: bool) -> None:
-    """Check the Debian version, the memory, the free disk space and, unless it is not wanted, systemd."""
+    """Raise Refusal unless this is a supported Debian with enough memory and disk space, run by systemd.
+
+    `without_systemd` skips the check for systemd.
+    """
     system = read_environment(Path("/etc/os-release"))
     if system.get("ID") != "debian" or system.get("VERSION_ID") not in DEBIANS:
         raise Refusal(f"The portal is installed on Debian {' or '.join(DEBIANS)}; this is {system.get('PRETTY_NAME')}.")
@@ -56,7 +59,10 @@ def check_names(host: str, coordinator: str) -> None:
 
 
 def check_environment(host: str) -> None:
-    """Check that an existing environment file is valid and is for this host, because the installer keeps it."""
+    """Raise Refusal if the portal's environment file already exists and is malformed or is for another host.
+
+    The installer never overwrites that file.
+    """
     if not ENVIRONMENT_FILE.exists():
         return
     site = urlsplit(read_environment(ENVIRONMENT_FILE).get("SITE_URL", "")).hostname

@@ -14,12 +14,17 @@ class Connection(smtplib.SMTP):
     _refusal: tuple[int, bytes] | None = None
 
     def getreply(self) -> tuple[int, bytes]:
+        """Read the SMTP server's next reply, and remember the first error reply so that `login` can report it."""
         code, answer = super().getreply()
         if code >= 400 and self._refusal is None:
             self._refusal = (code, answer)
         return code, answer
 
     def login(self, user: str, password: str, *, initial_response_ok: bool = True) -> tuple[int, bytes]:
+        """Log in to the SMTP server. If it refuses, raise SMTPAuthenticationError with its first error reply.
+
+        The password is masked in that reply.
+        """
         self.ehlo_or_helo_if_needed()
         self._refusal = None
         try:

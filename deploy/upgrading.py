@@ -61,9 +61,10 @@ def main(command: str, words: list[str]) -> None:
 
 
 def upgrade(version: str, anyway: bool, yes: bool) -> None:
-    """Upgrade to a git tag, branch or commit. On failure, raise Refusal saying what state the portal is in.
+    """Back up the portal, migrate it and switch it to the release of a git tag, branch or commit.
 
-    `anyway` skips the health check. `yes` allows a failed upgrade to restore its backup without asking.
+    On failure, go back to the old release if possible, and raise Refusal saying what state the portal is in. `anyway`
+    skips the health check. `yes` allows a failed upgrade to restore its backup without asking.
     """
     is_repeated = UNFINISHED.exists()
     if is_repeated:
@@ -230,14 +231,16 @@ def go_back(release: Path, backup: str, *options: str) -> None:
 
 
 def write_plan(release: Path, backup: str = "") -> None:
-    """Save the rollback plan of the running upgrade or rollback."""
+    """Save which release to return to, and which backup it needs, if the running upgrade or rollback does not
+    finish.
+    """
     temporary = UNFINISHED.with_suffix(".new")
     temporary.write_text(json.dumps({"release": release.name, "backup": backup}))
     temporary.rename(UNFINISHED)
 
 
 def read_plan(file: Path) -> RollbackPlan:
-    """Load a rollback plan from its JSON file."""
+    """Read from a JSON file which release a rollback returns to, and which backup it must restore, if any."""
     plan = json.loads(file.read_text())
     return RollbackPlan(release=releases.RELEASES / plan["release"], backup=plan["backup"])
 

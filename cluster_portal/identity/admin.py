@@ -99,13 +99,14 @@ class IdentityAdmin(DeskAdmin):
     change_form_template = "admin/identity/change_form.html"
 
     def current_part(self, request: HttpRequest) -> str:
-        """Return the key in `PARTS` that the `part` query parameter selects, or the first key by default."""
+        """Return which page of the cluster's settings the `part` query parameter selects, "names" by default."""
         requested = request.GET.get("part", "")
         if requested in PARTS:
             return requested
         return next(iter(PARTS))
 
     def get_fieldsets(self, request: HttpRequest, obj: Identity | None = None) -> list[Any]:
+        """Return the fieldsets of the selected settings page. Superusers get extra ones on the "looks" page."""
         part = self.current_part(request)
         fieldsets = list(PARTS[part].fieldsets)
         if part == "looks" and request.user.is_superuser:
@@ -115,14 +116,17 @@ class IdentityAdmin(DeskAdmin):
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
+        """Render the form with links to the other settings pages and buttons that preview the public pages."""
         part = self.current_part(request)
         context |= {"parts": PARTS, "present": part, "pages": PARTS[part].shown_on, "show_save_and_continue": False}
         return super().render_change_form(request, context, *args, **kwargs)
 
     def response_post_save_change(self, request: HttpRequest, obj: Identity) -> HttpResponseRedirect:
+        """Redirect back to the same settings page after saving."""
         return redirect(request.get_full_path())
 
     def has_add_permission(self, request: HttpRequest, obj: Identity | None = None) -> bool:
+        """Return False, because the only row is created when the portal is set up."""
         return False
 
     def changelist_view(self, request: HttpRequest, extra_context: dict | None = None) -> HttpResponse:
@@ -134,7 +138,7 @@ class IdentityAdmin(DeskAdmin):
         return redirect(url)
 
     def preview(self, request: HttpRequest, record: Identity) -> HttpResponse:
-        """Render a public page with the unsaved identity `record`.
+        """Render a public page with the cluster's unsaved names, texts and looks from `record`, as a preview.
 
         The value of the preview button names the page and the language, for example "about en".
         """
@@ -154,13 +158,15 @@ class IdentityAdmin(DeskAdmin):
                 return page_request.resolver_match.func(page_request)
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URL of the form that sets up a new portal."""
         set_up = self.admin_site.admin_view(self.set_up)
         return [path("set-up/", set_up, name="identity_set_up"), *super().get_urls()]
 
     def set_up(self, request: HttpRequest) -> HttpResponse:
         """Show and process the form with which a superuser sets up a new portal.
 
-        The form builds the data of a cluster file and loads it, just as `manage.py load_cluster` would.
+        A valid form creates the cluster's identity, founders and areas of activity, with the same code as `manage.py
+        load_cluster`. If the portal is already set up, redirect to the cluster's settings.
         """
         if not request.user.is_superuser:
             raise PermissionDenied

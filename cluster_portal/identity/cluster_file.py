@@ -54,6 +54,7 @@ class FileRefused(Exception):
     """Raised when a cluster file has errors. Nothing from the file has been saved."""
 
     def __init__(self, *faults: Fault) -> None:
+        """Store the errors found in the file, and use them as the exception's message, one per line."""
         super().__init__("\n".join(map(str, faults)))
         self.faults = faults
 
@@ -77,15 +78,15 @@ class Table:
     comes_whole = False
 
     def entries(self, file: File) -> dict[str, dict[str, Any]]:
-        """Return this table's entries in the file, by key."""
+        """Return the entries of this TOML table, by key, from the parsed file that sets up a cluster."""
         return file.get(self.name, {})
 
     def place(self, key: str) -> str:
-        """Return the dotted path of an entry, for error messages."""
+        """Return the dotted path of an entry in the TOML file, such as "founders.alfa", for error messages."""
         return f"{self.name}.{key}"
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Any:
-        """Build an unsaved model instance from an entry. Strings are stripped, as a form would strip them."""
+        """Build an unsaved model instance from an entry of the TOML file, stripping strings as a form would."""
         values = {}
         for name, value in entry.items():
             if name not in self.fields:
@@ -96,15 +97,16 @@ class Table:
         return self.model(**values)
 
     def save(self, record: Any, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
-        """Validate and save the record of an entry. Subclasses also set generated fields and relations here.
+        """Validate and save `record`, the model instance built from the TOML entry `entry`.
 
-        `loaded` maps "table.key" to the primary key of every entry that has been loaded so far.
+        Subclasses also set generated fields and relations here. `loaded` maps "table.key" to the primary key of every
+        entry that has been loaded so far.
         """
         record.full_clean()
         record.save()
 
     def faults(self, file: File) -> Iterator[Fault]:
-        """Yield the errors in this table that can be found without saving anything."""
+        """Yield the errors in this table of the parsed TOML file that can be found without saving anything."""
         entries = self.entries(file)
         if not isinstance(entries, dict):
             yield Fault(self.name, _("Must be a table of tables."))
@@ -117,7 +119,7 @@ class Table:
                 yield from self.value_faults(key, entry, file)
 
     def structure_faults(self, key: str, entry: object, file: File) -> Iterator[Fault]:
-        """Yield an entry's errors of structure: an invalid key, unknown fields, wrong types, broken references."""
+        """Yield a TOML entry's errors of structure: an invalid key, unknown fields, wrong types, broken references."""
         if not is_valid_key(key):
             message = _("A key has small letters a–z, digits and hyphens only, and at most %(max)d characters.")
             yield Fault(self.place(key), message % {"max": KEY_LENGTH})
@@ -134,7 +136,7 @@ class Table:
                 yield from reference_faults(place, as_list(value), tables, file)
 
     def expected_type(self, name: str) -> type:
-        """Return the Python type that the TOML value of a field or note must have."""
+        """Return the Python type that the value named `name` must have in an entry of this TOML table."""
         if name in self.notes:
             return self.notes[name]
         field = self.model._meta.get_field(name)
@@ -152,7 +154,10 @@ class Table:
             yield from validation_faults(error, self.place(key))
 
     def referred(self, name: str, entry: dict[str, Any], loaded: dict[str, int]) -> list[int]:
-        """Return the primary keys of the records that the entry refers to in its field or note `name`."""
+        """Return the primary keys of the records that `entry[name]` refers to by their keys in the TOML file.
+
+        `loaded` maps "table.key" to the primary key of every entry that has been loaded so far.
+        """
         primary_keys = []
         for key in as_list(entry.get(name, [])):
             places = [f"{table}.{key}" for table in self.refers_to[name]]
@@ -184,7 +189,10 @@ def type_error_message(value: object, expected_type: type) -> str:
 
 
 def reference_faults(place: str, keys: list[str], tables: tuple[str, ...], file: File) -> Iterator[Fault]:
-    """Yield an error for each of the `keys` that is not an entry in any of the file's `tables`."""
+    """Yield an error for each of the `keys` that is not an entry in any of the TOML file's `tables`.
+
+    `place` is the dotted path of the value that refers to the keys. The errors are reported there.
+    """
     known_keys: list[str] = []
     for table in tables:
         if isinstance(file.get(table), dict):
@@ -228,7 +236,7 @@ TABLES: dict[str, Table] = {"identity": IdentityTable()}
 
 
 def read_file(path: Path) -> File:
-    """Parse a cluster file. Raise FileRefused if it cannot be read or is not valid TOML."""
+    """Parse the TOML file that sets up a cluster. Raise FileRefused if it cannot be read or is not valid TOML."""
     try:
         return tomllib.loads(path.read_text(encoding="utf-8-sig"))
     except OSError as error:
@@ -245,7 +253,7 @@ def read_file(path: Path) -> File:
 
 
 def check(file: File) -> list[Fault]:
-    """Validate a parsed cluster file and return its errors, table by table."""
+    """Validate the parsed TOML file that sets up a cluster, and return all its errors. Nothing is saved."""
     key = file.get("key")
     if not isinstance(key, str) or not is_valid_key(key):
         message = _(
@@ -263,9 +271,10 @@ def check(file: File) -> list[Fault]:
 
 @transaction.atomic
 def load(file: File) -> dict[str, int]:
-    """Create records for all entries that have not been loaded before, and return their number per table.
+    """Create database records from the parsed TOML file that sets up a cluster, and return their number per table.
 
-    Raise FileRefused, and save nothing, if the file has any error.
+    Entries that were loaded before are skipped. Raise FileRefused, and save nothing, if the file has any error or the
+    portal was set up from another file.
     """
     if faults := check(file):
         raise FileRefused(*faults)

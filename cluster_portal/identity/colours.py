@@ -80,14 +80,15 @@ def readable_shade(colour: str, *, on: str, ratio: float, start: float, step: fl
 
 
 def primary_soft(primary: str) -> str:
-    """Return the light tint of the primary colour, used behind selected rows and initials that replace a logo."""
+    """Return a light tint of the primary colour, the background of selected rows and of placeholder logos."""
     return shade(primary, lightness=0.91, saturation=0.45)
 
 
 def lowest_contrasts(primary: str, signal: str) -> tuple[float, float]:
-    """Return the lowest contrast ratios at which pages use the primary colour and the signal colour.
+    """Return the worst text contrast that pages would have with each of the two colours, in the same order.
 
-    Only these two need validation, because the derived colours are adjusted until they are readable.
+    `primary` is the colour of links and buttons, and `signal` marks what needs action. Only these two need validation,
+    because the derived colours are adjusted until they are readable.
     """
     backgrounds = (WHITE, GREY_PANEL, primary_soft(primary))
     primary_contrast = min(contrast(primary, background) for background in backgrounds)
@@ -96,7 +97,7 @@ def lowest_contrasts(primary: str, signal: str) -> tuple[float, float]:
 
 @lru_cache(maxsize=32)
 def variables(primary: str, signal: str) -> dict[str, dict[str, str]]:
-    """Return the CSS variables of the palette by name, under the keys "light" and "dark"."""
+    """Derive the colour palette from a cluster's two colours, as {"light" or "dark": {CSS variable: value}}."""
     return {"light": light_mode_variables(primary, signal), "dark": dark_mode_variables(primary, signal)}
 
 

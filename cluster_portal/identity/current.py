@@ -26,9 +26,9 @@ READ_ALONG: dict[str, Callable[[], Subquery]] = {}
 
 
 def identity() -> Identity:
-    """Return the cluster's identity, or an unsaved placeholder if the portal has not been set up yet.
+    """Return the row with the cluster's names, texts and looks, or an unsaved placeholder before the set-up.
 
-    The instance is shared, so callers must not modify it.
+    It is queried at most once per request. The instance is shared, so callers must not modify it.
     """
     cached = _cached.get()
     if cached:
@@ -43,7 +43,11 @@ def identity() -> Identity:
 
 
 def _read() -> Identity:
-    """Query the identity together with its row version and the `READ_ALONG` values."""
+    """Query the cluster's `Identity` row, or return a placeholder if the portal has not been set up.
+
+    The same query fetches `row_version`, which changes with every update, and the values that other apps have
+    registered in `READ_ALONG`.
+    """
     # Every update gives a PostgreSQL row a new location (ctid) or a new transaction ID (xmin).
     version = Func(template="concat(ctid, xmin)", output_field=TextField())
     annotations = {name: subquery() for name, subquery in READ_ALONG.items()}
@@ -55,14 +59,17 @@ def _read() -> Identity:
 
 
 def last_known() -> Identity:
-    """Return the identity that this process read last, without a query, so that error pages can always use it."""
+    """Return the `Identity` that this process read last, or a placeholder if it has read none.
+
+    This never queries the database, so error pages can always use it.
+    """
     if _last:
         return _last[0]
     return Identity.unnamed()
 
 
 def cached_identity() -> Identity:
-    """Return the identity that this request or else this process has read. Query it only if neither has.
+    """Return the cluster's `Identity` from the request's cache, else from the process's, else from the database.
 
     Templates use this, so that an error page can be rendered without the database.
     """

@@ -45,10 +45,16 @@ class MarkField(forms.FileField):
     widget: KeepsPicture
 
     def __init__(self, **kwargs: Any) -> None:
+        """Use a default widget that remembers the uploaded logo when the form is shown again."""
         kwargs.setdefault("widget", KeepsPicture)
         super().__init__(**kwargs)
 
     def to_python(self, data: DjangoFile | None) -> Any:
+        """Return the uploaded logo as safe SVG text, or None if nothing was uploaded.
+
+        Raise ValidationError if the file is too large or is not a usable picture. The widget remembers the logo, in
+        case the form is shown again.
+        """
         upload = super().to_python(data)
         if upload is None:
             return None
@@ -133,6 +139,7 @@ class SetUpForm(Prompts, forms.Form):
     primary_colour = forms.CharField(label=_("Primary colour"), widget=COLOUR_INPUT, initial=PLAIN_PRIMARY)
 
     def clean_founders(self) -> list[str]:
+        """Return the founders' names, entered one per line, as a list. Refuse a name that appears twice."""
         names = non_empty_lines(self.cleaned_data["founders"])
         if len({name.casefold() for name in names}) < len(names):
             raise ValidationError(gettext("A founder is named twice."))
@@ -154,6 +161,7 @@ class SetUpForm(Prompts, forms.Form):
         return dict(pairs)
 
     def clean(self) -> dict[str, Any]:
+        """Refuse a coordinator that is not one of the founders entered in the form."""
         cleaned = super().clean() or {}
         founders = cleaned.get("founders")
         coordinator = cleaned.get("coordinator")
@@ -176,7 +184,7 @@ class SetUpForm(Prompts, forms.Form):
         }
 
     def add_faults(self, faults: tuple[Fault, ...]) -> None:
-        """Add the errors from loading the cluster file to the form, each at the field that caused it."""
+        """Show the errors from saving the set-up data (`cluster_file.load`) at the form fields that caused them."""
         file = self.as_cluster_file()
         for fault in faults:
             # The place is "identity.<field>" or "<table>.<key>.<field>". Each of those tables has one form field.

@@ -21,7 +21,7 @@ open_views: set[Callable] = set()
 
 
 def needs_no_cluster(view: View) -> View:
-    """Register a view as available even before the cluster has been set up, and return it unchanged."""
+    """Decorate a view so that it works even before the portal has been set up, when other views answer 503."""
     open_views.add(view)
     return view
 
@@ -36,11 +36,16 @@ class IdentityMiddleware:
         self.get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
+        """Handle the request with the cluster's `Identity` cached, so that it is queried at most once."""
         with read_once():
             return self.get_response(request)
 
     def process_view(self, request: HttpRequest, view: Callable, *_arguments: Any) -> HttpResponse | None:
-        """Block a view that needs the cluster while the portal has not been set up. Otherwise return None."""
+        """Answer with a 503 response until the portal has been set up. Return None to let the view run.
+
+        Log-in pages, the set-up form and `@needs_no_cluster` views always run. In the admin, a superuser is redirected
+        to the set-up form instead.
+        """
         url_name = ""
         app_name = ""
         if request.resolver_match:

@@ -262,9 +262,9 @@ class Identity(models.Model):
 
     @property
     def asks_second_factor(self) -> bool:
-        """Return whether staff must use a second factor and voters are asked to add one.
+        """Return whether two-factor authentication is required of staff and suggested to the founders' voters.
 
-        This is never so in a demo, whose accounts are open to everybody.
+        It never is in a demo, whose accounts are open to everybody.
         """
         return self.is_set_up and self.second_factor == SecondFactor.REQUIRED and not settings.DEMO
 
@@ -281,7 +281,7 @@ class Identity(models.Model):
         return self.short_name or self.name
 
     def points(self) -> list[tuple[str, str]]:
-        """Split the purpose text into (heading, text) pairs. The first line of each paragraph is its heading."""
+        """Split the text about the cluster's purpose into a (first line, remaining text) pair for each paragraph."""
         points = []
         for paragraph in self.purpose.split("\n\n"):
             heading, _newline, body = paragraph.strip().partition("\n")
@@ -290,7 +290,7 @@ class Identity(models.Model):
         return points
 
     def get_licence(self) -> Licence:
-        """Return the licence of the cluster's open data as a `Licence` member."""
+        """Return the licence of the cluster's open data as a value of the `Licence` enum."""
         return Licence(self.licence)
 
     @property

@@ -23,6 +23,10 @@ class BackingServices:
     """
 
     def __init__(self, data_dir: Path, *, database_url: str = "", redis_url: str = "", durable: bool = True) -> None:
+        """Configure a local PostgreSQL and Valkey (Redis) with their data in `data_dir`, without starting them yet.
+
+        A server whose URL is passed in is used instead of a local one. `durable=False` is faster but can lose data.
+        """
         self.data_dir = Path(data_dir).absolute()
         self.durable = durable
         self.logs = self.data_dir / "logs"
@@ -32,14 +36,16 @@ class BackingServices:
         self._lock: TextIO | None = None
 
     def __enter__(self) -> Self:
+        """Start the local PostgreSQL and Valkey servers."""
         self.start()
         return self
 
     def __exit__(self, *exception: object) -> None:
+        """Stop the local PostgreSQL and Valkey servers."""
         self.stop()
 
     def start(self) -> None:
-        """Lock the data folder and start each server that has no URL.
+        """Lock the data folder, and start a local PostgreSQL and Valkey unless the URL of an existing one was given.
 
         On failure, stop everything that was started and raise LocalServiceError.
         """

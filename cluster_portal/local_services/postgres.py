@@ -80,7 +80,10 @@ def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
 
 
 def wait_for_lock(lock: IO[str], folder: Path) -> None:
-    """Take the server's file lock. Raise LocalServiceError if it is not free within `STOPPING_SECONDS`."""
+    """Lock the open file `lock`, waiting for an earlier PostgreSQL server on the data in `folder` to release it.
+
+    Raise LocalServiceError if it is not free within `STOPPING_SECONDS`.
+    """
     deadline = time.monotonic() + STOPPING_SECONDS
     while True:
         try:

@@ -79,10 +79,11 @@ def refuse_other_version() -> None:
 
 
 def seed(cluster: Path | None = None) -> str:
-    """Load the cluster and, in a demo, its sample data. Return the text that lists the demo's log-in details.
+    """Fill the database with the cluster's initial data and, in a demo, sample data. Return the demo's log-ins as text.
 
-    If a cluster file is given, it must load, or LocalServiceError is raised. It is copied to the data folder for later
-    runs. Without one, a database that already contains another cluster is left unchanged.
+    `cluster` is the path of a TOML file with the initial data. It must load, or LocalServiceError is raised. It is
+    copied to the data folder for later runs. Without one, a database that already contains another cluster is left
+    unchanged.
     """
     saved_file = settings.DATA_DIR / "cluster.toml"
     if cluster:

@@ -14,7 +14,7 @@ def count_lines(context: Context) -> str:
 
 
 def command(value: str) -> str:
-    """Return the shell command that verifies the seal with the checksum `value`.
+    """Return the shell command which checks that `value`, a checksum of the history, is still in the database.
 
     The checksum is split into groups of eight characters, so that it is easy to compare and can wrap.
     """

@@ -37,7 +37,10 @@ COUNTED: list[Counted] = []
 
 
 def queue_monthly_email() -> None:
-    """Queue the email about last month, if the new month has just begun and the email has not been queued yet."""
+    """Queue an email to the staff with last month's figures and the latest checksum (seal) of the history.
+
+    Do nothing after the first FIRST_DAYS days of a month, if the email has been queued already, or if no seal exists.
+    """
     today = timezone.localdate()
     last_day = today.replace(day=1) - timedelta(days=1)
     first_day = last_day.replace(day=1)

@@ -71,10 +71,10 @@ def periods() -> dict[str, int]:
 
 
 def carry_out_when_due() -> None:
-    """Run every retention rule that has not run yet today, once it is past HOUR.
+    """Erase old personal data by running each retention rule that has not run today. Do nothing before HOUR o'clock.
 
-    A rule that fails is rolled back and does not stop the others. It is tried again every hour, and `manage.py doctor`
-    reports it if it keeps failing.
+    A rule may first warn the people whose data will be erased soon. A rule that fails is rolled back and does not stop
+    the others. It is tried again every hour, and `manage.py doctor` reports it if it keeps failing.
     """
     now = timezone.localtime()
     days_by_rule = periods()

@@ -31,6 +31,10 @@ class PeriodForm(EditForm):
         fields = ("days",)
 
     def __init__(self, rule: Rule, period: RetentionPeriod | None, data: QueryDict | None) -> None:
+        """Build the field for how many days one kind of personal data is stored, within the bounds of `rule`.
+
+        `period` is the saved choice, or None if the rule still has its default.
+        """
         self.rule = rule
         super().__init__(data, instance=period or RetentionPeriod(name=rule.name, days=rule.days))
         self.fields["days"] = forms.IntegerField(

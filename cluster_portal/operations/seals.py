@@ -15,7 +15,7 @@ LOCK_NOT_AVAILABLE = "55P03"
 
 
 def seal_when_due() -> bool:
-    """Make today's seal if it does not exist yet, and return whether one was made.
+    """Store today's checksum of the history (a seal) if there is none yet, and return whether one was stored.
 
     No seal is made while another transaction is writing to a sealed table. The scheduled task then tries again.
     """
@@ -32,13 +32,16 @@ def seal_when_due() -> bool:
 
 
 def make_seal() -> None:
-    """Add a seal that covers everything recorded since the previous seal."""
+    """Store a new seal: a checksum of the previous seal and of all the history recorded since then."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT make_seal()")
 
 
 def broken() -> list[datetime]:
-    """Return the times of the seals that do not match their rows any more. An empty list means that all is intact."""
+    """Return the creation time of each daily checksum (seal) that does not match the history that it covers.
+
+    An empty list means that the history is intact.
+    """
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT sealed_at FROM (SELECT *, lag(value, 1, '') OVER (ORDER BY id) AS previous FROM operations_seal)"

@@ -5,7 +5,7 @@ from cluster_portal.operations import month, retention, seals
 
 @shared_task
 def seal_record() -> bool:
-    """Make today's seal over the history if it is due, and return whether one was made."""
+    """Store today's tamper-detecting checksum of the history if it is due, and return whether one was stored."""
     return seals.seal_when_due()
 
 

@@ -37,6 +37,7 @@ class Generation:
     """
 
     def __init__(self) -> None:
+        """Start with an empty page cache, and with no known version (generation) of the public content."""
         self.lock = Lock()
         # These are `monotonic()` times: when `value` must be read again, and when the query that gave it started.
         self.valid_until = 0.0
@@ -44,7 +45,10 @@ class Generation:
         self.reset(None)
 
     def current(self) -> Value:
-        """Return the generation, at most REFRESH_SECONDS old, or None if nothing may be cached at the moment.
+        """Return the generation, a value that changes whenever public content does, or None if nothing may be cached.
+
+        The value is read from the database at most once in REFRESH_SECONDS. If it has changed, the page cache is
+        emptied.
 
         Nothing is cached inside a transaction, because it may see uncommitted data. While the database is unreachable,
         the last known generation is returned, so that anonymous visitors still get the cached pages.
@@ -73,16 +77,17 @@ class Generation:
         return value
 
     def reset(self, value: Value) -> None:
-        """Empty the cache and make `value` its generation."""
+        """Empty the page cache, and remember `value` as the version of the public content that it is now valid for."""
         self.value = value
         self.bytes = 0
         # The first item of every key is the generation.
         self.entries: dict[tuple, Any] = {}
 
     def store(self, key: tuple, entry: object, size: int) -> None:
-        """Cache an entry of `size` bytes, unless the generation at the start of its key is out of date.
+        """Cache a page of `size` bytes, unless the public content has changed since the page was rendered.
 
-        If the cache is full, all other entries are dropped.
+        `key[0]` is the version (generation) of the content that the page shows. If the cache is full, all other entries
+        are dropped.
         """
         with self.lock:
             if self.value is None or key[0] != self.value:
@@ -93,14 +98,17 @@ class Generation:
             self.bytes += size
 
     def expire(self) -> None:
-        """Make the next call of `current` query the database, and ignore the results of queries already running."""
+        """Force the next call of `current` to ask the database whether the public content has changed.
+
+        The results of queries that are already running are not remembered.
+        """
         with self.lock:
             self.read_started_at = monotonic()
             self.valid_until = 0.0
 
 
 def read() -> Value:
-    """Query the database for the current generation of the public content."""
+    """Query the generation: a value that changes whenever anything on a public page changes."""
     columns = ", ".join([ALL_MARKS, *SCHEDULED_CHANGES])
     with connection.cursor() as cursor:
         # Views use the application's clock too, so a page rendered afterwards shows at least the posts due by now.

@@ -59,6 +59,7 @@ class PageCacheMiddleware:
     """Serve anonymous visitors the cached copy of a public page, as long as the content has not changed."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
+        """Store the next handler and the names of the cookies that make a request bypass the page cache."""
         self.get_response = get_response
         self.static_url = settings.STATIC_URL
         # A visitor with one of these cookies may be logged in, have a message waiting or have chosen a language.
@@ -70,6 +71,10 @@ class PageCacheMiddleware:
         }
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
+        """Serve a public page from the in-memory cache, or let the view render it and then compress and cache it.
+
+        Requests with a session, CSRF, language or message cookie bypass the cache.
+        """
         # Static files and redirects to HTTPS must not cause a database query.
         if request.path.startswith(self.static_url) or (settings.SECURE_SSL_REDIRECT and not request.is_secure()):
             return self.get_response(request)

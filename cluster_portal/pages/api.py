@@ -22,6 +22,7 @@ class PublicAPI(NinjaAPI):
 
     @property
     def urls(self) -> tuple:
+        """Return the API's URL patterns, with every view open to anonymous users, cacheable and answering HEAD."""
         patterns, app_name, namespace = super().urls
         for pattern in patterns:
             view = allow_head(required(pattern.callback))

@@ -45,7 +45,7 @@ def _language_links(request: HttpRequest) -> list[tuple[str, str, str, bool]]:
 
 
 def events_are_for_members() -> Subquery:
-    """Return a subquery for whether all events and calls are for members only. It is NULL if there are none."""
+    """Return a boolean subquery: are all live events and calls for members only? It is NULL if there are none."""
     posts = Post.objects.live().events_and_calls()
     return Subquery(posts.order_by("members_only").values("members_only")[:1])
 

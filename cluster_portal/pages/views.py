@@ -31,7 +31,7 @@ POSTS_SHOWN = 3
 @login_not_required
 @public_page()
 def home(request: HttpRequest) -> HttpResponse:
-    """Show the home page, with the members, their commonest offers, the latest news, an event and a call."""
+    """Show the home page: members, what they most often offer, the latest news, the next event and an open call."""
     public_members = Member.objects.public()
     posts = Post.objects.visible_to(request.user)
     members = list(public_members[: MEMBERS_SHOWN + 1])
@@ -85,7 +85,10 @@ def how_to_join(request: HttpRequest) -> HttpResponse:
 
 
 def decision_rule_context(entitled: int) -> dict:
-    """Return template variables with the current decision rule, and how many of the `entitled` founders must vote."""
+    """Return template variables with the rule for voting on applications and the number of votes for a quorum.
+
+    `entitled` is the number of founders who may vote.
+    """
     rule = DecisionRule.objects.first() or DecisionRule()
     return {"rule": rule, "entitled": entitled, "needed": votes_needed(entitled, rule.quorum)}
 

@@ -39,7 +39,7 @@ def format_value(value: int | str | None) -> str:
 
 
 def absolute_url(row: ReportRow) -> str:
-    """Return the absolute URL of the desk's list behind a report row, or "" if the row has no link."""
+    """Return the absolute URL of the admin list of the records that a report row counts, or "" if it has none."""
     if not row.address:
         return ""
     return urljoin(settings.SITE_URL, row.address)
@@ -73,9 +73,9 @@ def record(title: str, about: str, hint: str, sections: list[dict[str, Any]]) ->
 
 
 def of_cluster(layout: str, words: dict[str, Any], **others: Any) -> bytes:
-    """Render a PDF from the named Typst layout, adding the cluster's name and the current language to `words`.
+    """Render a PDF from the named Typst template, with the cluster's name, logo and colour, in the current language.
 
-    See `typeset` for `words` and `others`.
+    `words` contains the texts for the template. `others` is further data for it, such as pictures and URLs.
     """
     words |= {"cluster": identity().name, "language": translation.get_language()}
     return typeset(LAYOUTS / layout, words, timezone.now(), **others)

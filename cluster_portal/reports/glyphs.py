@@ -28,7 +28,7 @@ LONGEST_WORD = 30
 
 
 def printable(value: Any) -> Any:
-    """Apply `settable` to a string, or to every string in nested dicts and lists, to prepare it for a PDF."""
+    """Return a string, or nested dicts and lists of strings, with only characters that the PDF fonts can draw."""
     if isinstance(value, dict):
         return {key: printable(inner) for key, inner in value.items()}
     if isinstance(value, list):
@@ -84,4 +84,5 @@ def emoji_bitmap(character: str) -> bytes:
 
 @cache
 def emoji_font() -> ImageFont.FreeTypeFont:
+    """Load the bundled Noto Emoji font, which is used to find out which emoji a PDF can show."""
     return ImageFont.truetype(FONTS / "NotoEmoji-Regular.ttf", size=16, layout_engine=ImageFont.Layout.BASIC)

@@ -58,7 +58,7 @@ def build_report(request: HttpRequest, name: str, year: str) -> tuple[int, str, 
 
 
 def selectable_years() -> list[int]:
-    """Return the years that the yearly report offers, newest first. None is before the cluster was formed."""
+    """Return the years that the yearly report offers, newest first, leaving out those before the cluster was formed."""
     current_year = timezone.localdate().year
     first_year = current_year - YEARS + 1
     if formed_on := identity().formed_on:

@@ -49,7 +49,7 @@ class Filled:
 
 
 def monthly_email_figures(year: int) -> list[ReportRow]:
-    """Return a row with the whole year's count for each figure of the monthly email (see operations/month.py)."""
+    """Return a report row for each statistic that the monthly email contains, counted over the whole year."""
     first_day = date(year, 1, 1)
     last_day = date(year, 12, 31)
     return [
@@ -63,7 +63,7 @@ FIGURES: list[Callable[[int], list[ReportRow]]] = [monthly_email_figures]
 
 
 def figures(year: int) -> list[ReportRow]:
-    """Return the rows of the table "In figures" for a year, from all functions in `FIGURES`."""
+    """Return the rows of the yearly report's summary table, "In figures", collected from all the apps."""
     rows = []
     for compute_rows in FIGURES:
         rows += compute_rows(year)

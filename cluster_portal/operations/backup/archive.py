@@ -63,6 +63,7 @@ class ArchiveWriter:
     """Adds parts to a new archive, and finally the manifest that lists them."""
 
     def __init__(self, tar: tarfile.TarFile) -> None:
+        """Start writing a backup into an open tar file, with an empty list of the files' sizes and checksums."""
         self.tar = tar
         self.parts: dict[str, list[Any]] = {}
 
@@ -81,7 +82,10 @@ class ArchiveWriter:
         self.parts[name] = [part.size, checksum]
 
     def finish(self, **manifest_fields: Any) -> None:
-        """End the archive with its manifest. The keyword arguments are all fields of `Manifest` except `parts`."""
+        """Add the manifest, the last file of a backup, which describes it and lists the other files' checksums.
+
+        The keyword arguments are all fields of `Manifest` except `parts`.
+        """
         manifest = Manifest(parts=self.parts, **manifest_fields)
         text = json.dumps(asdict(manifest), ensure_ascii=False, indent=1)
         self.add(MANIFEST, BytesIO(text.encode()))
@@ -89,7 +93,7 @@ class ArchiveWriter:
 
 @contextmanager
 def written_to(target: IO[bytes]) -> Iterator[ArchiveWriter]:
-    """Open a new archive on the stream `target`, and yield the writer that adds parts to it."""
+    """Open a new backup archive on the stream `target`, and yield the writer that adds files to it."""
     with tarfile.open(fileobj=target, mode="w|", bufsize=BLOCK_SIZE) as tar:
         yield ArchiveWriter(tar)
 
@@ -127,7 +131,7 @@ def parts(archive: IO[bytes]) -> Iterator[tuple[tarfile.TarInfo, IO[bytes]]]:
 
 
 def damaged_error(part: str) -> CommandError:
-    """Return the error for an archive that is truncated or modified at the named part."""
+    """Return the error for a backup archive that is truncated or modified. `part` says where the damage is."""
     return CommandError(
         f"The archive is cut short or was changed, at {part}: nothing was done with it, take another one."
     )

@@ -25,6 +25,7 @@ class Uploads:
     """
 
     def __init__(self, storages: Mapping[str, Storage]) -> None:
+        """Combine storages by folder name ("media" or "private"), which is the first segment of a file's path."""
         self.storages = storages
 
     def locate(self, path: str) -> tuple[Storage, str]:
@@ -42,6 +43,9 @@ class Uploads:
             return None
 
     def exists(self, path: str) -> bool:
+        """Return whether an uploaded file exists. `path` starts with its storage's folder, as in
+        "media/logos/a.png".
+        """
         storage, name = self.locate(path)
         return storage.exists(name)
 
@@ -57,6 +61,7 @@ class Uploads:
             raise CommandError(f"The file {path} was written and cannot be read back: look at the disk or the bucket.")
 
     def delete(self, path: str) -> None:
+        """Delete an uploaded file. `path` starts with its storage's folder, as in "media/logos/a.png"."""
         storage, name = self.locate(path)
         storage.delete(name)
 
@@ -76,7 +81,7 @@ class Uploads:
 
 
 def file_fields() -> Iterator[tuple[type[models.Model], models.FileField, str]]:
-    """Yield (model, field, PUBLIC or PRIVATE) for every file field whose files live and die with their rows.
+    """Yield (model, field, "media" or "private") for every file field whose files are deleted with their rows.
 
     History tables also contain file names, but are left out because those files may have been deleted.
     """
@@ -88,7 +93,7 @@ def file_fields() -> Iterator[tuple[type[models.Model], models.FileField, str]]:
 
 
 def uploads() -> Uploads:
-    """Return the uploaded files in the storages that the portal is configured to use."""
+    """Return an object that reads, writes and lists the files in the portal's public and private storages."""
     return Uploads({folder: field.storage for _model, field, folder in file_fields()})
 
 

@@ -92,10 +92,10 @@ def folder_lock(folder: Path) -> Iterator[None]:
 
 
 def write_encrypted_archive(file: IO[bytes], recipient: str, key: IO[bytes]) -> set[str]:
-    """Write the archive to `file` through `age`, and return the paths of the uploads that are missing.
+    """Write a backup to `file`, encrypted with the `age` program, and return the paths of missing uploads.
 
-    The recipient's private key is not on this machine. So the archive is also encrypted for a throwaway key, which is
-    written to `key`, and with which the caller can verify the archive.
+    `recipient` is the public key to encrypt for. Its private key is not on this machine. So the backup is also
+    encrypted for a throwaway key, which is written to `key`, and with which the caller can verify the backup.
     """
     with running(["age-keygen"], stdout=key):
         pass

@@ -40,11 +40,15 @@ OBJECT_IN_USE = "55006"
 def restore(
     path: Path, identity: str, *, replace: bool, drill: bool, stood_still: bool, report: Callable[[str], None]
 ) -> str:
-    """Restore a backup archive, and return the new name of the database that it has replaced.
+    """Replace the database with the one in a backup archive, and restore the uploaded files.
+
+    The previous database is not dropped but renamed. Return its new name.
 
     `identity` is the path of the private key for an encrypted archive. `replace` allows overwriting an existing portal.
-    The restored portal runs no tasks until it is resumed, and a `drill` can never be resumed. `stood_still` skips that
-    pause, for when no worker has run since the backup. `report` receives progress messages.
+    `report` receives progress messages.
+
+    The restored portal runs no tasks until `manage.py resume`. With `drill` (a practice restore) it can never be
+    resumed. With `stood_still` (no worker has run since the backup) it runs tasks at once.
     """
     with folder_lock(settings.DATA_DIR):
         report("Reading the archive …")
@@ -162,6 +166,7 @@ def create_beside(name: str) -> None:
 
 
 def drop_database(name: str) -> None:
+    """Drop the named PostgreSQL database if it exists, terminating all connections to it."""
     with connected_with(NAME=None), connection.cursor() as cursor:
         cursor.execute(f"DROP DATABASE IF EXISTS {connection.ops.quote_name(name)} WITH (FORCE)")
 

@@ -22,6 +22,10 @@ class HeldMail:
     """The queued emails of a paused portal, in three groups that are treated differently when it resumes."""
 
     def __init__(self, copy: RestoredCopy) -> None:
+        """Sort the queued emails of a restored portal into three querysets.
+
+        They are the expired log-in codes and links, the emails queued before the backup, and those queued after it.
+        """
         queued = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED)
         self.expired = queued.filter(urgent=True, created_at__lt=timezone.now() - URGENT_EMAIL_LIFETIME)
         others = queued.exclude(pk__in=self.expired)

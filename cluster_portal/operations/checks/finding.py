@@ -23,19 +23,20 @@ class Finding:
     check: str = ""
 
     def as_json(self) -> dict[str, str]:
+        """Return the health check's state, description and advice as a dict for JSON output."""
         return {"state": self.state.name.lower(), "found": self.found, "remedy": self.remedy}
 
 
 def fine(found: str, remedy: str = "") -> Finding:
-    """Return a finding with the state OK."""
+    """Return the result of a health check that has passed. `found` describes what the check saw."""
     return Finding(State.OK, found, remedy)
 
 
 def warning(found: str, remedy: str = "") -> Finding:
-    """Return a finding with the state WARNING."""
+    """Return a health check result with the state WARNING. `found` is the problem, and `remedy` how to fix it."""
     return Finding(State.WARNING, found, remedy)
 
 
 def fault(found: str, remedy: str = "") -> Finding:
-    """Return a finding with the state FAULT."""
+    """Return a health check result with the state FAULT. `found` is the problem, and `remedy` how to fix it."""
     return Finding(State.FAULT, found, remedy)

@@ -48,7 +48,10 @@ def guards() -> Finding:
 
 
 def record() -> Finding:
-    """Check that the sealed history, minutes and rules are unchanged, and that the last seal is recent."""
+    """Check that the recorded history, minutes and rules still match their daily checksums (seals).
+
+    A mismatch is a fault. Having no seal from the last two days is a warning.
+    """
     last = Seal.objects.last()
     if broken := seals.broken():
         days = ", ".join(dict.fromkeys(str(timezone.localdate(sealed_at)) for sealed_at in broken))
@@ -64,7 +67,7 @@ def record() -> Finding:
 
 
 def erasing() -> Finding:
-    """Check that every retention rule has run within the last two days."""
+    """Check that every rule for erasing old personal data has run within the last two days."""
     last_run_times = {name: run.at for name, run in retention.last_runs().items()}
     two_days_ago = timezone.now() - timedelta(days=2)
     # A rule that has never run is not late on a new portal. The first seal shows when the portal started.
@@ -79,9 +82,10 @@ def erasing() -> Finding:
 
 
 def find_seal(arguments: list[str]) -> Finding:
-    """Check that a seal value from a monthly email is still in the chain.
+    """Check that a checksum of the history (a seal), copied from a monthly email, is still in the database.
 
-    The value may be split over several command-line arguments. Spaces and letter case are ignored.
+    If it is not, the history may have been rewritten. The checksum may be split over several command-line arguments.
+    Spaces and letter case are ignored.
     """
     value = "".join("".join(arguments).split()).lower()
     if seal := Seal.objects.filter(value=value).first():

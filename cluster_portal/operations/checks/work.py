@@ -33,7 +33,7 @@ def restored() -> Finding:
 
 
 def by_the_clock(check: Callable[[], Finding]) -> Callable[[], Finding]:
-    """Decorate a check of background work so that it passes in a restored copy, where that work is paused."""
+    """Decorate a health check so that it is skipped, and passes, while the portal is paused after a restore."""
 
     @wraps(check)
     def wrapper() -> Finding:

@@ -17,10 +17,14 @@ class Command(BaseCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add the argument for the path of the TOML file."""
         parser.add_argument("file", type=Path)
 
     def handle(self, *args: Any, file: Path, **options: Any) -> None:
-        """Load the file. If it has errors, print each with its place, save nothing and exit with status 1."""
+        """Create the cluster's records from the TOML file, skipping the entries that were loaded before.
+
+        If the file has errors, print them, save nothing and exit with status 1.
+        """
         with translation.override("en"):
             try:
                 counts = load(read_file(file))

@@ -12,4 +12,5 @@ class Command(BaseCommand):
     help = "Loads this cluster: load_cluster with its own file; safe to run again."
 
     def handle(self, *args: Any, **options: Any) -> None:
+        """Run `load_cluster` with the TOML file that is included with the code."""
         call_command("load_cluster", OWN_FILE, stdout=self.stdout, stderr=self.stderr)

@@ -19,9 +19,14 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add the optional argument for the folder to write the backup to."""
         parser.add_argument("folder", nargs="?", type=Path, default=settings.BACKUP_DIR, help="default: %(default)s")
 
     def handle(self, *args: Any, folder: Path, **options: Any) -> None:
+        """Back up the database and the uploads into `folder`, and print the archive's path and any missing files.
+
+        Also delete old backups, and drop the databases that a restore replaced long ago.
+        """
         with as_owner():
             backup, lost = making.make(folder.absolute(), settings.BACKUP_AGE_RECIPIENT)
             # This clean-up is here because the backup runs every night, and as the role that owns the databases.

@@ -16,13 +16,17 @@ class Command(BaseCommand):
     help = "Checks the portal; exit status 0: all is well, 1: a warning, 2: a fault."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add --json for JSON output, and --seal for verifying the history's checksum from a monthly email."""
         parser.add_argument("--json", action="store_true", help="for programs")
         parser.add_argument(
             "--seal", nargs="+", metavar="VALUE", help="the value from a monthly email: is it still in the record?"
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
-        """Run all checks. Each result is printed at once, because an unreachable server takes seconds to time out."""
+        """Run all health checks and print the results. Exit with status 1 for a warning and 2 for a fault.
+
+        Without --json each result is printed at once, because an unreachable server takes seconds to time out.
+        """
 
         # The output names each check after its function.
         def seal() -> Finding:

@@ -20,9 +20,14 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add the argument for the email address to erase."""
         parser.add_argument("address")
 
     def handle(self, *args: Any, address: str, **options: Any) -> None:
+        """Erase an email address from stored emails, subscriptions and registrations.
+
+        Raise CommandError if it belongs to an account, because such a person is erased in the admin.
+        """
         users = get_user_model().objects.filter(email__iexact=address)
         if users.exists() or EmailAddress.objects.filter(email__iexact=address).exists():
             raise CommandError(

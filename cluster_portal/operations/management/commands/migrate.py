@@ -24,6 +24,7 @@ class Command(migrate.Command):
     )
 
     def add_arguments(self, parser: CommandParser) -> None:
+        """Add --while-serving, which refuses migrations that would break the release that is still running."""
         super().add_arguments(parser)
         parser.add_argument(
             "--while-serving",
@@ -33,9 +34,10 @@ class Command(migrate.Command):
 
     @no_translations
     def handle(self, *args: Any, **options: Any) -> None:
-        """Migrate as the owner of the tables, and then install the guards.
+        """Migrate as the database role that owns the tables, then install the triggers that protect the history.
 
-        The guards come last, because migrations add tables and reinstall the libraries' versions of some SQL functions.
+        The triggers come last, because migrations add tables and reinstall the libraries' versions of some SQL
+        functions.
         """
         runtime_role = ""
         if settings.DATABASE_OWNER_URL:

@@ -25,12 +25,18 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add the options --to and --from, each "disk" or "bucket". Exactly one of them is required."""
         place = parser.add_mutually_exclusive_group(required=True)
         places = ("disk", "bucket")
         place.add_argument("--to", choices=places, help="where the files are to be")
         place.add_argument("--from", choices=places, dest="old", help="where they were")
 
     def handle(self, *args: Any, to: str | None, old: str | None, **options: Any) -> None:
+        """Copy the uploaded files between the configured storage and another one, "disk" or "bucket".
+
+        With `to`, copy them to that other storage. With `old` (--from), copy them from it and then delete all its
+        files. Raise CommandError, and delete nothing, if a file is in neither storage.
+        """
         # An empty STORAGE_URL means the local disk.
         url = ""
         if "bucket" in (to, old):

@@ -20,6 +20,7 @@ class Command(ServerCommand):
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add the backup file, its decryption key, and the options for overwriting a portal and pausing its tasks."""
         parser.add_argument("file", type=Path)
         parser.add_argument("--replace", action="store_true", help="although there is a portal already")
         quiet = parser.add_mutually_exclusive_group()
@@ -34,6 +35,10 @@ class Command(ServerCommand):
         )
 
     def handle(self, *args: Any, file: Path, identity: Path | None, **options: Any) -> None:
+        """Replace the portal's data with the backup in `file`, and print what to do next.
+
+        `identity` is the file with the private key for an encrypted backup.
+        """
         check_readable(file)
         key_path = ""
         if identity:

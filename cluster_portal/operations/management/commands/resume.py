@@ -15,6 +15,7 @@ class Command(ServerCommand):
     help = "Lets a restored portal email people and act by the clock again; says first what will happen, and asks."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Add --yes, which skips the confirmation, and --discard-mail, which drops emails queued before the backup."""
         parser.add_argument("--yes", action="store_true", help="do not ask")
         parser.add_argument(
             "--discard-mail",
@@ -23,6 +24,10 @@ class Command(ServerCommand):
         )
 
     def handle(self, *args: Any, yes: bool, discard_mail: bool, **options: Any) -> None:
+        """List the emails and work waiting in a restored portal, ask for confirmation, and let its tasks run again.
+
+        `yes` skips the confirmation. `discard_mail` discards the emails that were queued before the backup.
+        """
         copy = restored_copy()
         if copy is None:
             self.stdout.write("This portal is not quiet: there is nothing to resume.")
