@@ -231,9 +231,7 @@ def go_back(release: Path, backup: str, *options: str) -> None:
 
 
 def write_plan(release: Path, backup: str = "") -> None:
-    """Save which release to return to, and which backup it needs, if the running upgrade or rollback does not
-    finish.
-    """
+    """Save which release to return to, and which backup it needs, in case the upgrade or rollback is cut short."""
     temporary = UNFINISHED.with_suffix(".new")
     temporary.write_text(json.dumps({"release": release.name, "backup": backup}))
     temporary.rename(UNFINISHED)

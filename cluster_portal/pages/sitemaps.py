@@ -26,6 +26,7 @@ class PublicPages(Sitemap):
     alternates = True
 
     def items(self) -> list[str | Post | Member]:
+        """Return the URL names of the fixed public pages, followed by the published posts and the public members."""
         items: list[str | Post | Member] = list(FIXED_URL_NAMES)
         if Post.objects.published().events_and_calls().exists():
             items.append("events:list")
@@ -34,19 +35,23 @@ class PublicPages(Sitemap):
         return items
 
     def location(self, item: str | Post | Member) -> str:
+        """Return the URL path of a post, of a member, or of the page with the given URL name."""
         if isinstance(item, str):
             return address(item)
         return item.get_absolute_url()
 
     def lastmod(self, item: str | Post | Member) -> datetime | None:
+        """Return when a post or member was last changed, or None for a fixed page."""
         if isinstance(item, str):
             return None
         return item.updated_at
 
     def get_protocol(self, protocol: str | None = None) -> str:
+        """Return the scheme of SITE_URL, whatever the request used."""
         return urlsplit(settings.SITE_URL).scheme
 
     def get_domain(self, site: Any = None) -> str:
+        """Return the host and port of SITE_URL, whatever the request used."""
         return urlsplit(settings.SITE_URL).netloc
 
 

@@ -43,9 +43,7 @@ class Uploads:
             return None
 
     def exists(self, path: str) -> bool:
-        """Return whether an uploaded file exists. `path` starts with its storage's folder, as in
-        "media/logos/a.png".
-        """
+        """Return whether an uploaded file exists. `path` includes its storage's folder, as in "media/logos/a.png"."""
         storage, name = self.locate(path)
         return storage.exists(name)
 
