@@ -360,3 +360,16 @@ def superuser(db):
     from tests import factories
 
     return factories.person("superuser@example.org", is_staff=True, is_superuser=True)
+
+
+@pytest.fixture
+def keeping(settings, transactional_db):
+    """Turn the page cache on, as in production, and empty it. The test's writes are committed."""
+    from cluster_portal.page_cache import generation
+
+    settings.PAGE_CACHE = True
+    generation.latest.reset(None)
+    generation.latest.expire()
+    yield
+    generation.latest.reset(None)
+    generation.latest.expire()

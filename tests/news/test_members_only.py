@@ -22,7 +22,6 @@ from tests.forms import filled_in
 from tests.news.calls.answers import link, logged_in
 from tests.news.events.people import edit, mails
 from tests.news.test_pictures import upload
-from tests.page_cache.conftest import keeping  # noqa: F401
 from tests.test_permissions import TABLE
 
 pytestmark = pytest.mark.django_db

@@ -9,7 +9,6 @@ from news.models import Post
 from tests import factories
 from tests.news.calls.answers import logged_in, said
 from tests.news.events.people import edit, statuses
-from tests.page_cache.conftest import keeping  # noqa: F401
 
 pytestmark = pytest.mark.django_db
 

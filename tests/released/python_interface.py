@@ -19,9 +19,11 @@ OURS = ("applications", "cluster_portal", "members", "news")
 FUNCTIONS = {
     "applications.desk.steps": ["ApplicationStep"],
     "applications.workflow.transitions": ["verb"],
+    "cluster_portal.base.dates": ["short_date"],
     "cluster_portal.base.forms.editing": ["EditForm"],
     "cluster_portal.base.text.bilingual": ["Bilingual"],
     "cluster_portal.base.text.cleaning": ["AddressField", "LineField", "LongTextField", "WebsiteField"],
+    "cluster_portal.base.uploads.chosen": ["KeepsFiles", "KeepsFiles.keep"],
     "cluster_portal.base.uploads.files": ["RowFileField", "RowImageField"],
     "cluster_portal.desk.admin": ["DeskAdmin.log_done"],
     "cluster_portal.desk.permissions": ["keeps_rights", "works_on"],
@@ -32,10 +34,13 @@ FUNCTIONS = {
     "cluster_portal.mail.kinds": ["EmailKind", "Placeholder"],
     "cluster_portal.mail.outbox": ["AttachedFile", "AttachedPdf", "Recipient", "queue_mails"],
     "cluster_portal.page_cache.pages": ["public_page"],
+    "cluster_portal.reports.tables": ["ReportRow"],
     "members.desk.steps": ["MemberStep"],
     "news.events.registering": ["RegistrationRefused", "call_off", "cancel", "register"],
+    "news.kinds": ["PostKind"],
     "news.publishing": ["publish", "take_back"],
     "news.respondents": ["Respondent"],
+    "news.views": ["post_detail"],
 }
 
 
