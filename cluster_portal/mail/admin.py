@@ -49,6 +49,7 @@ class UndeletedFilter(admin.ChoicesFieldListFilter):
     """
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        """Filter the emails by the selected status. If none is selected, hide the discarded ones."""
         mails = required(super().queryset(request, queryset))
         if self.lookup_val:
             return mails
@@ -62,9 +63,11 @@ class RecipientFilter(admin.SimpleListFilter):
     parameter_name = "recipient"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+        """Return the filter's only choice: recipients whose address does not accept email."""
         return [("refuses", gettext_lazy("does not accept email"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        """If the filter is selected, keep only the emails to addresses that a server has permanently rejected."""
         if not self.value():
             return queryset
         bad_addresses = BadAddress.objects.values("address")
@@ -105,13 +108,18 @@ class OutgoingMailAdmin(StaffReads):
     ]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet:
+        """Return the outgoing emails with their bodies loaded in the same query."""
         return super().get_queryset(request).select_related("content")
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """Return the allowed query parameters, including those in links from applications and members."""
+        """Return the query parameters by which the list of emails may be filtered.
+
+        `topic` and `to__in` are added, because links on the pages of applications and members use them.
+        """
         return super().lookups(request) | {"topic", "to__in"}
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URLs that resend or discard emails, send a test email, and serve an email's HTML part."""
         view = self.admin_site.admin_view
         resend = view(require_POST(partial(self.action_view, verb="resend")))
         discard = view(require_POST(partial(self.action_view, verb="discard")))
@@ -172,6 +180,7 @@ class OutgoingMailAdmin(StaffReads):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
+        """Show one email, with whether it is out of date and whether the user may resend or discard it."""
         this_mail = OutgoingMail.objects.none()
         if object_id.isdecimal():
             this_mail = OutgoingMail.objects.filter(pk=object_id)
@@ -185,14 +194,19 @@ class OutgoingMailAdmin(StaffReads):
 
     @admin.action(description=gettext_lazy("Send again …"))
     def resend(self, request: HttpRequest, mails: QuerySet) -> HttpResponse:
+        """Show the page that asks the user to confirm resending the selected emails. Nothing is sent yet."""
         return self.confirmation_page(request, mails, "resend")
 
     @admin.action(description=gettext_lazy("Delete …"))
     def discard(self, request: HttpRequest, mails: QuerySet) -> HttpResponse:
+        """Show the page that asks the user to confirm discarding the selected emails. Nothing is changed yet."""
         return self.confirmation_page(request, mails, "discard")
 
     def action_view(self, request: HttpRequest, verb: str) -> HttpResponse:
-        """Resend or discard the posted emails, as `verb` says, after asking for confirmation."""
+        """Resend or discard the emails whose primary keys were posted. `verb` is "resend" or "discard".
+
+        The first POST only shows a confirmation page. Emails that the user may not resend or discard are skipped.
+        """
         pks = [int(pk) for pk in request.POST.get("mails", "").split(",") if pk.isdecimal()]
         mails = OutgoingMail.objects.filter(pk__in=pks)
         if "confirmed" not in request.POST:
@@ -211,10 +225,10 @@ class OutgoingMailAdmin(StaffReads):
         return redirect("admin:mail_outgoingmail_changelist")
 
     def permitted_mails(self, request: HttpRequest, mails: QuerySet, verb: str) -> QuerySet:
-        """Return those of the emails that the current user may resend or discard, as `verb` says.
+        """Filter the emails to those that the current user may act on. `verb` is "resend" or "discard".
 
-        Only a superuser may discard a queued email that is not an announcement. Such an email may be notifying
-        founders or the holder of an account of something that the staff have done.
+        Only a superuser may discard a queued email, unless it is an announcement that people can unsubscribe from.
+        Other staff could otherwise suppress the notifications of their own actions.
         """
         if verb == "resend":
             return outbox.resendable(mails)
@@ -244,11 +258,12 @@ class OutgoingMailAdmin(StaffReads):
 
     @admin.display(description=gettext_lazy("recipient"), ordering="to")
     def recipient(self, mail: OutgoingMail) -> str:
+        """Return the recipient's email address for the admin column, or a note that it has been erased."""
         return mail.recipient
 
     @admin.display(description=gettext_lazy("concerns"))
     def concerns(self, mail: OutgoingMail) -> str:
-        """Return a readable description of the email's topic."""
+        """Return a readable label for what the email is about, such as "Member: Alfa"."""
         return describe_topic(mail.topic)
 
     @admin.display(description=gettext_lazy("text"))
@@ -314,6 +329,7 @@ class WordingAdmin(StaffReads):
         return redirect("admin:mail_wording_edit", wording.language, wording.template)
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URLs that edit, preview and reset the text of one kind of email in one language."""
         wrap = self.admin_site.admin_view
         return [
             path("edit/<str:language>/<path:template>/", wrap(self.edit_view), name="mail_wording_edit"),

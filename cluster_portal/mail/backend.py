@@ -16,12 +16,17 @@ class _Connection(smtplib.SMTP):
     _refusal: tuple[int, bytes] | None = None
 
     def getreply(self) -> tuple[int, bytes]:
+        """Return the SMTP server's next reply, and remember the first error reply so that `login` can report it."""
         code, answer = super().getreply()
         if code >= 400 and self._refusal is None:
             self._refusal = (code, answer)
         return code, answer
 
     def login(self, user: str, password: str, *, initial_response_ok: bool = True) -> tuple[int, bytes]:
+        """Log in to the SMTP server. On failure, raise SMTPAuthenticationError with the server's first error reply.
+
+        smtplib would report only the last one, which often lacks the reason. The password is masked in the reply.
+        """
         self.ehlo_or_helo_if_needed()
         self._refusal = None
         try:
@@ -52,6 +57,7 @@ class EmailBackend(smtp.EmailBackend):
 
     @property
     def connection_class(self) -> type[smtplib.SMTP]:
+        """Return the SMTP connection class, plain or TLS, that reports the server's reason for a failed log-in."""
         if self.use_ssl:
             return _SslConnection
         return _Connection

@@ -52,10 +52,10 @@ def queue_age() -> timedelta:
 
 
 def others_at_work() -> bool:
-    """Return whether another worker is delivering: it has just claimed an email or reserved a send slot.
+    """Return whether another worker is sending emails right now.
 
-    An email that a dead worker left in `sending` does not count. Its claim is old, or lies in the future if the clock
-    was set back.
+    It is if it has just claimed an email, or is waiting for its turn under MAIL_RATE. An email that a dead worker left
+    in the status `sending` does not count. Its claim is old, or lies in the future if the clock was set back.
     """
     claimed = OutgoingMail.objects.filter(status=Status.SENDING, claimed_at__gt=Now() - AT_WORK, claimed_at__lte=Now())
     paced = Pace.objects.filter(next_at__gt=Now(), next_at__lte=latest_possible_slot())
@@ -82,7 +82,11 @@ def claim(urgent: bool | None = None) -> OutgoingMail | None:
 
 @transaction.atomic
 def claim_first_due(claim_id: UUID, urgent: bool | None) -> OutgoingMail | None:
-    """Claim and return the first due email that no other worker has locked. `claim` explains `urgent`."""
+    """Mark the first due email that no other worker has locked as `sending`, and return it or None.
+
+    `claim_id` is stored on the row to identify this attempt. With `urgent=True` only urgent emails are considered, with
+    False only the others, and with None all, the urgent ones first.
+    """
     waiting = due()
     if urgent is not None:
         waiting = waiting.filter(urgent=urgent)
@@ -120,8 +124,8 @@ def retry_on_disconnect(work: Callable[[bool], Result]) -> Result:
 def mark_abandoned() -> int:
     """Mark emails as `uncertain` if their worker died while sending them, and return how many.
 
-    A claim dated in the future was made before the clock was set back. Its lease restarts now, because otherwise it
-    might not expire for hours.
+    A worker counts as dead if it claimed the email more than `LEASE` ago. If the time of a claim lies in the future,
+    the clock was set back. That time is reset to now, because otherwise the claim might not expire for hours.
     """
     sending = OutgoingMail.objects.filter(status=Status.SENDING)
     sending.filter(claimed_at__gt=Now()).update(claimed_at=Now())

@@ -39,6 +39,10 @@ class Refusal(Exception):
     """The server sent an error reply. A 5xx `code` is permanent and a 4xx `code` is temporary."""
 
     def __init__(self, about: About, code: int, answer: bytes) -> None:
+        """Create the exception for an SMTP error reply with the status `code` and the text `answer`.
+
+        `about` says what the server rejected: all our emails, this recipient, or only this email.
+        """
         self.about = about
         self.code = code
         super().__init__(format_reply(code, answer))
@@ -114,7 +118,10 @@ def wait_for_reply(server: smtplib.SMTP, meanwhile: Callable[[], None]) -> None:
 
 
 def envelope_address(address: str, about: About) -> str:
-    """Encode an email address for an SMTP command. If it is invalid, raise Refusal as a server would."""
+    """Encode an email address for an SMTP command. If it is invalid, raise Refusal as a server would.
+
+    `about` is what that Refusal applies to: the whole session for the sender's address, or else the one recipient.
+    """
     try:
         return sanitize_address(address, "utf-8")
     except ValueError as error:
@@ -130,9 +137,11 @@ def greet(server: smtplib.SMTP) -> None:
 
 
 def expect(wanted: int, about: About, code: int, answer: bytes | str) -> None:
-    """Raise Refusal unless the reply's `code` is in the same class (2xx, 3xx) as the `wanted` code.
+    """Check an SMTP reply, and raise Refusal unless its `code` is in the same class (2xx, 3xx) as `wanted`.
 
-    Raise NotDelivered instead if the server is closing the connection (421) for a reason other than a sending limit.
+    `answer` is the reply's text. `about` is what a rejection of this command usually applies to: the session, the
+    recipient or the email. Raise NotDelivered instead if the server is closing the connection (421) for a reason other
+    than a sending limit.
     """
     if code == 421 and not is_sending_limit(format_reply(code, answer)):
         raise NotDelivered(format_reply(code, answer))

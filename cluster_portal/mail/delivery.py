@@ -73,7 +73,7 @@ class Attempt:
 
 
 def can_send() -> bool:
-    """Return whether the outbox is delivered: EMAIL_URL is set, or this is a demo that pretends to send."""
+    """Return whether queued emails get sent: EMAIL_URL is set, or this is a demo that pretends to send."""
     return bool(settings.EMAIL_URL or settings.DEMO)
 
 
@@ -104,6 +104,11 @@ class DeliveryRun:
     """
 
     def __init__(self, smtp: EmailBackend | None, *, is_secondary: bool = False) -> None:
+        """Prepare one worker's pass through the queued emails, which may last `RUN_SECONDS` from now.
+
+        If `smtp` is None, as in a demo, emails are marked as sent without being sent. With `is_secondary`, the run
+        sends only urgent emails, over a second connection, while the main run waits for a slow reply.
+        """
         self.smtp = smtp
         self.deadline = time.monotonic() + RUN_SECONDS
         self.is_secondary = is_secondary
@@ -174,7 +179,10 @@ class DeliveryRun:
             connection.close()
 
     def claim_next(self) -> OutgoingMail | None:
-        """Claim and return the next email, or None if none is due or MAIL_RATE allows no more in this run."""
+        """Reserve the next due email for this worker and return it, waiting if the rate limit requires that.
+
+        Return None if no email is due, or if MAIL_RATE allows no more before this run ends.
+        """
         if not settings.MAIL_RATE:
             if self.is_secondary:
                 return self.claim(urgent=True)
@@ -190,16 +198,19 @@ class DeliveryRun:
         return self.claim_at_next_slot()
 
     def claim_ordinary_if_its_turn(self) -> OutgoingMail | None:
-        """Claim a non-urgent email if several urgent ones were sent in a row. Otherwise return None."""
+        """Reserve and return a non-urgent email if several urgent ones were sent in a row, or else return None.
+
+        This keeps a stream of urgent emails, such as log-in codes, from blocking all others.
+        """
         if self.is_secondary or self.urgent_in_a_row < MAX_URGENT_IN_A_ROW:
             return None
         self.urgent_in_a_row = 0
         return self.claim(urgent=False)
 
     def claim_at_next_slot(self) -> OutgoingMail | None:
-        """Wait until MAIL_RATE allows another email, then claim one. An urgent email ends the wait early.
+        """Wait until MAIL_RATE allows another email, then reserve a due one for this worker and return it or None.
 
-        Return None at once if the next send slot comes after the end of this run.
+        An urgent email ends the wait early. Return None at once if the wait would last beyond the end of this run.
         """
         pause = reserve_slot(max_wait=self.deadline - time.monotonic())
         if pause is None:
@@ -212,7 +223,11 @@ class DeliveryRun:
         return self.claim()
 
     def claim(self, urgent: bool | None = None) -> OutgoingMail | None:
-        """Claim the next due email as `claims.claim` does, and count the urgent emails claimed in a row."""
+        """Mark the next due email as `sending` and return it, or return None if none is due.
+
+        With `urgent=True` only urgent emails are considered, and with False only the others. The run's count of urgent
+        emails in a row is updated.
+        """
         mail = claim(urgent)
         if mail is None:
             return None
@@ -239,7 +254,10 @@ class DeliveryRun:
         self.record(postponed)
 
     def fail_held_back(self) -> None:
-        """Mark the held-back emails as failed, because the rejections were specific to them."""
+        """Mark as failed the rejected emails that this run had only postponed in case the server was at fault.
+
+        It is called once the rejections turn out to be specific to those emails.
+        """
         for attempt in self.held_back:
             self.record(attempt)
         self.held_back.clear()
@@ -254,20 +272,28 @@ class DeliveryRun:
         return retry_on_disconnect(lambda _is_retry: Stoppage.objects.exists())
 
     def report_outage(self, answer: str, refused: OutgoingMail | None = None) -> None:
-        """Record that the server accepts nothing and postpone all due emails. Held-back emails stay queued."""
+        """Record that the mail server accepts nothing, with its reply `answer`, and postpone all due emails.
+
+        `refused` is the email that was just rejected, if any. Emails that this run postponed after a rejection stay
+        queued instead of being marked as failed.
+        """
         self.held_back.clear()
         stoppage.stop(answer, refused)
 
     def record(self, attempt: Attempt) -> None:
-        """Save the result of an attempt, retrying if the database connection breaks."""
+        """Save the result of an attempt to send an email, retrying if the database connection breaks."""
         retry_on_disconnect(lambda _is_retry: _save_attempt(attempt))
 
 
 @transaction.atomic
 def _save_attempt(attempt: Attempt) -> None:
-    """Save the result of an attempt on the email's row, and update `BadAddress` and `Stoppage` to match.
+    """Save the result of an attempt to send an email on that email's row.
 
-    The result is saved even after the lease has expired, because only this worker knows what happened.
+    A permanently rejected recipient is added to `BadAddress`. A success removes the recipient from there and ends any
+    recorded outage (`Stoppage`). A confidential body that is not needed any more is deleted.
+
+    The result is saved even if the email was marked as `uncertain` meanwhile, because only this worker knows what
+    happened.
     """
     mail = attempt.mail
     fields = {**attempt.fields, "status": attempt.status}

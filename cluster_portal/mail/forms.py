@@ -28,6 +28,10 @@ class WordsForm(EditForm):
     text = forms.CharField(label=_("Text"), max_length=20000, widget=forms.Textarea(attrs={"rows": 16, "cols": 80}))
 
     def __init__(self, kind: EmailKind, language: str, data: Mapping[str, Any] | None = None) -> None:
+        """Build the form for the subject and text of one kind of email in one language.
+
+        It starts with the customised text if there is one, and otherwise with the default.
+        """
         self.kind = kind
         changed = Wording.objects.filter(template=kind.template, language=language).select_related("changed_by").first()
         default = Wording(template=kind.template, language=language, **default_words(kind, language)._asdict())
@@ -36,6 +40,7 @@ class WordsForm(EditForm):
             field.widget.attrs["lang"] = language
 
     def clean(self) -> dict[str, Any]:
+        """Add a form error for each misused placeholder or invalid link in the email's subject and text."""
         cleaned = super().clean()
         # Both fields are checked even if one of them is invalid, so that the user sees all errors at once.
         for fault in faults(self.kind, cleaned.get("subject", ""), cleaned.get("text", "")):
@@ -70,6 +75,10 @@ class AnnouncementsForm(Prompts, forms.Form):
     )
 
     def __init__(self, address: str, *args: Any, **kwargs: Any) -> None:
+        """Build the form with a checkbox for each category of optional email, ticked as chosen for `address`.
+
+        A category for which this email address has made no choice is ticked, except for the news.
+        """
         self.address = address.lower()
         super().__init__(*args, **kwargs)
         chosen = dict(Subscription.objects.filter(address=self.address).values_list("announcement", "wanted"))
@@ -77,7 +86,10 @@ class AnnouncementsForm(Prompts, forms.Form):
         self.fields["announcements"].initial = [name for name, default in defaults.items() if chosen.get(name, default)]
 
     def save(self, language: str) -> None:
-        """Store the choice for every announcement, together with the user's `language`."""
+        """Subscribe the form's email address to the ticked categories of email, and unsubscribe it from the others.
+
+        `language` is stored as the language in which to send them.
+        """
         for name in Announcement.values:
             wanted = name in self.cleaned_data["announcements"]
             Subscription.objects.choose(self.address, name, wanted, language)

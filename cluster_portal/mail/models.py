@@ -75,9 +75,9 @@ class Content(models.Model):
 
 
 def _of_same_topic_and_person() -> "OutgoingMailQuerySet":
-    """Return a subquery for the emails that have a series and the outer email's topic and recipient.
+    """Return a subquery for the emails with the same topic and recipient as the outer query's email.
 
-    These are the emails that must be delivered in order.
+    It includes only emails with a `series`, which marks those that must be delivered in order.
     """
     mails = OutgoingMail.objects.exclude(series="").alias(address=Lower("to"))
     return mails.filter(topic=OuterRef("topic"), address=Lower(OuterRef("to")))
@@ -103,10 +103,10 @@ class OutgoingMailQuerySet(models.QuerySet):
         return self.filter(models.Q(series="") | ~Exists(earlier))
 
     def overtaken(self) -> "OutgoingMailQuerySet":
-        """Filter to emails that are out of date because a later one on their topic has gone to the same recipient.
+        """Filter to emails that are out of date because the recipient has got a later one on the same topic.
 
-        A personal message (`LETTER`) or a reminder reports no change, so it makes no earlier email out of date. A
-        personal message never becomes out of date itself.
+        Only emails with a `series` are considered. A later reminder or personally written message does not count,
+        because it reports no change. A personally written message never becomes out of date itself.
         """
         status = OutgoingMail.Status
         gone = [status.SENDING, status.SENT, status.UNCERTAIN]
@@ -114,7 +114,10 @@ class OutgoingMailQuerySet(models.QuerySet):
         return self.exclude(series="").exclude(kind=LETTER).filter(Exists(later.exclude(kind__in=[LETTER, REMINDER])))
 
     def take_back(self) -> int:
-        """Call `recall`. This is its name from version 1.0.0, kept for compatibility."""
+        """Cancel those of these emails that have not been sent, and return how many.
+
+        This alias of `recall` is its name from version 1.0.0.
+        """
         return self.recall()
 
     def free_keys(self) -> None:
@@ -226,7 +229,10 @@ class OutgoingMail(models.Model):
         return self.addressed(self.content.html)
 
     def addressed(self, words: str) -> str:
-        """Return the body `words` with this recipient's unsubscribe URL filled in, if it is an announcement."""
+        """Return the email body `words` with this recipient's unsubscribe URL in place of its marker.
+
+        An email that has no unsubscribe link is returned unchanged.
+        """
         if not self.announcement:
             return words
         return words.replace(LEAVE_MARK, self.leave_url)
@@ -254,7 +260,11 @@ class SubscriptionQuerySet(models.QuerySet):
 
     @transaction.atomic
     def choose(self, address: str, announcement: str, wanted: bool, language: str) -> None:
-        """Store whether an email address wants an announcement. Opting out also cancels its unsent emails."""
+        """Subscribe an email address to a category of email (`announcement`), or unsubscribe it if not `wanted`.
+
+        `language` is the language in which to send them. Unsubscribing also cancels the address's unsent emails of that
+        category.
+        """
         if not wanted:
             OutgoingMail.objects.filter(announcement=announcement, to__iexact=address).recall()
         self.update_or_create(

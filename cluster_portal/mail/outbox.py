@@ -75,9 +75,10 @@ def closed_addresses() -> set[str]:
 
 
 def deliverable_recipients(announcement: str, recipients: Iterable[Recipient]) -> list[Recipient]:
-    """Return the recipients without duplicates, deactivated accounts and opt-outs from `announcement`.
+    """Return the recipients without duplicates, deactivated accounts and those who have unsubscribed.
 
-    Pass an empty `announcement` for an email that nobody can opt out of.
+    `announcement` is the email's category, a value of `Announcement`. Pass an empty string for an email that nobody can
+    unsubscribe from.
     """
     left_out = closed_addresses()
     if announcement:
@@ -201,11 +202,15 @@ def queue_notification(
 
 
 def _no_attachment(_language: str) -> AttachedFile:
+    """Return an empty attachment, which stands for an email without one."""
     return AttachedFile(name="", content=b"")
 
 
 def _extended_subject(subject: str, about: str) -> str:
-    """Return "subject: about" on one line and within the length limit, or an empty string without `about`."""
+    """Return "subject: about" on one line and within the length limit, or an empty string without `about`.
+
+    `about` is the part of an email's subject that a person wrote.
+    """
     if not about:
         return ""
     return " ".join(f"{subject}: {about}".split())[:SUBJECT_LENGTH]
@@ -214,7 +219,11 @@ def _extended_subject(subject: str, about: str) -> str:
 def render_letters(
     kind: EmailKind, recipients: list[Recipient], context: Context | None, words: Mapping[str, Words] | None
 ) -> list[Letter]:
-    """Render the email once per language, and separately for each recipient who has personal context."""
+    """Render an email of this kind for the recipients, and return each distinct version with its recipients.
+
+    There is one version for each language, and a separate one for each recipient who has a context of their own
+    (`Recipient.alone`). `words` maps languages to a subject and text that replace the kind's current ones.
+    """
     words_by_language = sendable(kind, {recipient.language for recipient in recipients})
     words_by_language.update(words or {})
     groups: dict[str, list[Recipient]] = {}
@@ -239,6 +248,7 @@ class MailPreview:
     """
 
     def __init__(self) -> None:
+        """Start an empty preview, which collects rendered emails in `letters` instead of queuing them."""
         self.letters: list[Letter] = []
         self.addresses: set[str] = set()
 
@@ -251,6 +261,11 @@ class MailPreview:
         words: Mapping[str, Words] | None = None,
         **_for_the_outbox: Any,
     ) -> None:
+        """Render the emails that `queue_mails` would queue for these arguments, and add them to `self.letters`.
+
+        Nothing is queued. Recipients who were covered by an earlier call are skipped, as are deactivated accounts and
+        those who have unsubscribed.
+        """
         kind = KINDS[template]
         deliverable = deliverable_recipients(kind.announcement, recipients)
         addressed = [recipient for recipient in deliverable if recipient.email.lower() not in self.addresses]
@@ -284,9 +299,9 @@ def wake_up(after: timedelta = timedelta()) -> None:
 
 
 def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
-    """Return those of the emails that staff may resend: failed, uncertain or queued ones with a body.
+    """Filter the emails to those that staff may resend: failed, uncertain or queued ones with a body.
 
-    Recalled and overtaken emails are excluded, because they are out of date.
+    Emails that were cancelled, or superseded by a later one on the same topic, are excluded.
     """
     overtaken = OutgoingMail.objects.filter(pk=OuterRef("pk")).overtaken()
     return discardable(mails).filter(~Exists(overtaken), content__isnull=False, recalled=False)

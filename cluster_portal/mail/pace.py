@@ -24,15 +24,19 @@ def interval() -> timedelta:
 
 
 def latest_possible_slot() -> CombinedExpression:
-    """Return an upper bound for the next send slot, so that a clock that was set back cannot stall delivery.
+    """Return an SQL expression for the latest time at which MAIL_RATE could make the next email wait.
 
-    The bound allows for the emails that were sent early, one more email, and the length of a run.
+    A stored time beyond it means that the clock was set back, and must not stall delivery. The bound allows for the
+    urgent emails that were sent early, one more email, and the length of a delivery run.
     """
     return Now() + (MAX_SLOTS_EARLY + 1) * interval() + timedelta(seconds=RUN_SECONDS)
 
 
 def may_send_early() -> bool:
-    """Return whether an urgent email may skip the wait for its send slot. Only `MAX_SLOTS_EARLY` can do so."""
+    """Return whether an urgent email may be sent now, without waiting for its turn under MAIL_RATE.
+
+    It may unless sending is already more than `MAX_SLOTS_EARLY` emails ahead of that rate.
+    """
     used_up = Pace.objects.filter(next_at__gt=Now() + MAX_SLOTS_EARLY * interval(), next_at__lte=latest_possible_slot())
     return not used_up.exists()
 

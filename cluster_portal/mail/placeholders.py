@@ -56,14 +56,19 @@ def lazy_url(view_name: str, *args: object) -> Callable[[], str]:
 def text_placeholder(
     name: str, meaning: str | Promise, example: str | Promise, lookup: str, *, required: bool = False
 ) -> Placeholder:
-    """Return a placeholder that shows the value at a dotted `lookup` in the email's context."""
+    """Return an email placeholder `{name}` that inserts the value at the dotted `lookup` in the context.
+
+    `meaning` explains it to staff who edit the email's text, and previews show `example`. A `required` placeholder
+    cannot be removed from the text.
+    """
     return Placeholder(name, meaning, example, context_value(lookup), required=required)
 
 
 def link_placeholder(name: str, meaning: str | Promise, target: Getter, *, required: bool = False) -> Placeholder:
-    """Return a placeholder for a link.
+    """Return an email placeholder `{name}` that inserts a URL. `meaning` explains it to staff who edit the text.
 
-    `target` returns an absolute URL, a path within the portal, or an empty string to leave the link out.
+    `target` takes the email's context. It returns an absolute URL, a path within the portal, or an empty string to
+    leave the link out. A `required` placeholder cannot be removed from the text.
     """
 
     def get_url(context: Context) -> str:
@@ -76,5 +81,8 @@ def link_placeholder(name: str, meaning: str | Promise, target: Getter, *, requi
 
 
 def main_link(meaning: str | Promise, target: Getter) -> Placeholder:
-    """Return the required placeholder {link}, for the link that an email asks its recipient to follow."""
+    """Return the required placeholder {link}, for the link that an email asks its recipient to follow.
+
+    `meaning` explains it to staff who edit the text. `target` takes the email's context and returns the URL or path.
+    """
     return link_placeholder("link", meaning, target, required=True)

@@ -5,10 +5,11 @@ from cluster_portal.mail import claims, delivery, outbox, pace
 
 @shared_task
 def deliver(sweep: bool = False) -> int:
-    """Send the due emails and return how many were sent. It runs after emails are queued, and as a scheduled `sweep`.
+    """Send the due emails and return how many were sent.
 
-    A run that leaves due emails behind schedules another run. A sweep does not if other workers were already
-    delivering, because that would start a second chain of runs.
+    The task runs after emails are queued, and also periodically with `sweep=True`. If it sent some emails and more are
+    due, it schedules itself again. A periodic run skips that if other workers were already sending, because it would
+    start a second chain of runs.
     """
     joins_others = sweep and claims.others_at_work()
     sent = delivery.deliver_due()

@@ -126,7 +126,7 @@ def leave(request: HttpRequest, token: str) -> HttpResponseBase:
 
 
 def announcements(request: HttpRequest) -> HttpResponseBase:
-    """Let the logged-in user choose which announcements to receive."""
+    """Let the logged-in user choose which optional emails to receive: news, new members and mailings."""
     if not request.user.is_authenticated:
         raise PermissionDenied
     form = AnnouncementsForm(request.user.email, request.POST if request.method == "POST" else None)

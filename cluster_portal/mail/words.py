@@ -210,13 +210,19 @@ def _inbox_preview(paragraphs: list[Paragraph]) -> str:
 
 
 def _has_greeting(text: str, values: Mapping[str, str]) -> bool:
-    """Return whether the text, or a passage inserted into it, starts with a greeting. The layout then adds none."""
+    """Return whether an email's text already has a greeting, in which case the layout adds none.
+
+    The greeting may start the text itself, or the value (in `values`) of a placeholder that is on a line of its own.
+    """
     passages = [text, *(values[name] for name in PASSAGE.findall(text))]
     return any(GREETING.match(passage.lstrip("*_")) for passage in passages)
 
 
 def example(kind: EmailKind, language: str, words: Words) -> dict[str, str]:
-    """Render an email as `compose` does, but with the example value of each placeholder."""
+    """Render a preview of an email from the subject and text `words`, with example values in its placeholders.
+
+    Return its `language`, `subject`, `text` and `html`.
+    """
     with translation.override(language):
         examples = {placeholder.name: str(placeholder.example) for placeholder in kind.placeholders}
     stand_ins = tuple(replace(placeholder, value=itemgetter(placeholder.name)) for placeholder in kind.placeholders)

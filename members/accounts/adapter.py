@@ -138,10 +138,14 @@ class AccountAdapter(DefaultAccountAdapter):
         return super().is_reauthentication_required(app=app, **kwargs)
 
     def clean_email(self, email: str) -> str:
+        """Return the email address in lower case, with its domain normalised to one spelling."""
         return clean_address(super().clean_email(email)).lower()
 
     def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
-        """Apply our rate limits instead of allauth's, with which strangers could lock the owner out."""
+        """Count a password attempt, and raise ValidationError if it is over the portal's rate limits.
+
+        These limits replace allauth's, with which strangers could lock the owner of an account out.
+        """
         attempts.count_try(request, LogIn.Means.PASSWORD, credentials.get("email", ""))
 
     def authenticate(self, request: HttpRequest, **credentials: Any) -> User | None:
@@ -152,7 +156,7 @@ class AccountAdapter(DefaultAccountAdapter):
         return user
 
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:
-        """Record the refused log-in."""
+        """Record in the log-in history that an attempt had a wrong email address or password."""
         address = credentials.get("email", "")
         record(request, attempts.owner(address), LogIn.Means.PASSWORD, LogIn.Refusal.WRONG, address=address)
 
@@ -173,7 +177,10 @@ class AccountAdapter(DefaultAccountAdapter):
         return super().pre_login(request, user, **kwargs) or self.respond_user_inactive(request, user)
 
     def get_email_verification_redirect_url(self, email_address: EmailAddress) -> str:
-        """Send a logged-in user to their list of email addresses, where they can make the new one primary."""
+        """Return the URL to open after an email address is verified.
+
+        A logged-in user goes to their list of email addresses, where they can make the new one primary.
+        """
         if self.request.user.is_authenticated:
             return reverse("account_email")
         return super().get_email_verification_redirect_url(email_address)

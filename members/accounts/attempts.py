@@ -70,8 +70,9 @@ def count_try(request: HttpRequest, means: str, address: str) -> None:
 def may_try(request: HttpRequest, means: str, account: str, device: str) -> bool:
     """Count a log-in attempt against the rate limits, and return whether it is allowed.
 
-    `account` is the user's primary key, or the email address if there is no account. `device` is the ID of a known
-    device, or an empty string.
+    `means` is the log-in method, a value of `LogIn.Means`. `account` is the user's primary key, or the email address if
+    there is no account. `device` is the ID of the browser if the user has logged in with it before, or else an empty
+    string.
     """
     source = device or client(request)
     pair = f"{account} {source}"
@@ -106,7 +107,10 @@ def forgive(
 
 
 def known_device(request: HttpRequest, user: User | None) -> str:
-    """Return the device's ID if `user` has logged in on it with their current password, or an empty string."""
+    """Return the ID from the browser's device cookie if `user` has logged in with this browser before.
+
+    Return an empty string if they have not, or if their password has changed since.
+    """
     device_id, signatures = read_device_cookie(request)
     if user is None:
         return ""
@@ -136,12 +140,19 @@ def remember_device(request: HttpRequest, response: HttpResponseBase, user: User
 
 
 def read_device_cookie(request: HttpRequest) -> tuple[str, list[str]]:
-    """Return the device's ID and the signatures of its accounts. Both are empty without a valid cookie."""
+    """Return the browser's random ID and its list of signatures from the signed device cookie.
+
+    The cookie has one signature (an HMAC) for each account that recently logged in with this browser. Without a valid
+    cookie, the ID and the list are empty.
+    """
     value = request.get_signed_cookie(settings.DEVICE_COOKIE_NAME, "", salt=DEVICE, max_age=DEVICE_SECONDS) or ""
     device_id, *signatures = value.split(":")
     return device_id, signatures
 
 
 def device_signature(device_id: str, user: User) -> str:
-    """Return the HMAC that ties a device to the user and their current password hash."""
+    """Return the HMAC that the device cookie stores as proof that the user has logged in on this device.
+
+    It covers the user's password hash, so a new password invalidates it.
+    """
     return salted_hmac(DEVICE, f"{device_id}:{user.pk}:{user.password}", algorithm="sha256").hexdigest()

@@ -34,7 +34,7 @@ signer = signing.Signer(salt="members.people.account_changes")
 
 
 def stop_url(change: AccountChange) -> str:
-    """Return the absolute URL of the signed link that undoes the change."""
+    """Return the absolute URL of the signed link that undoes this change of an account's credentials."""
     return settings.SITE_URL + reverse("stop-change", args=[signer.sign_object(change.pk)])
 
 
@@ -45,9 +45,10 @@ def notify_of_added_address(request: HttpRequest, user: User, email_address: Ema
 
 
 def address_changes_before(change: AccountChange) -> QuerySet[AccountChange]:
-    """Return the user's changes of email address that can still be undone, the first for each old address.
+    """Return the same user's recent changes of email address that can still be undone.
 
-    Those old addresses are notified of `change` too. The address that `change` itself notifies is left out.
+    They are used to notify the account's previous email addresses of `change` too. Each previous address occurs once,
+    with its earliest change. The address that is already notified, `change.old_address`, is left out.
     """
     return (
         change.user.account_changes.filter(
@@ -66,10 +67,14 @@ class AddressTaken(Exception):
 
 
 def stop(change: AccountChange) -> None:
-    """Undo the change and all later ones, end all sessions, and email a link for choosing a new password.
+    """Undo a change of an account's credentials and all later ones, to recover the account from an attacker.
 
     The account gets its old email address back, and loses its password and the second factors that were added since.
-    Second factors and addresses that were removed are not restored. Raises AddressTaken.
+    Second factors and addresses that were removed are not restored. All sessions are ended, and the user is emailed a
+    link for choosing a new password.
+
+    Nothing happens if the change is too old or already undone. Raises AddressTaken if another account uses the old
+    email address.
     """
     with transaction.atomic():
         user = User.objects.select_for_update().get(pk=change.user_id)
@@ -92,7 +97,9 @@ def stop(change: AccountChange) -> None:
 def give_back(user: User, change: AccountChange) -> None:
     """Make the address from before the change the account's only email address, and remove the password.
 
-    An attacker may have added another email address long before, so all others go. Raises AddressTaken.
+    All other addresses are deleted, because an attacker may have added one long before. An unused account that was
+    created with the old address since the change is deleted too. Raises AddressTaken if the address belongs to any
+    other account.
     """
     address = change.old_address
     # Someone may have signed up with the address since. Its owner may even have verified that new account, by logging
@@ -118,7 +125,7 @@ def give_back(user: User, change: AccountChange) -> None:
 
 @by_emailed_link
 def stop_change(request: HttpRequest, token: str) -> HttpResponse:
-    """Show the change from an emailed link, and undo it on POST.
+    """Show the change of credentials that an emailed "undo" link names, and undo it on POST.
 
     Only a POST undoes it, because email programs open links automatically.
     """

@@ -79,16 +79,20 @@ class AddressView(RequestLoginCodeView):
     """The first page of a log-in by code, which asks for the email address."""
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Let a user who is waiting for a code return and correct the address.
+        """Redirect a logged-in user away, and let everyone else enter an email address for a log-in code.
 
-        allauth would redirect them to the code page.
+        That includes a user who is already waiting for a code and wants to correct the address. allauth would redirect
+        them to the code page.
         """
         if request.user.is_authenticated:
             return redirect(self.get_authenticated_redirect_url())
         return FormView.dispatch(self, request, *args, **kwargs)
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Handle "Email me a code". The Enter key on the log-in page also submits here, possibly with a password."""
+        """Handle a request for an emailed log-in code, or log in by password if a password was submitted.
+
+        The log-in page posts here when the user presses Enter, even if they have typed a password.
+        """
         if request.POST.get("password") and "code" not in request.POST:
             return login(request)
         return super().post(request, *args, **kwargs)
@@ -102,6 +106,7 @@ class AddressView(RequestLoginCodeView):
         return kwargs
 
     def get_initial(self) -> dict[str, Any]:
+        """Prefill the form with the email address that was last entered in this session."""
         return {"email": self.request.session.get(ADDRESS, "")}
 
     def form_valid(self, form: RequestLoginCodeForm) -> HttpResponse:
@@ -126,6 +131,10 @@ class CodeView(ConfirmLoginCodeView):
 
     @method_decorator(never_cache)
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        """Load the pending log-in by code, and redirect to the email address page if the code has expired.
+
+        A request for a new code is handled even then.
+        """
         self.stage = vars(request)["_login_stage"]
         self._process = CodeProcess(stage=self.stage)
         # A user whose code has expired, perhaps because it never arrived, may still ask for another.

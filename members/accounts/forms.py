@@ -37,9 +37,9 @@ class AccountPrompts(Prompts):
     }
 
     def prompt_fields(self) -> None:
-        """Set the error messages, and let password fields be revealed by `passwords.js`.
+        """Give the form's fields the portal's error messages, and give password fields a "show" button.
 
-        Because the user can check a new password that way, the field that repeats it is removed.
+        The field that repeats a new password is removed, because the user can check the password by showing it.
         """
         self.fields.pop("password2", None)
         super().prompt_fields()
@@ -64,6 +64,7 @@ class ByPasskey(AccountPrompts):
 
 class LoginForm(AccountPrompts, account.LoginForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Build the log-in form, and let browsers offer passkeys in its email address field."""
         super().__init__(*args, **kwargs)
         # "webauthn" makes browsers offer passkeys in this field too.
         self.fields["login"].widget.attrs["autocomplete"] = "username webauthn"
@@ -80,7 +81,11 @@ class ByEmail(AccountPrompts):
     cleaned_data: dict[str, Any]
 
     def clean_email(self) -> str:
-        """Remove the address from accounts that never verified it, apply the rate limits, then validate it."""
+        """Validate the email address to which a log-in code or a password reset link is to be sent.
+
+        First, the address is removed from accounts that added it as an extra address but never verified it, and the
+        request is counted against the log-in rate limits. Raises ValidationError over a limit.
+        """
         form = cast(account.ResetPasswordForm | account.RequestLoginCodeForm, super())
         address = self.cleaned_data["email"]
         release(address)
@@ -106,7 +111,7 @@ class EditPasskeyForm(AccountPrompts, webauthn.EditWebAuthnForm):
 
 
 def with_prompts(form: type[forms.Form], prompts: type[AccountPrompts] = AccountPrompts) -> type[forms.Form]:
-    """Return a subclass of an allauth form with the mixin `prompts`."""
+    """Return a subclass of the allauth `form` with the mixin `prompts`, which sets our error messages."""
     return type(form.__name__, (prompts, form), {})
 
 

@@ -39,9 +39,10 @@ SYSTEMS = {
 def record(
     request: HttpRequest, user: User | None, means: str, refusal: str = "", second_factor: str = "", address: str = ""
 ) -> None:
-    """Store and log a log-in, or a refused attempt if `refusal` is given.
+    """Save a `LogIn` row and write a log line for a log-in, or for a refused attempt if `refusal` is given.
 
-    If there is no `user`, a hash of the email `address` that was entered is stored instead.
+    `means` is the log-in method (`LogIn.Means`), and `refusal` is the reason (`LogIn.Refusal`). If there is no `user`,
+    a hash of the email `address` that was entered is stored instead.
     """
     log_in = LogIn.objects.create(
         user=user,

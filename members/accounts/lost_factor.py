@@ -40,7 +40,10 @@ def obstacles(person: User, asked_by: User) -> list[str]:
 
 
 def token_for(person: User, asked_by: User) -> str:
-    """Return the signed token for the reset link. It is valid only while the person's authenticators are unchanged."""
+    """Return the signed token for the link that resets the person's second factor at the request of `asked_by`.
+
+    The token is valid only while the person's authenticators are unchanged.
+    """
     return signing.dumps([person.pk, asked_by.pk, factors_of(person)], salt=SALT)
 
 

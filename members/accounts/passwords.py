@@ -23,6 +23,11 @@ class GuessableValidator(CommonPasswordValidator):
     """
 
     def validate(self, password: str, user: User | None = None) -> None:
+        """Raise ValidationError if the password is a common one, or is made of names related to the cluster.
+
+        Those are the names of the cluster, its founders and the site. Case, diacritics and surrounding digits or
+        punctuation make no difference.
+        """
         normalised = bare(password)
         trimmed = re.sub(r"^[\W\d_]+|[\W\d_]+$", "", normalised)
         if normalised in self.passwords or trimmed in self.passwords:
@@ -46,6 +51,7 @@ class GuessableValidator(CommonPasswordValidator):
             )
 
     def get_help_text(self) -> str:
+        """Return the advice to choose a password of several unrelated words."""
         return _("Several words that have nothing to do with each other, nor with the cluster, are a good password.")
 
 

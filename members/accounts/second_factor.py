@@ -37,12 +37,15 @@ class SecondFactorAdapter(DefaultMFAAdapter):
     """The allauth adapter that encrypts secrets in the database and makes devices show the cluster's name."""
 
     def encrypt(self, text: str) -> str:
+        """Encrypt an authenticator's secret for the database, with the first of ENCRYPTION_KEYS."""
         return cipher().encrypt(text.encode()).decode()
 
     def decrypt(self, encrypted_text: str) -> str:
+        """Decrypt an authenticator's stored secret, with whichever of ENCRYPTION_KEYS fits."""
         return cipher().decrypt(encrypted_text).decode()
 
     def get_totp_issuer(self) -> str:
+        """Return the cluster's short name, under which authenticator apps list the account."""
         return identity().short
 
     def get_public_key_credential_rp_entity(self) -> dict[str, str]:
@@ -57,6 +60,7 @@ class SecondFactorAdapter(DefaultMFAAdapter):
         return entity
 
     def generate_authenticator_name(self, user: User, type: Authenticator.Type) -> str:
+        """Return the default name of the user's next passkey, such as "Passkey 2"."""
         number = Authenticator.objects.filter(user=user, type=type).count() + 1
         return _("Passkey %(number)d") % {"number": number}
 
@@ -78,14 +82,15 @@ def count_setup_as_proof(request: HttpRequest, user: User, authenticator: Authen
 
 
 def has_second_factor(user: User) -> bool:
+    """Return whether the user has an authenticator app or a passkey. Recovery codes do not count."""
     return Authenticator.objects.filter(user=user, type__in=FACTORS).exists()
 
 
 def before_the_desk(request: HttpRequest) -> HttpResponse | None:
-    """Enforce two-factor authentication at the desk: return a redirect, or None if the user may proceed.
+    """Enforce two-factor authentication for the desk (the staff's admin site).
 
-    A user without a second factor is sent to set one up, if the cluster requires it. A user who has one but did not use
-    it in this session must log in again.
+    Return a redirect, or None if the user may proceed. A user without a second factor is sent to set one up, if the
+    cluster requires it. A user who has one but did not use it in this session is logged out and must log in again.
     """
     user = signed_in(request)
     if not has_second_factor(user):
@@ -110,6 +115,6 @@ def is_asked_of_voter(request: HttpRequest) -> bool:
 
 @require_POST
 def put_off(request: HttpRequest) -> HttpResponse:
-    """Dismiss the notice about a second factor for the rest of the session."""
+    """Hide the notice that asks the user to set up a second factor for the rest of the session, and redirect."""
     request.session[PUT_OFF] = True
     return redirect(get_next_redirect_url(request) or "mfa_index")

@@ -72,7 +72,7 @@ class ConfirmAddressView(ConfirmEmailView):
     """
 
     def get_object(self, queryset: QuerySet | None = None) -> EmailConfirmationHMAC:
-        """Return the confirmation, but refuse it while a different user is logged in."""
+        """Return the email confirmation that the link names. Raise ForAnother if a different user is logged in."""
         confirmation = super().get_object(queryset)
         only_for(confirmation.email_address.user, self.request)
         return confirmation
@@ -85,6 +85,7 @@ class ConfirmAddressView(ConfirmEmailView):
         return redirect_to_login(self.request.path)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
+        """Add advice to open the emailed link again if the request came without the link's token."""
         return {**super().get_context_data(**kwargs), "open_again": "" if self.kwargs["key"] else OPEN_AGAIN}
 
 

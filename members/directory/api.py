@@ -93,7 +93,10 @@ class MemberFilters(Schema):
 
 @contextmanager
 def answer_language(request: HttpRequest, response: HttpResponse, lang: str | None) -> Iterator[None]:
-    """Activate the response's language and set its headers. It is `lang`, or else taken from Accept-Language."""
+    """Activate a language for the `with` block, and set the response's Content-Language and Vary headers.
+
+    The language is `lang` if that is given. Otherwise it is detected from the request, such as from Accept-Language.
+    """
     language = lang or translation.get_language_from_request(request)
     patch_vary_headers(response, ["Accept-Language"])
     response["Content-Language"] = language

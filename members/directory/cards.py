@@ -27,9 +27,10 @@ class Card(NamedTuple):
 
 
 def cards(members: Iterable[Member], words: list[str]) -> list[Card]:
-    """Build the cards of `members` for the search terms `words`, which may be empty.
+    """Return the data for each member's card in the directory, with the search terms `words` highlighted.
 
-    Offers that match the search are listed first. Needs are listed only if they match.
+    `words` may be empty. A member's offers that match the search are listed first. Its needs are listed only if they
+    match.
     """
     members = list(members)
     example = gettext("example")

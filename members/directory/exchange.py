@@ -15,9 +15,10 @@ OFFERS_SHOWN = 8  # The number of most common offers that are shown as search li
 
 
 def commonest(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) -> list[str]:
-    """Return the distinct tags of `members`, one list for each member, with the most frequent first.
+    """Return the distinct tags in the lists `members`, the most frequent first.
 
-    Tags that are equally frequent are ordered by how often they occur in the lists `wanted`, then alphabetically.
+    `members` has one list of tag names for each member. Ties are broken by how often a tag occurs in the lists
+    `wanted`, and then alphabetically.
     """
     counts = Counter(chain.from_iterable(members))
     wanted_counts = Counter(chain.from_iterable(wanted))
@@ -33,15 +34,16 @@ class Match(NamedTuple):
 
     @property
     def pairs(self) -> int:
-        """Return the number of possible pairs of a supplier and a customer."""
+        """Return the number of members who offer this product or service times the number who seek it."""
         return len(self.offers) * len(self.seeks)
 
 
 def matches(wanted: DirectoryQuery) -> list[Match]:
-    """Return the rows of the table of offers and needs, those with the most possible pairs first.
+    """Return a row for each product or service (tag), with the members who offer it and those who seek it.
 
-    The filters by offer and need choose the rows. Only the other filters choose the members, so that a row always shows
-    both who offers the tag and who seeks it.
+    The rows with the most possible pairs of supplier and customer come first. The `offers` and `seeks` filters of the
+    query `wanted` select which tags get a row. Its search and other filters select the members, so that a row always
+    shows both sides.
     """
     other_filters = [condition for facet, condition in wanted.conditions.items() if facet not in SIDES]
     offering: dict[str, list[Member]] = defaultdict(list)

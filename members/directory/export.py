@@ -61,7 +61,7 @@ def with_parts(members: QuerySet[Member]) -> QuerySet[Member]:
 
 
 def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
-    """Yield the header row and then one row for each member. All cells are strings, also for workbooks."""
+    """Yield the rows of a CSV or Excel export as lists of strings: the header, then one for each member."""
     yield list(CSV_COLUMNS)
     for member in with_parts(members):
         computed = {
@@ -94,7 +94,7 @@ def guarded(value: Any) -> Any:
 
 
 def unguarded(text: str) -> str:
-    """Remove the apostrophe that `guarded` puts before a formula."""
+    """Undo the CSV injection escaping: remove a leading apostrophe from a text that looks like a formula."""
     if text.startswith("'") and FORMULA.match(text):
         return text[1:]
     return text

@@ -35,7 +35,7 @@ class Filter(NamedTuple):
     chosen: list[str]
 
     def first(self) -> SafeString:
-        """Return the checkboxes that are always visible."""
+        """Return the HTML checkboxes of the filter's first choices, which are always visible."""
         return self.checkboxes(self.choices[:CHOICES_OPEN])
 
     def more(self) -> SafeString:
@@ -43,11 +43,11 @@ class Filter(NamedTuple):
         return self.checkboxes(self.choices[CHOICES_OPEN:])
 
     def is_more_chosen(self) -> bool:
-        """Return whether one of the folded checkboxes is ticked."""
+        """Return whether a ticked checkbox is among those that are folded away under "More choices"."""
         return any(choice.value in self.chosen for choice in self.choices[CHOICES_OPEN:])
 
     def checkboxes(self, choices: list[ShownTag]) -> SafeString:
-        """Return the HTML of the checkboxes for these choices. `checkbox` has escaped each of them."""
+        """Return the escaped HTML of a checkbox for each of `choices`, ticked if its value is chosen."""
         return mark_safe("".join(checkbox(self.name, choice, choice.value in self.chosen) for choice in choices))
 
 
@@ -76,9 +76,10 @@ def checkbox(name: str, choice: ShownTag, is_checked: bool) -> SafeString:
 
 
 def filters(wanted: DirectoryQuery) -> list[Filter]:
-    """Return the filters that have something to choose, each with its most common choices first.
+    """Return the filters to show beside the directory for the query `wanted`, with their choices.
 
-    A value that is already chosen is always listed, even if the other filters leave no member with it.
+    The most common choices come first. A filter with fewer than two choices is left out unless it is in use. A value
+    that is already chosen is always listed, even if the other filters leave no member with it.
     """
     counts_by_filter = members_by_choice(wanted)
     shown = []
@@ -96,9 +97,10 @@ def filters(wanted: DirectoryQuery) -> list[Filter]:
 
 
 def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
-    """Count, for each filter and value, the members that would be listed if only that value were ticked in it.
+    """Return facet counts for the directory, as `{filter name: {value: number of members}}`.
 
-    The search and the other filters still apply. Members without a municipality are counted under "".
+    Each filter's counts apply the search and the other filters of `wanted`, but not that filter itself. Members without
+    a municipality are counted under "".
     """
     # One query loads every member that the search finds, with a boolean column for each filter that is set.
     passes = {f"passes_{facet}": condition for facet, condition in wanted.conditions.items()}

@@ -91,9 +91,10 @@ def page(request: HttpRequest, member: Member, template: str = "members/detail.h
 
 
 def sides(member: Member) -> list[ExchangeSection]:
-    """Return the page's two sections, the member's offers and its needs, each with matching partners.
+    """Return the "Offers" and "Looking for" sections of the member's public page.
 
-    The partners that share the most tags with the member come first.
+    Each lists the member's products or services (tags) and its possible partners: other members who seek what it
+    offers, or offer what it seeks. The partners that share the most tags with it come first.
     """
     matching = Member.objects.public().filter(Q(seeks__overlap=member.offers) | Q(offers__overlap=member.seeks))
     others = list(matching.exclude(pk=member.pk).only("name", "slug", "takes_messages", "offers", "seeks"))

@@ -78,6 +78,11 @@ class DirectoryQuery:
         return cls(q=params.get("q", ""), sort=params.get("sort", ""), view=params.get("view", ""), **lists)
 
     def __post_init__(self) -> None:
+        """Clean the parameters, collect problems in `errors`, and build the querysets of matching members.
+
+        `found` has the active members that match the search text `q`. `members` has those of them that also pass the
+        filters, in the requested order.
+        """
         self.errors: list[str] = []
         # `labels` adds the choices from the database when they are first needed.
         self.choices = dict(CHOICES)
@@ -130,7 +135,10 @@ class DirectoryQuery:
         self.errors += [message % {"name": TITLES[name], "value": value} for value in values]
 
     def labels(self, name: str) -> dict[str, Any]:
-        """Return a dictionary from each value of the parameter `name` to its label. Not for offers and needs."""
+        """Return `{value: label}` for the choices of the query parameter `name`, such as "area" or "sort".
+
+        `name` must not be "offers" or "seeks", which have no fixed choices.
+        """
         if name not in self.choices:
             model, key = IN_DATABASE[name]
             rows = model.objects.order_by().values_list(key, *field_order("name"))
@@ -157,7 +165,7 @@ class DirectoryQuery:
         return conditions
 
     def nearest(self) -> tuple[list[str], MemberQuerySet]:
-        """Return the fallback for a search without results: the words' roots, and members that have any of them.
+        """Return a looser search for when nothing was found: the search words' roots, and members matching any.
 
         The members that match the most roots come first. The filters still apply.
         """

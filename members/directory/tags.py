@@ -50,5 +50,5 @@ def shown_tags(names: Iterable[str], known: dict[str, Tag] | None = None) -> lis
 
 
 def join_html(tags: Iterable[ShownTag]) -> SafeString:
-    """Return the tags as HTML, separated by commas. `ShownTag.html` has escaped each of them."""
+    """Return the tags' names as escaped HTML, separated by commas."""
     return mark_safe(", ".join(tag.html for tag in tags))

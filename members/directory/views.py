@@ -108,7 +108,7 @@ def directory(request: HttpRequest) -> HttpResponse:
 
 
 def count_in_words(count: int, view: str) -> str:
-    """Return the number of results with its noun: products in the table of offers and needs, otherwise members."""
+    """Return a translated text such as "5 members", or "5 products and services" if `view` is "matches"."""
     if view == "matches":
         message = ngettext("%(n)s product or service", "%(n)s products and services", count)
     else:
@@ -143,7 +143,10 @@ def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
 
 
 def view_links(wanted: DirectoryQuery, *, with_map: bool, with_matches: bool) -> list[Link]:
-    """Return the links to the list and, if requested, to the map and the table of offers and needs."""
+    """Return the links that switch the directory's view, keeping the search and filters of `wanted`.
+
+    The list view always has one. `with_map` adds the map, and `with_matches` the table of offers and needs.
+    """
     views = [""]
     if with_map:
         views.append("map")

@@ -86,6 +86,11 @@ class MessageForm(Prompts, forms.Form):
     occasion = forms.UUIDField(widget=forms.HiddenInput, required=False, initial=uuid4)
 
     def __init__(self, *args: Any, person: User | None, writers: Sequence[Member], **kwargs: Any) -> None:
+        """Build the form for a message to a member, without the fields that this author does not need.
+
+        `person` is the logged-in user, if any, who is not asked for a name or email address. `writers` are the members
+        that they represent. The `sender` field offers these if there are several.
+        """
         super().__init__(*args, **kwargs)
         self.person = person
         self.writers = writers
@@ -218,7 +223,10 @@ def is_confirmed(request: HttpRequest, form: MessageForm) -> bool:
 
 
 def may_send_code(request: HttpRequest, address: str) -> bool:
-    """Count a code against the daily limits of the email address and the client, and return whether it is allowed."""
+    """Count an emailed confirmation code against the rate limits, and return whether it may be sent.
+
+    There is a daily limit for the email `address` and another for the client's IP address.
+    """
     if not count_and_allow("codes", address, BY_PERSON, DAY):
         return False
     return count_and_allow("codes of client", client(request), BY_NEWCOMERS_OF_CLIENT, DAY)
@@ -230,9 +238,10 @@ def code_key(form: MessageForm) -> str:
 
 
 def subject_about(member: Member, asked: QueryDict) -> str:
-    """Return a suggested subject from the page's query parameters `asked`, or an empty string.
+    """Return a suggested subject for a message to the member, or an empty string.
 
-    `q` is a search that found nobody. `offers` and `seeks` name tags of the member that the author is interested in.
+    It is built from the URL's query parameters, `asked`. `q` is a directory search that found nobody. `offers` and
+    `seeks` name the member's products or needs that the author is interested in.
     """
     words, _too_long = searched(asked.get("q", ""))
     if words:
@@ -250,8 +259,9 @@ def subject_about(member: Member, asked: QueryDict) -> str:
 def recipients(member: Member) -> list[Recipient]:
     """Return the recipients of a message to the member, leaving out email addresses that bounce.
 
-    They are the first of these groups that is not empty: its main representatives and editors, its listed address, its
-    other representatives. If the list is empty, the coordinator's staff get the message and pass it on.
+    The first of these groups that is not empty is used: the member's main representatives and editors, its contact or
+    public email address (see `listed_address`), its other representatives. If the result is empty, the coordinator's
+    staff get the message and pass it on.
     """
     bad = BadAddress.objects.values("address")
     reachable = User.objects.filter(is_active=True).exclude(email__in=bad).order_by("email")
@@ -277,9 +287,10 @@ def obstacle(member: Member) -> str:
 
 
 def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
-    """Send the valid form's message. Submitting the same form again sends nothing and still returns True.
+    """Email the valid form's message to the member, with a copy to its author, and return True.
 
-    If a rate limit is reached, add the error to the form and return False.
+    Submitting the same form again sends nothing and still returns True. If a rate limit is reached, add the error to
+    the form and return False.
     """
     author = form.author
     data = form.cleaned_data
@@ -311,7 +322,7 @@ def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
 def author_may_send(request: HttpRequest, author: User, *, is_representative: bool) -> bool:
     """Count a message against the author's daily limits, and return whether it is allowed.
 
-    Newcomers also share a limit for each IP address.
+    Authors who represent no member and have no account, or only a new one, also share a limit for each IP address.
     """
     if not count_and_allow("messages", author.email, BY_PERSON, DAY):
         return False

@@ -74,4 +74,5 @@ class Certificate(models.Model):
         return self.revoked_at is None and self.member.status == Member.Status.ACTIVE and is_of_this_membership
 
     def get_absolute_url(self) -> str:
+        """Return the URL path of the page that verifies this certificate, to which its QR code leads."""
         return reverse("certificate", args=[self.token])

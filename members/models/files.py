@@ -46,7 +46,10 @@ class Upload(models.Model):
 
     @property
     def is_at_work(self) -> bool:
-        """Return whether the upload is waiting for the task `take_up_uploads`, as uploads did in version 1.0.0."""
+        """Return whether the uploaded file is waiting to be checked or imported by a background task.
+
+        Only uploads from version 1.0.0 are in these states. The task `take_up_uploads` handles them.
+        """
         return self.state in (Upload.State.CHECKING, Upload.State.IMPORTING)
 
 

@@ -45,7 +45,7 @@ class Access(models.Model):
         raise NotImplementedError
 
     def locked(self) -> Self:
-        """Call `lock`, then return a fresh copy of this row with a row lock."""
+        """Lock the organisation's roles, then reload this invitation or request with a row lock and return it."""
         self.lock()
         rows = type(self)._base_manager
         return rows.select_for_update(of=("self",)).select_related("organisation").get(pk=self.pk)
@@ -55,14 +55,14 @@ class Access(models.Model):
         raise NotImplementedError
 
     def obstacle(self, person: User) -> str:
-        """Return a message that says why the person cannot get the role, or an empty string if they can.
+        """Return why the person cannot get the role of this invitation or request, or an empty string if they can.
 
-        The message is shown to the person and to the hosts.
+        The message is shown to the person and to those who manage the organisation's people.
         """
         raise NotImplementedError
 
     def take_in(self, person: User) -> None:
-        """Give the person the role."""
+        """Give the person the role in the organisation that this invitation or access request is for."""
         raise NotImplementedError
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
@@ -122,11 +122,12 @@ class Invitation(Access):
 
     @property
     def heading(self) -> str:
-        """Return the heading of the invitation's page."""
+        """Return the heading of the page on which the invited person accepts the invitation."""
         raise NotImplementedError
 
     @property
     def expires_at(self) -> datetime:
+        """Return the time at which the invitation expires, seven days after it was last sent."""
         return self.invited_at + self.VALID
 
     @property
@@ -165,7 +166,7 @@ class AccessRequest(Access):
         raise NotImplementedError
 
     def roles(self) -> "list[tuple[str, StrOrPromise]]":
-        """Return the roles that may be given, each with its label."""
+        """Return the roles that can be given in answer to this access request, as (value, label) pairs."""
         raise NotImplementedError
 
     @classmethod
@@ -175,7 +176,11 @@ class AccessRequest(Access):
 
     @classmethod
     def late(cls, hosts: Exists) -> Q:
-        """Return a filter for unanswered requests that are overdue, or whose organisation has no `hosts`."""
+        """Return a filter for the unanswered access requests that pass to the coordinator.
+
+        A request passes if it is overdue, or if nobody in the organisation can answer it. `hosts` is a subquery that is
+        true if somebody can.
+        """
         return Q(answered_at=None) & (~hosts | Q(asked_at__lt=timezone.now() - cls.TIME_TO_ANSWER))
 
 
@@ -211,7 +216,10 @@ class ForMember(Access):
 
     @property
     def gives(self) -> str:
-        """Return the `Representative.Role` that the person gets. A successor becomes a main representative."""
+        """Return the `Representative.Role` that this invitation or access request gives.
+
+        An invitation to succeed the inviter gives the role of main representative.
+        """
         if self.role == MemberRole.SUCCESSOR:
             return Representative.Role.OWNER
         return self.role
@@ -243,7 +251,7 @@ class ForMember(Access):
         Representative.objects.create(member=self.organisation, user=person, role=self.gives)
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
-        """Return the person with the label of their new role, for the notification email."""
+        """Return `[(person, [label of their new role])]`, for the email that reports the change of roles."""
         return [(person, [Representative.Role(self.gives).label])]
 
     @property
@@ -287,7 +295,10 @@ class MemberInvitation(ForMember, Invitation):
         return _("Invitation to act for “%(organisation)s”") % {"organisation": self.organisation}
 
     def take_in(self, person: User) -> None:
-        """Give the person the role. If they are a successor, the inviting main representative becomes an editor."""
+        """Give the person the role that the invitation offers.
+
+        If they were invited to succeed the inviter as main representative, the inviter becomes an editor.
+        """
         super().take_in(person)
         if self.role == MemberRole.SUCCESSOR:
             roles = self.organisation.representatives.filter(user=self.invited_by)
@@ -295,7 +306,10 @@ class MemberInvitation(ForMember, Invitation):
             roles.filter(role=Representative.Role.OWNER).update(role=Representative.Role.EDITOR)
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
-        """Return the users whose roles change, with their new role labels. A successor also changes the inviter's."""
+        """Return the users whose roles change when `person` accepts, each with their new role labels.
+
+        If the person was invited to succeed the inviter, the list includes the inviter, who becomes an editor.
+        """
         changes = super().outcome(person)
         if self.role == MemberRole.SUCCESSOR:
             changes.append((self.invited_by, [Representative.Role.EDITOR.label]))
@@ -312,6 +326,7 @@ class MemberAccessRequest(ForMember, AccessRequest):
         return [(role.value, role.label) for role in (MemberRole.EDITOR, MemberRole.OWNER)]
 
     def get_absolute_url(self) -> str:
+        """Return the URL path of the page on which the requester sees the status and others answer the request."""
         return reverse("access-request", args=[self.pk])
 
     @classmethod

@@ -70,9 +70,10 @@ class MemberQuerySet(SearchQuerySet):
         )
 
     def sought(self, text: str) -> Self:
-        """Return the members that match a search at the desk.
+        """Return the members that match the text of a search in the staff's admin site.
 
-        These are the results of `named`, plus the members whose contact person's name or email address contains `text`.
+        `text` may be part of a current or former name, part of the contact person's name or email address, or the whole
+        company code.
         """
         person = Q(person__contains=bare(Value(text))) | Q(contact_email__icontains=text)
         return self.named(text) | self.alias(person=bare("contact_name")).filter(person)
@@ -96,8 +97,8 @@ class MemberQuerySet(SearchQuerySet):
     def joined(self, first: date, last: date) -> Self:
         """Return the members whose membership began between `first` and `last`, even if it has ended since.
 
-        An ended membership counts only if the organisation was not already a member the day before. It can have been
-        one if the membership came from a record that was merged into it.
+        After duplicate records are merged, one organisation can have overlapping memberships. An ended membership that
+        began while the organisation was already a member therefore does not count.
         """
         day_before = OuterRef("steps__joined_on") - timedelta(days=1)
         ended = Q(steps__kind="end", steps__joined_on__range=(first, last))
@@ -128,7 +129,11 @@ class MemberQuerySet(SearchQuerySet):
         return self.filter(is_founder=True).exclude(Exists(acting.filter(role=Representative.Role.VOTER)))
 
     def rewrite_tags(self, names: list[str]) -> None:
-        """Update the members that use one of the tag `names`, so that a trigger writes the tags' current names."""
+        """Replace the tag `names` in these members' offers and needs with the tags' current names.
+
+        Use it after renaming or merging tags. The update only touches the rows, and a database trigger rewrites the
+        names.
+        """
         self.filter(Q(offers__overlap=names) | Q(seeks__overlap=names)).update(search_vector=None)
 
 
@@ -136,6 +141,7 @@ class _WithoutMistakes(models.Manager["Member"]):
     """A manager that excludes records entered by mistake, so that no query has to exclude them itself."""
 
     def get_queryset(self) -> models.QuerySet["Member"]:
+        """Return all members except the records that are marked as entered by mistake."""
         return super().get_queryset().exclude(status="mistake")
 
 
@@ -291,11 +297,15 @@ class Member(Organisation):
         ]
 
     def get_absolute_url(self) -> str:
+        """Return the URL path of the member's public page in the directory."""
         return address("members:detail", self.slug)
 
     @property
     def is_active_founder(self) -> bool:
-        """Return whether the member is a founder and active. To vote on a ballot it must also be entitled to it."""
+        """Return whether the member is a founder of the cluster and its membership is active.
+
+        This alone does not entitle it to vote on a particular ballot.
+        """
         return self.is_founder and self.status == Member.Status.ACTIVE
 
     @property
@@ -318,6 +328,7 @@ class Member(Organisation):
 
     @property
     def logo_url(self) -> str:
+        """Return the URL path of the member's logo, or an empty string if it has none."""
         return logo_url(self.logo.name)
 
     def owners(self) -> models.QuerySet[User]:

@@ -69,9 +69,9 @@ class Area(models.Model):
         return self.name
 
     def validate_unique(self, exclude: Collection[str] | None = None) -> None:
-        """Also reject a Lithuanian or English name that another area has, ignoring case.
+        """Run Django's uniqueness checks, and reject a Lithuanian or English name that another area has.
 
-        Code that saves a form must lock the table first.
+        Case is ignored. Code that saves a form must lock the table first.
         """
         super().validate_unique(exclude)
         names = {field: getattr(self, field) for field in ("name_lt", "name_en") if field not in (exclude or ())}
@@ -80,10 +80,10 @@ class Area(models.Model):
 
     @classmethod
     def names_in_use(cls, names: dict[str, str], but: int | None = None) -> dict[str, str]:
-        """Return an error message for each of `names` (`name_lt`, `name_en`) that an area already has.
+        """Return `{field: error message}` for each of `names` that an area of activity already has.
 
-        The area with the primary key `but` is ignored. The table stays locked until the transaction ends, so that two
-        areas cannot take one name at the same time.
+        `names` maps `name_lt` and `name_en` to the proposed names. The area with the primary key `but` is ignored. The
+        table stays locked until the transaction ends, so that two areas cannot take one name at the same time.
         """
         lock_table(cls)
         return cls._refusals(names, but)

@@ -25,6 +25,7 @@ class UserManager(BaseUserManager["User"]):
     """Creates users, who are identified by their email address in lower case."""
 
     def create_user(self, email: str, password: str | None = None, **fields: Any) -> "User":
+        """Create and return a user with the email address in lower case, and no usable password unless given one."""
         user = self.model(email=email.lower(), **fields)
         user.set_password(password)
         user.save(using=self._db)
@@ -110,7 +111,10 @@ class User(AbstractBaseUser, PermissionsMixin):
 
     @property
     def desk_work(self) -> str:
-        """Describe the user's desk areas and last day at the desk. Return an empty string for other users."""
+        """Return a text that names the areas of the admin site in which this staff user works, and until when.
+
+        Return an empty string for a user who is not current staff.
+        """
         if not is_coordinator(self):
             return ""
         if len(self.desk_areas) == len(DeskArea):
@@ -167,12 +171,12 @@ class AccountChange(models.Model):
 
     @property
     def stoppable_until(self) -> datetime:
-        """Return the time until which the emailed link can undo the change."""
+        """Return the time until which the user can undo this change of credentials by an emailed link."""
         return self.changed_at + self.STOPPABLE
 
     @property
     def can_be_stopped(self) -> bool:
-        """Return whether the emailed link can still undo the change."""
+        """Return whether the user can still undo this change of credentials by an emailed link."""
         return self.stopped_at is None and timezone.now() < self.stoppable_until
 
 

@@ -96,4 +96,5 @@ class MemberAddress(models.Model):
         return self.slug
 
     def get_absolute_url(self) -> str:
+        """Return the URL path of the member's public page under this current or former slug."""
         return address("members:detail", self.slug)

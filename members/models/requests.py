@@ -56,7 +56,7 @@ class MemberRequest(models.Model):
 
     @classmethod
     def waiting_of(cls, member: Member) -> Self | None:
-        """Return the member's waiting request of this kind, or None."""
+        """Return the member's request of this model that is not yet decided or withdrawn, or None."""
         waiting = cls.objects.waiting().filter(member=member.pk).select_related("member", "asked_by")
         return cast("Self | None", waiting.first())
 
@@ -97,22 +97,26 @@ class RecordChange(MemberRequest):
         return ", ".join(str(capfirst(own_field(Member, name).verbose_name)) for name in self.asked)
 
     def decide(self, outcome: str, by: User | None) -> None:
-        """Set the outcome and clear the request's logo, without saving. A logo that no member uses is deleted."""
+        """Set the outcome, the deciding user and the time, and clear the proposed logo, all without saving.
+
+        Once the request is saved, the logo's file is deleted unless a member uses it.
+        """
         super().decide(outcome, by)
         self.logo = ""
 
     @property
     def asked(self) -> list[str]:
-        """Return the names of the fields to change, in form order. The JSON column does not preserve order."""
+        """Return the names of the member's fields that this request would change, in the order of the form."""
         return [name for name in self.FIELDS if name in self.after]
 
     @property
     def changes(self) -> list[Change]:
-        """Return the old and new value of each field to change."""
+        """Return the old and the new value of each of the member's fields that this request would change."""
         return changes(Member, {name: self.before.get(name) for name in self.asked}, self.after)
 
     @property
     def logo_url(self) -> str:
+        """Return the URL path of the logo that this request proposes, or an empty string if there is none."""
         return logo_url(self.logo.name)
 
 
@@ -149,29 +153,35 @@ class Departure(MemberRequest):
 
     @classmethod
     def announced_by(cls, member: Member) -> Self | None:
-        """Return the member's waiting departure, or None. This alias of `waiting_of` dates from version 1.0.0."""
+        """Return the member's pending notice that it is leaving the cluster, or None.
+
+        This alias of `waiting_of` dates from version 1.0.0.
+        """
         return cls.waiting_of(member)
 
 
 class ConfirmationQuerySet(models.QuerySet):
     def open(self) -> Self:
-        """Return the confirmations that nobody has answered yet."""
+        """Return the yearly requests to confirm a member's data that nobody has answered yet."""
         return self.filter(confirmed_at=None)
 
     def left_alone(self) -> Self:
-        """Return the open confirmations of active members that were last requested TIME_TO_ANSWER ago or earlier."""
+        """Return the unanswered yearly requests to confirm an active member's data that are overdue.
+
+        A request is overdue once TIME_TO_ANSWER has passed since its last email.
+        """
         return self.open().filter(
             member__status=Member.Status.ACTIVE, asked_at__lte=timezone.now() - YearlyConfirmation.TIME_TO_ANSWER
         )
 
     def to_ask(self) -> Self:
-        """Return the open confirmations for which a first email or a reminder is due."""
+        """Return the unanswered yearly requests to confirm a member's data that are due an email or a reminder."""
         never_asked = self.open().filter(member__status=Member.Status.ACTIVE, times_asked=0)
         to_remind = self.left_alone().filter(times_asked__lt=YearlyConfirmation.ASKED_MOST)
         return never_asked | to_remind
 
     def silent(self) -> Self:
-        """Return the confirmations that are still unanswered after the last reminder."""
+        """Return the yearly requests to confirm a member's data that are overdue even after the last reminder."""
         return self.left_alone().filter(times_asked=YearlyConfirmation.ASKED_MOST)
 
 

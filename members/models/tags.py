@@ -95,7 +95,10 @@ class Tag(models.Model):
 
     @classmethod
     def introduce(cls, names: dict[str, str]) -> None:
-        """Create a tag for each pair of Lithuanian and English name, unless either name already belongs to a tag."""
+        """Create a tag for each item of `names`, which maps Lithuanian names to English ones.
+
+        An item is skipped if either of its names already belongs to a tag.
+        """
         for name_lt, name_en in names.items():
             if not TagName.objects.filter(key__in=[tag_key(name_lt), tag_key(name_en)]).exists():
                 cls.objects.create(name_lt=name_lt, name_en=name_en).known_as(name_lt, name_en)

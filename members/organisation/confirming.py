@@ -24,9 +24,9 @@ AT_ONCE = 100  # The most members that one run of the scheduled task asks.
 
 
 def ask_owners() -> int:
-    """Email the main representatives whose yearly confirmation is due, and remind those who have not answered.
+    """Email members' main representatives the yearly request to confirm that the member's data are correct.
 
-    Return the number of members asked.
+    Those who have not answered an earlier request get a reminder. Return the number of members asked.
     """
     owners = Representative.objects.filter(role=Representative.Role.OWNER, user__is_active=True)
     due = Member.objects.public().lacking("confirmation").filter(Exists(owners.filter(member=OuterRef("pk"))))
@@ -61,7 +61,8 @@ def confirm(member: Member, by: User) -> None:
 def may_act_as_owner(request: HttpRequest, user: User, member: Member) -> bool:
     """Return whether the user is a main representative of the member.
 
-    On POST this also locks the rows that give the right. The caller must then have locked the members table.
+    On POST this also locks the user's role until the transaction ends, so that it cannot be removed meanwhile. In that
+    case the caller must have locked the members table first.
     """
     if request.method == "POST":
         return keeps_ownership(user, member)

@@ -37,12 +37,14 @@ class TagsField(forms.Field):
     }
 
     def __init__(self, **kwargs: Any) -> None:
+        """Create a field for a list of tags, by default a text area with suggestions and a help text."""
         kwargs.setdefault("help_text", _("Up to 12 short phrases, separated by commas, semicolons or new lines."))
         # The widget is a text area, so that Enter starts another tag. `static/js/forms.js` shows suggestions below it.
         kwargs.setdefault("widget", forms.Textarea({"rows": 2, "data-tags": reverse_lazy("suggest-tags")}))
         super().__init__(**kwargs)
 
     def prepare_value(self, value: Any) -> Any:
+        """Join a list of tags into comma-separated text for the widget. Return any other value unchanged."""
         if isinstance(value, list | tuple):
             return join_tags(value)
         return value
@@ -59,6 +61,7 @@ class TagsField(forms.Field):
         return list(reversed(unique.values()))
 
     def validate(self, value: list[str]) -> None:
+        """Raise ValidationError if there are too many tags, if one is too long, or if a required list is empty."""
         super().validate(value)
         if len(value) > TAGS_MAX:
             raise forms.ValidationError(
@@ -76,13 +79,15 @@ class TagsField(forms.Field):
         """Skip the validators, which are meant for a string and not for a list."""
 
     def has_changed(self, initial: Any, data: Any) -> bool:
+        """Return whether the submitted list of tags differs from the initial one, after parsing both."""
         return self.to_python(initial) != self.to_python(data)
 
 
 def refuse_joining_too_late(day: date | None, member: Member, before: date | None) -> None:
-    """Raise ValidationError if the new joining date `day` is after a step of the same membership.
+    """Raise ValidationError if the member's new joining date, `day`, is after an event of that membership.
 
-    `before` is the current joining date, which identifies the membership. The admission step is ignored.
+    The events are `MembershipStep` rows, such as a suspension. The admission itself is ignored. `before` is the joining
+    date that is being replaced. It identifies the membership, because a member may have left and rejoined.
     """
     if day is None:
         return
@@ -122,6 +127,7 @@ class MemberForm(EditForm):
     )
 
     def clean_company_code(self) -> str:
+        """Reject a company code that another member already has."""
         code = self.cleaned_data["company_code"]
         if not code:
             return code
@@ -131,6 +137,7 @@ class MemberForm(EditForm):
         return code
 
     def clean_joined_on(self) -> date | None:
+        """Reject a changed joining date that is later than an event of this membership, such as a suspension."""
         day: date | None = self.cleaned_data["joined_on"]
         if "joined_on" in self.changed_data:
             refuse_joining_too_late(day, self.instance, self.stored["joined_on"])
@@ -198,6 +205,11 @@ class RecordForm(MemberForm):
         fields = RecordChange.FIELDS
 
     def __init__(self, *args: Any, member: Member, waiting: RecordChange | None, **kwargs: Any) -> None:
+        """Build the form in which a member asks the coordinator to change its name, codes, logo and the like.
+
+        `waiting` is the member's undecided change request, if any. Its values prefill the form. They are written into
+        the `member` instance, which therefore must not be saved.
+        """
         self.waiting = waiting
         self.current_values = values(member, RecordChange.FIELDS)
         if waiting:
@@ -208,6 +220,7 @@ class RecordForm(MemberForm):
         logo_input.waits = bool(waiting and waiting.logo)
 
     def clean_name(self) -> str:
+        """Reject a new name that another member already has, ignoring case and diacritics."""
         name: str = self.cleaned_data["name"]
         if name != self.current_values["name"] and Member.objects.called(name).exclude(pk=self.instance.pk).exists():
             raise forms.ValidationError(
@@ -216,15 +229,16 @@ class RecordForm(MemberForm):
         return name
 
     def last_editor(self) -> AbstractBaseUser | None:
-        """Return the author of the waiting request, or else the user who last changed the member."""
+        """Return the author of the member's undecided change request, or else the user who last changed it."""
         if self.waiting:
             return self.waiting.asked_by
         return super().last_editor()
 
     def ask(self, by: User) -> RecordChange | None:
-        """Save the valid form's changes as a request to the coordinator, replacing any waiting request.
+        """Save the valid form's changes as a request for the coordinator's approval, and email the coordinator.
 
-        If the form changes nothing in the member, withdraw the waiting request and return None.
+        Return the request, which replaces any undecided one. If the form changes nothing in the member, withdraw the
+        undecided request and return None.
         """
         change = self.waiting or RecordChange(member_id=self.instance.pk)
         requested = values(self.instance, RecordChange.FIELDS)

@@ -23,6 +23,7 @@ class LogoInput(KeepsPicture, forms.ClearableFileInput):
     waits = False
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
+        """Add the flag `waits`, which says that the shown logo still needs the coordinator's approval."""
         context = super().get_context(name, value, attrs)
         context["widget"]["waits"] = self.waits
         return context
@@ -34,9 +35,14 @@ class LogoField(forms.FileField):
     widget = LogoInput
 
     def widget_attrs(self, widget: forms.Widget) -> dict:
+        """Make the browser's file picker offer only SVG, PNG, JPEG and WebP images."""
         return {**super().widget_attrs(widget), "accept": ",".join(LOGO_KINDS)}
 
     def to_python(self, data: Any) -> ContentFile | None:
+        """Return the uploaded logo as a small PNG, or None without an upload. Raises ValidationError if unusable.
+
+        The widget remembers the result, so that it is not lost if the form is shown again with errors.
+        """
         upload = super().to_python(data)
         if upload is None:
             return None

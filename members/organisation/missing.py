@@ -17,9 +17,10 @@ class PagePart(NamedTuple):
 
 
 def parts(member: Member, waiting: RecordChange | None) -> list[PagePart]:
-    """Return the checklist for the member's page, the most useful item first.
+    """Return a checklist of what a member's public page should have (summary, logo and so on).
 
-    A value in the change request that is `waiting` for the coordinator counts as present.
+    Each item says whether it is present and how to add it. The most useful item comes first. `waiting` is the member's
+    change request that the coordinator has not decided yet, if any. A value in it counts as present.
     """
     requested = waiting.after if waiting else {}
     record_url = reverse("organisation-record", args=[member.slug])

@@ -34,6 +34,7 @@ class MemberInvitationForm(InvitationForm):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Build the invitation form, and offer the voter role only if the member is a founder."""
         super().__init__(*args, **kwargs)
         choices = MemberRole.choices
         if not self.instance.organisation.is_founder:
@@ -57,6 +58,11 @@ class RolesForm(SeenForm):
     )
 
     def __init__(self, *args: Any, member: Member, roles: set[str], **kwargs: Any) -> None:
+        """Build the form that edits one person's roles in `member`, prefilled with their current `roles`.
+
+        Only a person who is already a main representative is offered that role, and only a founder has the voter
+        checkbox. A submission is rejected once if the roles have changed since the page was opened.
+        """
         page_role = self.NONE
         if Role.OWNER in roles:
             page_role = Role.OWNER
@@ -79,6 +85,7 @@ class RolesForm(SeenForm):
         offer(self, choices)
 
     def clean(self) -> dict[str, Any]:
+        """Reject a choice that would leave the person without any role."""
         cleaned = super().clean()
         if cleaned.get("role") == self.NONE and not cleaned.get("votes"):
             raise ValidationError(_("Choose at least one role. If the person should have none, remove them."))

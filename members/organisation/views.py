@@ -103,9 +103,9 @@ def refused(request: HttpRequest, slug: str) -> HttpResponse:
 
 @require_safe
 def my_organisation(request: HttpRequest) -> HttpResponse:
-    """Redirect to the edit page of the user's first member, which links to any others.
+    """Redirect to the edit page of the first member that the user may edit.
 
-    A user who is only a voter is sent to the founder's public page.
+    A user who only votes for a founder is sent to that founder's public page. Raises PermissionDenied for anyone else.
     """
     if member := organisations_of(request.user).first():
         return redirect("edit-organisation", member.slug)
@@ -117,7 +117,11 @@ def my_organisation(request: HttpRequest) -> HttpResponse:
 @keeps_typed
 @for_its_people
 def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
-    """Edit or preview the texts and contacts of the member's public page, and list what else there is to do."""
+    """Show, preview or save the form for the texts and contacts of the member's public page.
+
+    The page also lists what the profile still lacks. Saving counts as the yearly confirmation of the member's data, and
+    any changes are reported by email.
+    """
     typed_before = unsent.typed(request)
     form = ProfileForm(typed_before or request.POST or None, instance=member)
     if request.method == "POST" and form.is_valid():
@@ -190,7 +194,7 @@ def organisation_record(request: HttpRequest, member: Member) -> HttpResponse:
 @require_POST
 @for_its_people
 def withdraw_change(request: HttpRequest, member: Member) -> HttpResponse:
-    """Withdraw the member's waiting change request."""
+    """Withdraw the member's request to change its record, if the coordinator has not decided it yet."""
     if waiting := RecordChange.waiting_of(member):
         waiting.withdraw(signed_in(request))
         messages.success(request, _("Withdrawn: the record stays as it is."))
@@ -246,6 +250,7 @@ class DepartureForm(Prompts, forms.ModelForm):
         widgets = {"day": forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"})}
 
     def clean_day(self) -> date:
+        """Reject a leaving date that is in the past or more than a year ahead."""
         day = self.cleaned_data["day"]
         today = timezone.localdate()
         if not today <= day <= today + Departure.AHEAD:

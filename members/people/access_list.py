@@ -19,7 +19,11 @@ class AccessHolder(NamedTuple):
 
 
 def listed_access(member: Member) -> AccessHolder | None:
-    """Return the member's listed email address (see `represented.py`), unless it belongs to a representative."""
+    """Return the member's contact or public email address if it has access to members-only pages.
+
+    Return None if neither address has access (see `represented.py`), or if the one that has belongs to a
+    representative.
+    """
     address = listed_address(member)
     if not address or member.representatives.filter(user__email__iexact=address).exists():
         return None
@@ -30,7 +34,11 @@ def listed_access(member: Member) -> AccessHolder | None:
 
 
 def everybody_with_access(member: Member) -> list[AccessHolder]:
-    """Return the active representatives and the listed email address. An inactive member has neither."""
+    """Return everyone who has access to members-only pages through this member.
+
+    These are its representatives with active accounts, and its contact or public email address if that has access. The
+    list is empty if the member is not active.
+    """
     if member.status != Member.Status.ACTIVE:
         return []
     holders = []
@@ -45,9 +53,10 @@ def everybody_with_access(member: Member) -> list[AccessHolder]:
 
 
 def losses_on_removal(member: Member, holders: list[AccessHolder]) -> list[tuple[AccessHolder, list[str]]]:
-    """Return the holders who would lose something with their access, each with sentences that say what.
+    """Return those of `holders` who would lose something, such as an event place, if their access ended.
 
-    The desk's form has no preview step, so its page shows this in advance.
+    Each comes with sentences that say what they would lose. The member's admin page shows these in advance, because its
+    form has no preview step.
     """
     # Usually nobody has anything to lose, and checking that once saves several queries for each person.
     if not preview(loss_of_membership(member)):
@@ -61,7 +70,7 @@ def losses_on_removal(member: Member, holders: list[AccessHolder]) -> list[tuple
 
 
 def why_without_access(member: Member) -> list[str]:
-    """Return messages that explain to the coordinator why the member's email addresses have no access.
+    """Return messages that tell the coordinator why a member's email addresses have no members-only access.
 
     The list is empty if access works as the coordinator would expect.
     """

@@ -149,6 +149,7 @@ class RoleAnswerForm(Prompts, forms.Form):
     role = forms.ChoiceField(label=gettext_lazy("Your answer"), widget=forms.RadioSelect)
 
     def __init__(self, *args: Any, asked: AccessRequest, **kwargs: Any) -> None:
+        """Build the form that answers the access request `asked`: a choice for each possible role, and "Decline"."""
         super().__init__(*args, **kwargs)
         choices = [(role, _("Give access: %(role)s") % {"role": label}) for role, label in asked.roles()]
         offer(self, [*choices, (self.DECLINE, _("Decline"))])

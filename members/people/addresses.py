@@ -48,10 +48,10 @@ def release(address: str) -> None:
 
 
 def may_be_corrected(user: User) -> bool:
-    """Return whether staff may replace the user's email address at the desk.
+    """Return whether staff may replace the user's email address in the admin, for example to fix a typo.
 
-    They may not if the user has logged in or verified an address, or is staff. Nor may they if the user is a voter,
-    because others were notified of the voter by that address.
+    They may not if the user has logged in, has verified an address, or is staff. Nor may they if the user votes for a
+    founder, because the emails that announced the new voter identified them by that address.
     """
     if user.last_login or EmailAddress.objects.filter(user=user, verified=True).exists():
         return False

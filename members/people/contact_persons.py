@@ -50,15 +50,20 @@ def unrepresented() -> QuerySet[Member]:
 
 
 def with_contact(members: QuerySet[Member]) -> QuerySet[Member]:
-    """Filter `members` to those that have a contact person who can be invited.
+    """Filter `members` to those whose contact person can be included in a bulk invitation.
 
-    A person who was removed or whose account is closed is left out. They can only be invited individually.
+    A member is left out if it has no contact email address, or if that address belongs to a removed representative or a
+    closed account.
     """
     return members.exclude(contact_email="").filter(~is_out("contact_email"))
 
 
 def to_invite() -> dict[str, QuerySet[Member]]:
-    """Return the context of `admin/members/member/invite.html`: who can and who cannot be invited."""
+    """Return the template context of the page that invites members' contact persons in bulk.
+
+    It covers the members that have no main representative and no open invitation. `with_address` has the next batch
+    whose contact person can be invited, and `without_address` has those whose cannot.
+    """
     members = unrepresented()
     with_address = with_contact(members)
     without_address = members.exclude(pk__in=with_address.values("pk"))

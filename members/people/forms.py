@@ -36,6 +36,7 @@ class DetailsForm(EditForm):
     }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Build the form for the user's name and language, with the first and last name required."""
         super().__init__(*args, **kwargs)
         self.fields["first_name"].required = True
         self.fields["last_name"].required = True
@@ -52,6 +53,7 @@ class NameForm(Prompts, forms.ModelForm):
         widgets = DetailsForm.Meta.widgets
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Require the first and last name, but leave out the field for a name that the account already has."""
         super().__init__(*args, **kwargs)
         for name in self.Meta.fields:
             self.fields[name].required = True
@@ -87,6 +89,10 @@ class RepresentativeForm(EditForm):
     }
 
     def clean(self) -> dict[str, Any]:
+        """Reject a role that the user already has in the member, and a voter role that is not allowed.
+
+        Only a founder can have a voter, and a user can vote for only one founder.
+        """
         super().clean()
         cleaned = self.cleaned_data
         member = cleaned.get("member") or getattr(self.instance, "member", None)
@@ -151,7 +157,11 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
         ask_about_voters(self.data, [founder for founder in left_without_voter(gone) if founder not in with_voter])
 
     def save(self, commit: bool = True) -> list[Representative]:
-        """Save the roles, notify the people affected, and shut out those who have no role left."""
+        """Save the roles, and email the people affected.
+
+        People who have no role left in a member also lose what depended on it, such as event places and pending
+        invitations. `self.consequences` is set to sentences that say what they lost.
+        """
         roles = Representative.objects.filter(**{self.fk.name: self.instance})
         with announcing(roles, self.by), removing(roles) as self.consequences:
             return super().save(commit)
@@ -177,6 +187,7 @@ class PersonForm(EditForm):
     }
 
     def clean(self) -> dict[str, Any]:
+        """Ask for confirmation if deactivating this account would leave a founder without a voter."""
         cleaned = super().clean()
         if self.instance.pk and cleaned.get("is_active") is False:
             roles = Representative.objects.filter(user=self.instance.pk)
@@ -184,6 +195,10 @@ class PersonForm(EditForm):
         return cleaned
 
     def clean_email(self) -> str:
+        """Return the email address in lower case, and reject it if it is new and an account already has it.
+
+        The users table stays locked until the transaction ends.
+        """
         email = self.cleaned_data["email"].lower()
         # The lock stops two concurrent requests from adding the same person.
         lock_table(User)

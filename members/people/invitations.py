@@ -34,7 +34,11 @@ SALT = "members.people.invitations"
 
 
 def is_host(access: Access, person: User) -> bool:
-    """Return whether the person may invite others: they are a host, or staff if the organisation has no hosts."""
+    """Return whether the person may invite people to the organisation that `access` concerns.
+
+    `access` is an invitation or an access request. The organisation's hosts, such as a member's main representatives,
+    may invite. The responsible staff may only if there are no hosts.
+    """
     hosts = access.hosts()
     if hosts.filter(pk=person.pk).exists():
         return True
@@ -42,7 +46,10 @@ def is_host(access: Access, person: User) -> bool:
 
 
 def may_answer(access: Access, person: User) -> bool:
-    """Return whether the person may answer a request or manage an invitation: hosts and staff may."""
+    """Return whether the person may answer or manage `access`, an access request or an invitation.
+
+    The responsible staff may, and so may the organisation's hosts, such as a member's main representatives.
+    """
     return works_on(person, access.AREA) or access.hosts().filter(pk=person.pk).exists()
 
 
@@ -89,10 +96,10 @@ def invite(invitation: Invitation, by: User) -> Invitation:
 
 @transaction.atomic
 def revoke(invitation: Invitation, by: User) -> bool:
-    """Revoke the invitation, and recall its emails if they have not been sent.
+    """Revoke the invitation, cancel its unsent emails, and return True.
 
-    Return False if it was already accepted and created a role, which must be removed separately. Hosts, staff and the
-    user who accepted the invitation may revoke it. Raises PermissionDenied for anyone else.
+    Return False instead if it was already accepted and created a role, which must be removed separately. Raises
+    PermissionDenied unless `by` accepted the invitation, is staff, or manages the organisation's people.
     """
     invitation = invitation.locked()
     person = invitation.accepted_by
@@ -113,9 +120,10 @@ def revoke(invitation: Invitation, by: User) -> bool:
 
 @transaction.atomic
 def send_again(invitation: Invitation, by: User) -> bool:
-    """Email the invitation's link again and restart its period of validity.
+    """Email the invitation's link again, restart its period of validity, and return True.
 
-    Return False if it could not be accepted anyway. Raises PermissionDenied unless `by` is a host or staff.
+    Return False instead if the invitation could not be accepted, for example because it is revoked. Raises
+    PermissionDenied unless `by` is staff or manages the organisation's people.
     """
     invitation = invitation.locked()
     if not (may_answer(invitation, by) and keeps_rights(by)):
@@ -155,7 +163,8 @@ def refusal(invitation: Invitation) -> str:
 def is_for(invitation: Invitation, person: User) -> bool:
     """Return whether the invitation was sent to one of the person's verified email addresses.
 
-    This must not compare by `mailbox`: with some providers, addresses that differ by a dot belong to different people.
+    The comparison ignores case, but not dots or a "+tag" as `Invitation.mailbox` does. With some providers, addresses
+    that differ by a dot belong to different people.
     """
     addresses = EmailAddress.objects.filter(user=person, verified=True).values_list("email", flat=True)
     return ascii_address(invitation.email).lower() in {ascii_address(address).lower() for address in addresses}
@@ -163,10 +172,10 @@ def is_for(invitation: Invitation, person: User) -> bool:
 
 @transaction.atomic
 def accept(invitation: Invitation, person: User) -> bool:
-    """Accept the invitation and give the person its role.
+    """Accept the invitation, give the person its role, email the people affected, and return True.
 
-    Return False if the invitation is not valid, is for someone else, or offers a role that the person cannot get.
-    Raises PermissionDenied if the account has lost its rights during the request.
+    Return False instead if the invitation is not valid, is for someone else, or offers a role that the person cannot
+    get. Raises PermissionDenied if the account has lost its rights during the request.
     """
     invitation = invitation.locked()
     if refusal(invitation) or not is_for(invitation, person) or invitation.obstacle(person):
@@ -241,10 +250,10 @@ def ask(request: AccessRequest) -> AccessRequest:
 
 @transaction.atomic
 def answer(request: AccessRequest, by: User, role: str) -> bool:
-    """Answer an access request: give the person `role`, or decline if `role` is empty.
+    """Answer an access request: give the requester `role`, or decline if `role` is empty.
 
-    Return False if the request was already answered. Raises PermissionDenied if `by` may not answer, or ValidationError
-    if the person cannot get the role.
+    The people affected are emailed. Return True, or False if the request was already answered. Raises PermissionDenied
+    if `by` may not answer, or ValidationError if the requester cannot get the role.
     """
     request = request.locked()
     if not (may_answer(request, by) and keeps_rights(by)):

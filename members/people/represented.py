@@ -19,7 +19,10 @@ from members.models import Member, Representative, User
 
 
 def represented_by(address: str) -> QuerySet[Member]:
-    """Return the active members for which this email address has access, by a role or as the listed address."""
+    """Return the active members through which this email address has access to members-only pages.
+
+    The address is either a representative's, or the member's contact or public address (see `listed_address`).
+    """
     if not address:
         return Member.objects.none()
     members = Member.objects.public()
@@ -33,19 +36,27 @@ def represented_by(address: str) -> QuerySet[Member]:
 
 
 def members_addresses() -> set[str]:
-    """Return all email addresses that have access for an active member, in lower case."""
+    """Return all email addresses that have members-only access through an active member, in lower case."""
     members = Member.objects.public()
     representatives = _open_roles().filter(member__in=members).values_list("user__email", flat=True)
     return {address.lower() for address in [*representatives, *listed_addresses(members).values()]}
 
 
 def listed_addresses(members: QuerySet[Member]) -> dict[int, str]:
-    """Return the listed email address of each of `members` that has one, by the member's primary key."""
+    """Return `{member's primary key: email address}` for the contact or public addresses that have access.
+
+    This is `listed_address` for many members in one query. Members without such an address are left out.
+    """
     return {key: address for key, address in members.values_list("pk", _listed_address()) if address}
 
 
 def listed_address(member: Member) -> str:
-    """Return the email address that has access in addition to the member's representatives, or an empty string."""
+    """Return the member's email address that has members-only access without a role, or an empty string.
+
+    It is the contact email address. If the member has no usable contact address and no representative, it is the public
+    email address, unless a representative entered that. The address of a removed representative or a closed account is
+    never returned.
+    """
     return listed_addresses(Member.objects.filter(pk=member.pk)).get(member.pk, "")
 
 
@@ -82,7 +93,10 @@ def _open_roles() -> QuerySet[Representative]:
 
 
 def _listed_address() -> Case:
-    """Return a query expression for a member's listed email address, which is empty if it has none."""
+    """Return a query expression for the member's email address that has members-only access without a role.
+
+    Its value is the contact address, the public address or an empty string, as `listed_address` explains.
+    """
     return Case(
         When(~Q(contact_email="") & ~is_out("contact_email"), then="contact_email"),
         When(Exists(_open_roles().filter(member=OuterRef("pk"))), then=Value("")),
@@ -105,9 +119,10 @@ def _is_typed_by_representative() -> Q:
 
 
 def _in_history(events: QuerySet, field: str, member: str) -> Q:
-    """Return a query condition: one of the history `events` concerns the member or a record merged into it.
+    """Return a filter for members that have a row among the history rows `events`.
 
-    `field` is the events' foreign key to a member. `member` is the outer query's field with the member's primary key.
+    A row of a duplicate that was merged into the member counts too. `field` names the rows' foreign key to a member.
+    `member` names the outer query's field with the member's primary key.
     """
     direct = events.filter(**{field: OuterRef(member)})
     merged = events.filter(**{f"{field}__merged_into": OuterRef(member)})

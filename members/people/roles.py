@@ -90,7 +90,7 @@ def end_roles(person: User, by: User | None) -> None:
 
 @transaction.atomic
 def set_roles(member: Member, person: User, roles: Collection[str], by: User, sent: QueryDict | None = None) -> None:
-    """Replace the person's roles in the member with `roles`, on behalf of the user `by`.
+    """Replace the person's roles in the member with `roles`, on behalf of `by`, and email the people affected.
 
     A main representative may change anyone's roles. Other users may only give up their own. The role of main
     representative cannot be added here.

@@ -45,18 +45,27 @@ CONSEQUENCES: list[Callable[[Loss], None]] = []
 
 
 def loss_of_membership(member: Member) -> Loss:
-    """Return the Loss for all of the member's email addresses when its membership stops being active."""
+    """Return a `Loss` that lists the email addresses that lose access if this membership stops being active.
+
+    They are the member's contact and public addresses and those of its representatives. Nothing is changed.
+    """
     named = [member.contact_email, member.email, *member.representatives.values_list("user__email", flat=True)]
     return Loss(member, {address.lower() for address in named if address}, is_whole_membership=True)
 
 
 def loss_of_person(member: Member, person: User) -> Loss:
-    """Return the Loss for one person, with all email addresses that they have or had."""
+    """Return a `Loss` that describes the person losing members-only access through this member.
+
+    It lists all email addresses that the person has or had. Nothing is changed.
+    """
     return Loss(member, addresses_ever(person), person.get_full_name())
 
 
 def preview(loss: Loss) -> list[str]:
-    """Return sentences that describe what the loss will do, without changing anything."""
+    """Return sentences that say what a loss of members-only access would cause, such as freed event places.
+
+    Nothing is changed.
+    """
     return [sentence for describe in PREVIEWS for sentence in describe(loss)]
 
 
@@ -76,7 +85,10 @@ def contact_cleared(member: Member) -> str:
 
 
 def shut_out(loss: Loss) -> None:
-    """Apply a loss of access by running the hooks that free event places and recall emails."""
+    """Free the event places and cancel the unsent members-only emails of people who have lost access.
+
+    `loss` names the member and their email addresses. The hooks in CONSEQUENCES do the work.
+    """
     # An event registration in progress has locked this row. Waiting for it lets the hooks see that registration.
     Member.objects.select_for_update().get(pk=loss.member.pk)
     for carry_out in CONSEQUENCES:
@@ -86,7 +98,8 @@ def shut_out(loss: Loss) -> None:
 def _person_removed(member: Member, person: User) -> list[str]:
     """Clean up after a person's removal from a member, and return sentences that say what was done.
 
-    This clears their contact details, revokes their pending invitations and applies the loss of access.
+    This clears their details from the member's contact fields, revokes their pending invitations, frees their event
+    places and cancels their unsent members-only emails.
     """
     sentences = preview_of_removal(member, person)
     clear_contact(with_contact_person(person).filter(pk=member.pk))
@@ -102,9 +115,10 @@ def _person_removed(member: Member, person: User) -> list[str]:
 
 @contextmanager
 def removing(roles: QuerySet[Representative]) -> Iterator[list[str]]:
-    """Shut out the people who have none of `roles` left in a member after the `with` block.
+    """Wrap a `with` block that changes `roles`, and clean up after people who lose their last role in a member.
 
-    The yielded list is filled on exit with sentences that say what was done.
+    Their contact details are cleared, their pending invitations are revoked and their event places are freed. The
+    yielded list is filled on exit with sentences that say what was done.
     """
     done: list[str] = []
     before = {(role.member, role.user) for role in roles.select_related("member", "user")}
@@ -116,8 +130,9 @@ def removing(roles: QuerySet[Representative]) -> Iterator[list[str]]:
 
 
 def account_closed(person: User) -> list[str]:
-    """Shut the person out of every member that has them as a representative or contact person.
+    """Clean up after a closed account in every member that has it as a representative or contact person.
 
+    The person's contact details are cleared, their pending invitations are revoked and their event places are freed.
     Return sentences that say what was done.
     """
     members = Member.objects.filter(pk__in=person.representations.values("member")) | with_contact_person(person)
@@ -125,9 +140,11 @@ def account_closed(person: User) -> list[str]:
 
 
 def contact_replaced(member: Member, address: str, name: str) -> list[str]:
-    """Shut out the member's previous contact person, who had this email `address` and `name`.
+    """Free the event places and cancel the unsent members-only emails of a member's previous contact person.
 
-    Nothing happens if the address still has access. Return sentences that say what was done.
+    `address` and `name` are the previous contact details. Nothing happens if that email address still has access
+    through the member. If the name is unchanged, the places move to the new address instead. Return sentences that say
+    what was lost.
     """
     if not address or represented_by(address).filter(pk=member.pk).exists():
         return []

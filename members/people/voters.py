@@ -23,7 +23,7 @@ AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
 
 @transaction.atomic
 def tell_of_changes() -> int:
-    """Queue emails about the changes of voters that have not been reported yet.
+    """Queue emails about founders' voters who were appointed or removed and have not been reported yet.
 
     The changes are read from the history, so it does not matter how they were made. Changes to one founder in one
     transaction are reported together. Return the number of such groups.
@@ -69,7 +69,10 @@ def ask_about_voters(sent: Mapping[str, object] | None, founders: Iterable[Membe
 
 
 def create_voter(founder: Member, person: User) -> Representative:
-    """Create one of a new portal's initial voters, who may vote at once. Nobody is notified."""
+    """Make the person a voter of the founder while a new portal is being set up, and return the role.
+
+    Unlike later voters, the person may vote at once, and nobody is notified.
+    """
     role = Representative.objects.create(
         member=founder, user=person, role=Representative.Role.VOTER, votes_from=AT_ONCE
     )

@@ -143,7 +143,10 @@ def read_tables(parts: Sequence[Excerpt], whose: User | Member) -> Rows:
 
 
 def as_json(sections: list[tuple[str, Rows]]) -> str:
-    """Serialise the data as JSON. The first section is the user's, and the others are those of their members.
+    """Serialise a user's personal data download as JSON.
+
+    Each of `sections` is a title and its tables. The first is about the user, and the others are about the members
+    whose main representative they are.
 
     The format is `{"version", "made_at", "person": {key: [row]}, "organisations": [{key: [row]}]}`. A table without
     rows is an empty list.
@@ -177,7 +180,10 @@ def json_keys(part: Excerpt) -> list[str]:
 
 
 def as_pdf(user: User, sections: list[tuple[str, Rows]]) -> bytes:
-    """Render the data as a PDF. Tables without rows are left out."""
+    """Render the user's personal data as a PDF, with a chapter for each (title, tables) pair of `sections`.
+
+    Tables without rows are left out.
+    """
     chapters = []
     for name, tables in sections:
         chapters.append({"title": name, "parts": [pdf_table(part, rows) for part, rows in tables if rows]})
@@ -214,7 +220,10 @@ def pdf_cells(columns: list[tuple[str, models.Field]], row: tuple[Any, ...]) -> 
 
 
 def readable(field: models.Field, value: Any) -> str:
-    """Format a field's value for people, including history labels and the admin log's JSON messages."""
+    """Return a field's value as readable text for the PDF of a user's data.
+
+    pghistory's event labels and the admin log's JSON change messages are put into words too.
+    """
     if field.name == "pgh_label":
         return str(EVENTS.get(value, value))
     if field.name == "change_message":

@@ -123,7 +123,10 @@ def anonymise(user: User, by: User | None = None) -> User:
 
 
 def forget_told() -> None:
-    """Erase the recipient's address from the emails that confirm an erasure, once they have left the queue."""
+    """Erase the recipient's email address from the "your data were erased" emails that have left the queue.
+
+    The address is also deleted from the list of addresses that bounce.
+    """
     status = OutgoingMail.Status
     notices = OutgoingMail.objects.filter(kind=emails.ERASED).exclude(status__in=[status.QUEUED, status.SENDING])
     for mail in notices:

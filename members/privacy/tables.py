@@ -72,7 +72,10 @@ class PersonalDataTable(Excerpt):
     effects: Callable[[User], list[str]] | None = None
 
     def forget(self, user: User) -> None:
-        """Erase the user's data from this table, unless the rows are meant to stay."""
+        """Erase the user's data from this table: call its `erase` function if it has one, or delete the rows.
+
+        Without such a function, a table that has a reason for keeping its rows (`stays`) is left unchanged.
+        """
         if self.erase:
             self.erase(user)
         elif not self.stays:
@@ -147,10 +150,10 @@ def erase_from_log(user: User) -> None:
 
 
 def clear_contact(user: User) -> None:
-    """Clear the user's details from members' contact fields and public email addresses.
+    """Clear the user's details from members' contact fields and public email addresses, as part of an erasure.
 
-    The public email address must go too. After the erasure nothing would show that it belongs to a person who has lost
-    access (see `represented.py`).
+    A public email address can give access to members-only pages (see `represented.py`). If it stayed, nothing would
+    show after the erasure that its owner has lost that access.
     """
     shutting_out.clear_contact(shutting_out.with_contact_person(user))
     Member.objects.filter(addressed("email")(user)).update(email="")
