@@ -24,7 +24,7 @@ class Answer(NamedTuple):
 
 
 def sections_of(revision: Revision) -> list[tuple[str, list[Answer]]]:
-    """Return the title and the non-empty answers of each section of the revision.
+    """Return (title, non-empty answers) for each form section of a submitted version of an application.
 
     Sections without answers are left out. The coordinator's question and its answer, if any, come first.
     """
@@ -65,7 +65,7 @@ def language_of(name: str) -> str:
 
 
 def pdf(revision: Revision, language: str) -> AttachedFile:
-    """Render the revision as a PDF in the given language."""
+    """Render one submitted version of an application as a PDF in the given language."""
     application = revision.application
     with translation.override(language):
         moment = formats.date_format(timezone.localtime(revision.submitted_at), "DATETIME_FORMAT")

@@ -84,9 +84,10 @@ def votes_needed(entitled: int, share: Fraction) -> int:
 def result(
     entitled: int, for_: int, against: int, abstain: int, quorum: Fraction, threshold: str, share: Fraction = ALL
 ) -> Result:
-    """Return the outcome of a ballot that closes with these numbers of votes. A tie is a rejection.
+    """Return whether these numbers of votes mean approval, rejection or no quorum. A tie is a rejection.
 
-    `threshold` is a `Majority` value. `share` is used only with the threshold SHARE_OF_ENTITLED.
+    `entitled` is the number of founders that may vote, and `quorum` is the share of them that must vote. `threshold` is
+    the required `Majority`. For SHARE_OF_ENTITLED, `share` is the share of `entitled` that must vote in favour.
     """
     if for_ + against + abstain < votes_needed(entitled, quorum):
         return Result.INQUORATE

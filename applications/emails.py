@@ -49,7 +49,8 @@ def queue(
 ) -> None:
     """Queue the email `applications/emails/<mail>` about an application.
 
-    `about` is added to the email's context. `options` are passed on to `queue_notification`.
+    `about` is added to the email's context. `series` groups related emails in the outbox, and defaults to one group for
+    the application. `options` are passed on to `queue_notification`.
     """
     queue_notification(
         f"applications/emails/{mail}",
@@ -103,8 +104,9 @@ def call_to_vote(
 ) -> None:
     """Queue the email named `mail` to the founders' voters, each with a personal link for voting without a log-in.
 
-    `among` is a further filter on the voters. New voters who may not vote yet are left out. An action taken at the time
-    `after` does not invalidate the links. The email is confidential, so that not even the staff can read a link.
+    `among` is a further filter on the voters. New voters who may not vote yet are left out. A vote invalidates all
+    older links, so pass the time of a vote just cast as `after` to date the links later. `about` is added to the
+    email's context. The email is confidential, so that not even the staff can read a link.
     """
     ballot = application.ballot
     roles = voters(founders).filter(among or Q()).exclude(votes_from__gt=timezone.now())
@@ -135,9 +137,9 @@ def member_admitted(
 ) -> None:
     """Email a welcome to the applicant, and announce the new member to the contact person and all representatives.
 
-    `words` is the coordinator's own text of this announcement, by language. Both emails use the post's key, so a
-    recipient who also subscribes to the news does not get the post again. Pass a `MailPreview` as `put` to render the
-    emails without queuing them. `member` and `post` may then be unsaved.
+    `words` is the coordinator's own text of this announcement, by language. `post` is the news post about the
+    admission. Recipients who also subscribe to the news are not emailed that post as well. Pass a `MailPreview` as
+    `put` to render the emails without queuing them. `member` and `post` may then be unsaved.
     """
     welcomed, *others = admission_recipients(application)
     about = {"post": post, "member": member}
@@ -169,9 +171,10 @@ def recipient(user: User, **alone: Any) -> Recipient:
 
 
 def applicant(application: Application) -> list[Recipient]:
-    """Return the applicant and then, if there is a different one, the contact person, as recipients.
+    """Return the applicant and the application's contact person, if that is somebody else, as email recipients.
 
-    The contact person may be a stranger, so callers email them only after the coordinator has handled the application.
+    The applicant can enter anybody as the contact person, so use this only after the coordinator has handled the
+    application.
     """
     person = recipient(application.applicant)
     recipients = [person]
@@ -186,7 +189,10 @@ def staff() -> list[Recipient]:
 
 
 def voters(founders: Iterable[Member]) -> QuerySet[Representative]:
-    """Return the voter roles of these founders, including new voters who may not vote yet."""
+    """Return the `Representative` rows of the active users who vote for these founders.
+
+    New voters who may not vote yet are included. Founders that are not active are left out.
+    """
     return (
         Representative.objects.filter(
             role=Representative.Role.VOTER,

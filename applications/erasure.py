@@ -31,7 +31,7 @@ def obstacle(user: User) -> str:
 
 
 def erase(user: User) -> None:
-    """Delete the user's unsubmitted applications with their files, and clear the contact person in the others."""
+    """Delete the user's drafts with their files, and clear the contact person in their submitted applications."""
     user.applications.filter(submitted_at=None).delete()
     user.applications.update(**NO_CONTACT)
 

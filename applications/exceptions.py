@@ -9,6 +9,7 @@ class Refused(StepRefused):
     """The workflow refused the action and changed nothing."""
 
     def __init__(self, message: str) -> None:
+        """Store the `message` that tells the user why the action was refused."""
         super().__init__(message)
         self.message = message
 
@@ -17,6 +18,7 @@ class WrongStatus(Refused):
     """The action is not allowed in the application's current status, usually because the page was stale."""
 
     def __init__(self, status_label: str) -> None:
+        """Build the message that nothing was changed because the application's status is now `status_label`."""
         super().__init__(
             _("The status of the application has changed: it is now “%(status)s”. Nothing was changed.")
             % {"status": status_label}
@@ -27,6 +29,7 @@ class Incomplete(Refused):
     """The application lacks required data. `missing` maps field names to error messages."""
 
     def __init__(self, missing: dict[str, str]) -> None:
+        """Report an incomplete application. `missing` maps the names of empty required fields to error messages."""
         super().__init__(_("The application is not complete yet. See what is missing below."))
         self.missing = missing
 
@@ -43,6 +46,7 @@ class VotingClosed(Refused):
     """The vote arrived after the ballot closed."""
 
     def __init__(self) -> None:
+        """Set the message that voting is closed and the vote was not recorded."""
         super().__init__(_("Voting on this application is closed. Your vote was not recorded."))
 
 
@@ -50,4 +54,5 @@ class LinkSpent(Refused):
     """The emailed vote link has already been used or belongs to another person."""
 
     def __init__(self) -> None:
+        """Set the message that the emailed vote link has already been used."""
         super().__init__(_("This link has been used already. Log in to see or change your organisation’s vote."))

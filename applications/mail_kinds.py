@@ -23,9 +23,14 @@ from members.models import Member
 
 
 def date_placeholder(name: str, meaning: str | Promise, lookup: str) -> Placeholder:
-    """Return a placeholder that shows the date at `lookup` in the context. Of a datetime it shows the local date."""
+    """Return an email template placeholder called `name` that is replaced with a formatted date.
+
+    `lookup` is the date's dotted path in the email's context. A datetime is shown as its local date. `meaning` explains
+    the placeholder to the person who edits the email.
+    """
 
     def formatted_date(context: Context) -> str:
+        """Return the date at `lookup` in the email's context, formatted in the active language."""
         value = Variable(lookup).resolve(context)
         if isinstance(value, datetime):
             value = timezone.localtime(value)
@@ -247,7 +252,10 @@ CALL = (FOUNDER, date_placeholder("deadline", _("the last day of the vote"), "ba
 
 
 def kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
-    """Declare a kind of email about an application. It also gets {organisation} and {application_number}."""
+    """Return the definition of the email `applications/emails/<name>`, with the placeholders that its text may use.
+
+    The placeholders {organisation} and {application_number} are always added. `fields` are passed on to `EmailKind`.
+    """
     return EmailKind(f"applications/emails/{name}", title, (ORGANISATION, REFERENCE, *placeholders), **fields)
 
 

@@ -47,9 +47,9 @@ def obstacle(kept: Member, other: Member) -> str:
 
 
 def why_no_mistake(member: Member) -> str:
-    """Return why the member cannot be marked as entered by mistake, or an empty string.
+    """Return why the member cannot be marked as entered by mistake, or an empty string if it can.
 
-    A merge moves the applications to the remaining member, so the check also covers that member.
+    It cannot if it, or a member merged into it, was admitted through an application or was a founder on a ballot.
     """
     if Application.objects.filter(member=member, status=Status.ADMITTED).exists():
         return _("It was admitted by its application, so it is no mistake. If it has left, end its membership instead.")

@@ -225,7 +225,7 @@ def quorum(numbers: dict[str, int]) -> str:
 
 
 def admission(content: dict[str, Any]) -> list[dict[str, Any]]:
-    """Return a list with the section on the admission, or an empty list for the first edition."""
+    """Return the minutes' section on the admission as a one-item list, or [] if they were issued before it."""
     admitted = content.get("admission")
     if not admitted:
         return []

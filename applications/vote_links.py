@@ -51,9 +51,10 @@ class VoteLink:
 
     @classmethod
     def make(cls, ballot: Ballot, founder: Member, person: User, *, after: datetime | None = None) -> "VoteLink":
-        """Create a vote link for the person, dated now.
+        """Create the link with which `person` can vote for `founder` without logging in, dated now.
 
-        If `after` is given, the link is dated just after it, so that an action at that time does not spend the link.
+        A vote or recusal invalidates older links. Pass the time of one just made as `after` to date the link just after
+        it.
         """
         if after:
             made_at = after + timedelta(milliseconds=1)

@@ -37,6 +37,7 @@ class BallotForm(Prompts, forms.Form):
     seen = forms.CharField(required=False, widget=forms.HiddenInput)
 
     def __init__(self, *args: Any, earlier: Vote | None = None, person: User | None = None, **kwargs: Any) -> None:
+        """Prefill the form from the founder's `earlier` vote, if any. `person` is the user who is voting."""
         super().__init__(*args, **kwargs)
         self.earlier = earlier
         self.person = person
@@ -46,6 +47,10 @@ class BallotForm(Prompts, forms.Form):
         self.initial = {"seen": self.newest, **self.initial}
 
     def clean(self) -> dict[str, Any]:
+        """Reject the form once if another voter of the same founder has voted since the page was opened.
+
+        Submitting the form again replaces that vote.
+        """
         cleaned = super().clean() or {}
         vote = self.earlier
         seen = cleaned.get("seen", "")
@@ -81,6 +86,7 @@ class RecusalForm(Prompts, forms.Form):
     )
 
     def clean(self) -> dict[str, Any]:
+        """Require a description of the conflict of interest if the chosen reason is "other"."""
         cleaned = super().clean() or {}
         if cleaned.get("interest") == Recusal.Interest.OTHER and not cleaned.get("word"):
             self.add_error("word", _("Describe the conflict of interest in a few words."))

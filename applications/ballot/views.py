@@ -134,9 +134,9 @@ def take_back(request: HttpRequest, paper: Paper) -> HttpResponseBase:
 
 
 def object_to_vote(request: HttpRequest, paper: Paper) -> HttpResponseBase:
-    """Object to the vote that the coordinator recorded for the founder.
+    """On POST, object to the vote that the coordinator recorded for the founder, so that it stops counting.
 
-    A GET, which follows a log-in, shows the text that the user had typed before.
+    If the user had to log in first, the GET after the log-in shows the form again with the typed text.
     """
     if request.method != "POST":
         return shown_again(request, paper, "objection_form", ObjectionForm)
@@ -163,9 +163,10 @@ def refusals_shown(request: HttpRequest) -> Iterator[None]:
 
 
 def shown_again(request: HttpRequest, paper: Paper, name: str, form: type[Form]) -> HttpResponse:
-    """Show the ballot page with a form that the user sent while logged out, or redirect to it if there is none.
+    """Show the ballot page with the form data that the user posted while logged out, so it can be sent again.
 
-    `name` is the form's context variable, and `form` is its class.
+    If no such data is stored, redirect to the ballot page. `name` is the form's context variable, and `form` is its
+    class.
     """
     typed_before = unsent.typed(request)
     if typed_before is None:

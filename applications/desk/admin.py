@@ -29,9 +29,11 @@ class StatusFilter(admin.SimpleListFilter):
     parameter_name = "status"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
+        """Offer every status except "draft", because the coordinator does not see drafts."""
         return [(value, label) for value, label in Status.choices if value != Status.DRAFT]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        """Return the applications with the selected status, or all of them if none is selected."""
         if self.value():
             return queryset.filter(status=self.value())
         return queryset
@@ -78,12 +80,15 @@ class ApplicationAdmin(DeskAdmin):
         return super().get_queryset(request).filter(submitted_at__isnull=False)
 
     def has_add_permission(self, request: HttpRequest, obj: Application | None = None) -> bool:
+        """Forbid adding applications in the admin. Applicants create them."""
         return False
 
     def has_change_permission(self, request: HttpRequest, obj: Application | None = None) -> bool:
+        """Forbid editing applications in the admin's form. They change through workflow actions."""
         return False
 
     def get_urls(self) -> list[URLPattern]:
+        """Add a URL for each workflow action, such as opening the vote, and one for the current vote count."""
         admin_view = self.admin_site.admin_view
         urls = []
         for verb_name, step in STEPS.items():

@@ -169,7 +169,10 @@ def events(application: Application) -> list[Event]:
 
 
 def describe_application_row(row: ApplicationHistory) -> Description | None:
-    """Describe a row of the application's history, or return None if a row of the ballot's history covers it."""
+    """Return (what happened, details) for a row of the application's history table.
+
+    Return None if the action is described from the ballot's history table instead, so that it is not listed twice.
+    """
     line = history_line_of(row)
     if line is None:
         if row.status in OUTCOME_STATUSES:
@@ -189,7 +192,7 @@ def describe_application_row(row: ApplicationHistory) -> Description | None:
 
 
 def describe_ballot_row(row: BallotHistory) -> Description | None:
-    """Describe a row of the ballot's history, or return None if the row gets no line in the history."""
+    """Return (what happened, details) for a row of the ballot's history table, or None if it is not to be shown."""
     line = history_line_of(row)
     if not line or not line.of_ballot:
         return None
@@ -201,14 +204,14 @@ def describe_ballot_row(row: BallotHistory) -> Description | None:
 
 
 def context_of(row: "HistoryRow") -> dict[str, Any]:
-    """Return the pghistory metadata of a history row, such as the verb, the user and the time of the action."""
+    """Return the pghistory metadata of a history row, such as the name of the workflow action, its user and time."""
     if row.pgh_context is None:
         return {}
     return row.pgh_context.metadata
 
 
 def action_time(row: "HistoryRow") -> datetime:
-    """Return when the action behind a history row happened: the time its verb recorded, or the row's timestamp."""
+    """Return when the action behind a history row happened: the time in its metadata, or else its timestamp."""
     recorded = context_of(row).get("moment")
     if recorded:
         return datetime.fromisoformat(recorded)
@@ -216,7 +219,7 @@ def action_time(row: "HistoryRow") -> datetime:
 
 
 def history_line_of(row: "HistoryRow") -> HistoryLine | None:
-    """Return the `HistoryLine` declared by the verb that wrote the history row, or None if there is none."""
+    """Return the wording with which the history shows the workflow action that wrote this row, or None."""
     verb = VERBS.get(context_of(row).get("verb", ""))
     if verb is None:
         return None
@@ -248,7 +251,10 @@ def describe_recusal_row(row: RecusalHistory) -> Description:
 
 
 def for_log(describe: Callable[[Any], Description | None]) -> Callable[[Any, Any], Words | None]:
-    """Adapt one of the `describe_…_row` functions to the signature that a `Trail` of the desk's log expects."""
+    """Wrap a function that describes one history row so that the admin's audit log can call it.
+
+    The audit log also passes the previous row, and expects (sentence, list of field changes) or None.
+    """
 
     def log_line(row: "HistoryRow", _previous_row: "HistoryRow | None") -> Words | None:
         """Return the row's description as one sentence, with an empty list of field changes."""
@@ -261,7 +267,10 @@ def for_log(describe: Callable[[Any], Description | None]) -> Callable[[Any, Any
 
 
 def access_trails() -> list[Trail]:
-    """Return the log's sources for invitations and access requests, limited to submitted applications."""
+    """Return the audit log's sources for colleague invitations and access requests of submitted applications.
+
+    Each `Trail` names a table whose rows the log shows.
+    """
     is_submitted = Q(organisation__submitted_at__isnull=False)
     trails = trails_of(Colleague, ApplicationAccessRequest, Application)
     return [replace(trail, only=trail.only & is_submitted) for trail in trails]

@@ -107,7 +107,7 @@ def evidence(year: int) -> list[ReportRow]:
 
 
 def member_rows() -> list[ReportRow]:
-    """Return the evidence rows that count active members: in total, by kind, and the counties they are in."""
+    """Return report rows with the number of active members, their number by kind, and the number of their counties."""
     members = Member.objects.public()
     rows = [count_row(_("Committed members"), members, status__exact="active")]
     for kind, label in Kind.choices:
@@ -137,7 +137,7 @@ def evidence_row(label: str, value: Value = None, url: str = "") -> ReportRow:
 def count_row(label: str, records: QuerySet, extra_query: str = "", **lookups: Any) -> ReportRow:
     """Return a report row that counts the `records` matching `lookups` and links to their admin list.
 
-    `extra_query` is appended to the link's query string to select `records` in that list.
+    If `records` is already filtered, `extra_query` is the query string that applies the same filter in the admin list.
     """
     count, url = listed(records, extra_query, **lookups)
     return evidence_row(label, count, url)

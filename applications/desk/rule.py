@@ -35,10 +35,12 @@ class DaysField(SimpleArrayField):
     }
 
     def __init__(self, base_field: forms.Field, **kwargs: Any) -> None:
+        """Accept whole numbers from 1 to 90 as the list's items. The given `base_field` is ignored."""
         # Django does not pass the validators of an ArrayField's items on to the form, so the limits are repeated here.
         super().__init__(forms.IntegerField(min_value=1, max_value=90), **kwargs)
 
     def clean(self, value: Any) -> Sequence[Any]:
+        """Parse the comma-separated numbers of days, and report any mistake with one general error message."""
         try:
             return super().clean(value)
         except ValidationError as error:
@@ -70,6 +72,7 @@ class DecisionRuleForm(EditForm):
     }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Prefill the current rule's majority and quorum, and offer them even if they are not standard choices."""
         super().__init__(*args, **kwargs)
         rule = self.instance
         present = {"approves_by": rule.approves_by, "quorum": str(rule.quorum)}
@@ -89,6 +92,7 @@ class DecisionRuleForm(EditForm):
         return super().stored_in_words(name)
 
     def clean(self) -> dict[str, Any]:
+        """Copy the chosen majority and quorum to the rule instance, because they are not model fields."""
         cleaned = super().clean()
         if "approves_by" in cleaned:
             self.instance.approves_by = cleaned["approves_by"]
@@ -114,14 +118,19 @@ class DecisionRuleAdmin(DeskAdmin):
     readonly_fields = ["words"]
 
     def has_change_permission(self, request: HttpRequest, obj: DecisionRule | None = None) -> bool:
+        """Forbid editing a saved rule, because each ballot keeps the rule under which it was opened."""
         return False
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URL that adopts the default rule unchanged."""
         keep = self.admin_site.admin_view(require_POST(self.keep_view))
         return [path("keep/", keep, name="applications_decisionrule_keep"), *super().get_urls()]
 
     def keep_view(self, request: HttpRequest) -> HttpResponse:
-        """Save the default rule unchanged. Founders get no email, because nothing changes for them."""
+        """Adopt the default decision rule by saving it, unless a rule exists already, and redirect to the list.
+
+        Founders get no email, because nothing changes for them.
+        """
         # The lock stops a double click from creating two rules.
         lock_table(DecisionRule)
         DecisionRule.in_force()

@@ -35,12 +35,14 @@ class AttachmentForm(Prompts, forms.Form):
     file = CheckedFileField(label=gettext_lazy("File"), required=False, widget=forms.FileInput(attrs=ACCEPT))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """List the allowed file types and the size limit in the help text of the file field."""
         super().__init__(*args, **kwargs)
         self.fields["file"].help_text = _(
             "PDF, a picture (PNG, JPEG, WebP) or a signed document (ASiC-E, ADOC), at most %(size)s."
         ) % {"size": size_limit()}
 
     def clean_file(self) -> CheckedFile:
+        """Return the checked upload, or raise ValidationError if no file was chosen."""
         if not self.cleaned_data["file"]:
             raise ValidationError(_("Choose a file."))
         return self.cleaned_data["file"]

@@ -31,6 +31,7 @@ class ColleagueForm(InvitationForm):
         model = Colleague
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Offer the roles that an invited colleague can have in an application, and require one."""
         super().__init__(*args, **kwargs)
         offer(self, ColleagueRole.choices)
 
@@ -92,10 +93,11 @@ class AccessForm(NameForm):
 
 
 def ask_access(request: HttpRequest) -> HttpResponse:
-    """Request access to the member or open application that has the company code in the `code` parameter.
+    """Show and handle the form on which a user asks to join the people of an existing member or open application.
 
-    `CompanyCodeForm` signs the code when it rejects it as a duplicate. The signature stops users from trying other
-    codes here to find out who has applied.
+    The organisation is identified by the signed company code in the `code` parameter. `CompanyCodeForm` signs a code
+    when it rejects it as a duplicate. The signature stops users from trying other codes here to find out who has
+    applied.
     """
     person = signed_in(request)
     try:

@@ -220,11 +220,11 @@ def fill_in(
     typed_before: QueryDict | None,
     earlier: Application | None = None,
 ) -> HttpResponse:
-    """Render one section's form, or save it on POST and redirect to the next page.
+    """Render one section of the application form, or save it on POST and redirect to the next page.
 
     Valid fields are saved even if others have errors. Fields that another user has changed since the page was opened
     are not overwritten. `typed_before` is form data sent while the user was logged out, which is shown but not saved.
-    `earlier` is an ended application whose areas a new draft copies.
+    `earlier` is a previous application from which a new draft copies its `areas` field.
     """
     # The button for continuing later makes the required fields optional.
     leaving = "later" in request.POST
@@ -284,10 +284,10 @@ def redirect_after_saving(
 
 
 def save(request: HttpRequest, form: SectionForm, earlier: Application | None = None) -> bool:
-    """Save the form's valid fields, log the edit, and return whether saving succeeded.
+    """Save the form's valid fields to the application, log the edit, and return whether saving succeeded.
 
     Add a form error and return False if the application is a duplicate or the user has started too many today. A new
-    draft copies the areas of the application `earlier`.
+    draft copies its `areas` field from the previous application `earlier`.
     """
     is_new = form.instance.pk is None
     a_day_ago = timezone.now() - timedelta(days=1)

@@ -44,10 +44,10 @@ def end_of_day(day: date) -> datetime:
 
 
 def reminder_due(last_day: date, days_before: Iterable[int], since: datetime, now: datetime) -> bool:
-    """Return whether a reminder became due after `since` and no later than `now`.
+    """Return whether a reminder of the deadline `last_day` became due after `since` and no later than `now`.
 
-    Reminders are due in the morning, each of `days_before` days before `last_day`. `since` is when the recipients were
-    last notified.
+    With `days_before` of [7, 1], reminders are due on the mornings 7 days and 1 day before the deadline. `since` is
+    when the recipients were last notified.
     """
     zone = timezone.get_default_timezone()
     mornings = (datetime.combine(last_day - timedelta(days=days), REMINDERS_AT, tzinfo=zone) for days in days_before)
@@ -168,10 +168,10 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
         return self.open().filter(ballot__isnull=False)
 
     def awaiting_vote_of(self, founder: Member) -> "ApplicationQuerySet":
-        """Return the applications on which this founder may still vote and has not voted itself.
+        """Return the applications in voting on which this founder has neither voted nor recused itself in the portal.
 
-        An application stays in the result when the coordinator recorded the vote, because the founder may still object
-        to it.
+        A vote that the coordinator recorded for the founder does not exclude an application, because the founder may
+        still object to that vote.
         """
         applications = self.model.objects
         voted = applications.filter(ballot__votes__founder=founder, ballot__votes__manner__in=["page", "mail_link"])
@@ -182,8 +182,8 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
     def with_vote_of(self, founder: Member) -> "ApplicationQuerySet":
         """Return the applications on which this founder has voted, recused itself or missed the vote.
 
-        Each is annotated with `my_choice` and `my_manner` (None if no vote counts), `my_recusal` (None if there is no
-        recusal) and `has_minutes`.
+        Each is annotated with `my_choice` and `my_manner` (the founder's vote and how it was cast, or None),
+        `my_recusal` (its conflict of interest, or None) and `has_minutes`.
         """
         applications = self.model.objects
         vote_counts = Q(ballot__votes__founder=founder, ballot__votes__objected_at=None)
@@ -348,6 +348,7 @@ class Application(Organisation):
         return self.name or str(_("Untitled application"))
 
     def get_absolute_url(self) -> str:
+        """Return the URL of the applicant's status page."""
         return reverse("applications:detail", args=[self.pk])
 
     @property

@@ -36,6 +36,9 @@ class FoundersVote:
     """
 
     def __init__(self, founder: Member, vote: Vote | None, recusal: Recusal | None) -> None:
+        """Store one founder's vote and recusal. After a recusal `self.vote` is None, and `self.earlier` has the
+        vote.
+        """
         self.founder = founder
         self.recusal = recusal
         self.earlier = vote
@@ -48,7 +51,9 @@ class FoundersVote:
 
     @property
     def has_spoken(self) -> bool:
-        """Return whether the founder voted or recused itself directly, not through the coordinator's record."""
+        """Return whether the founder itself voted or recused itself. A vote entered by the coordinator does not
+        count.
+        """
         return self.recusal is not None or (self.vote is not None and not self.vote.is_recorded)
 
     @property
@@ -140,10 +145,9 @@ class Ballot(models.Model):
 
     @property
     def ends_early(self) -> bool:
-        """Return whether the ballot will close before its deadline.
+        """Return whether the ballot will close before its deadline because its result is already clear.
 
-        This can be false although `closes_early_at` is set: a result that becomes clear in the last hours leaves time
-        to object until the deadline.
+        This can be false although `closes_early_at` is set, because that time may fall on or after the deadline.
         """
         return self.ends_at < self.closes_at
 
@@ -203,7 +207,8 @@ class Ballot(models.Model):
     def new_voters(self) -> list[Representative]:
         """Return the voters who gained the right to vote after the last email that asked founders to vote.
 
-        Only voters of founders whose vote is missing are returned, and none once the result is clear.
+        Voters whose founder has already voted or recused itself are left out. The list is empty once the result is
+        clear or voting has ended.
         """
         now = timezone.now()
         if self.closes_early_at or self.is_over:
@@ -251,9 +256,10 @@ class Ballot(models.Model):
         )
 
     def objections_until(self) -> datetime | None:
-        """Return when the founders' time to object to votes and recusals ends, or None if it is not running.
+        """Return until when founders may still change or object to the votes and recusals made so far.
 
-        The result is never later than the ballot's deadline.
+        Each vote or recusal starts a waiting period. The result is the end of the last one, but never later than the
+        ballot's deadline. It is None if no period is running.
         """
         time_to_change = self.rule.time_to_object
         ends = []

@@ -46,11 +46,11 @@ class ForApplication(Access):
         Application.objects.select_for_update(of=("self",)).get(pk=self.organisation.pk)
 
     def hosts(self) -> models.QuerySet[User]:
-        """Return the users who decide on access: the applicant, if that account is active."""
+        """Return the users who may grant access to the application: the applicant, if that account is active."""
         return User.objects.filter(pk=self.organisation.applicant_id, is_active=True)
 
     def obstacle(self, person: User) -> str:
-        """Return why the user cannot be given the role, or an empty string."""
+        """Return why the user cannot be given the invited or requested role in the application, or an empty string."""
         if self.organisation.applicant_id == person.pk:
             return _("%(person)s is the applicant.") % {"person": person}
         if not (self.organisation.is_open or self.organisation.status == Status.DRAFT):
@@ -60,7 +60,7 @@ class ForApplication(Access):
         return ""
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
-        """Return the users whose roles change if `person` is given access, each with the new role labels."""
+        """Return [(person, [role label])]: the role that `person` would have in the application if given access."""
         return [(person, [ColleagueRole(self.role).label])]
 
     @property
@@ -121,7 +121,7 @@ class Colleague(ForApplication, Invitation):
         return _("Invitation to work on an application: “%(organisation)s”") % {"organisation": self.organisation}
 
     def take_in(self, person: User) -> None:
-        """Revoke the user's earlier role in the application, because this invitation replaces it."""
+        """Revoke the user's earlier role in the application when they accept this invitation, which replaces it."""
         earlier = Colleague.objects.of(person).filter(organisation=self.organisation)
         earlier.update(revoked_at=timezone.now(), revoked_by=self.invited_by)
 
@@ -152,6 +152,7 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
         return list(ColleagueRole.choices)
 
     def get_absolute_url(self) -> str:
+        """Return the URL of the page of this access request."""
         return reverse("applications:access-request", args=[self.pk])
 
     @classmethod

@@ -30,6 +30,7 @@ QUORUMS = {"1/2": _("half of the founders"), "2/3": _("two thirds of the founder
 
 
 def default_reminder_days() -> list[int]:
+    """Return how many days before a ballot's deadline the voters are reminded by default."""
     return [7, 1]
 
 
@@ -99,6 +100,7 @@ class DecisionRule(models.Model):
         return f"{quorum}; {self.majority}"
 
     def clean(self) -> None:
+        """Require each of the reminder days to be smaller than the number of voting days."""
         if self.voting_days and any(day >= self.voting_days for day in self.reminder_days or []):
             raise ValidationError({"reminder_days": _("Each number must be smaller than the number of voting days.")})
 
@@ -131,6 +133,7 @@ class DecisionRule(models.Model):
 
     @quorum.setter
     def quorum(self, share: Fraction) -> None:
+        """Store the share of founders that must vote as a numerator and a denominator."""
         self.quorum_numerator, self.quorum_denominator = share.as_integer_ratio()
 
     @property

@@ -22,10 +22,10 @@ if TYPE_CHECKING:
 
 
 def only_by_workflow() -> pgtrigger.Trigger:
-    """Return a database trigger that rejects every write made outside a workflow verb.
+    """Return a database trigger that rejects every write to its table made outside a workflow action (`@verb`).
 
-    A verb allows writes by setting `portal.door` for its transaction (see `guard_lifted` in `workflow/transitions.py`).
-    Released migrations contain the name of that setting, so it cannot change.
+    An action allows writes through the PostgreSQL setting `portal.door` (see `guard_lifted` in
+    `workflow/transitions.py`). Released migrations contain the name of that setting, so it cannot change.
     """
     return pgtrigger.Trigger(
         name="only_by_workflow",

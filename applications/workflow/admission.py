@@ -32,9 +32,9 @@ def admit(
 ) -> Application:
     """Make the applicant a member: create the member, its representatives, the news post and the emails.
 
-    All of this happens in one transaction. `outside_decision` names the decision that admits the organisation. It is
-    required for a lapsed application and ignored otherwise. `words` maps language codes to a custom subject and text
-    for the announcement email.
+    All of this happens in one transaction. `outside_decision` names the decision, taken outside the portal, that admits
+    the organisation. It is required if all founders recused themselves, and ignored otherwise. `words` maps language
+    codes to a custom subject and text for the announcement email.
     """
     lock_table(Member)  # The lock prevents two members from getting the same number or slug.
     refuse_duplicate(application)

@@ -111,7 +111,7 @@ REMINDER_PAUSE = timedelta(minutes=10)
 
 
 def why_cannot_open_voting(application: Application) -> str:
-    """Return why the application cannot go to the founders, or an empty string if it can.
+    """Return why the founders' vote on the application cannot be opened, or an empty string if it can.
 
     It cannot if the founders already have another application from the organisation, or the organisation is a member.
     """
@@ -179,8 +179,8 @@ def early_closing_message(ballot: Ballot) -> str:
 def remind_voters(application: Application, by: User | None) -> Application:
     """Email a reminder to the voters of the founders that have not voted.
 
-    The coordinator need not wait for a reminder to be due, but cannot send one right after another. The scheduled task
-    (`by` is None) is refused unless the rule makes a reminder due.
+    The coordinator may send one at any time, except right after another. The scheduled task (`by` is None) may send one
+    only when the decision rule makes it due. Otherwise Refused is raised.
     """
     ballot = application.ballot
     now = timezone.now()

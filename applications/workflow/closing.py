@@ -26,9 +26,9 @@ from members.models import User
     holds=is_not_told_of_a_rejection,
 )
 def reject(application: Application, by: User, reason: str) -> Application:
-    """Make the rejection final and email it to the applicant with the reason.
+    """Make the application's rejection final and email it to the applicant with the reason.
 
-    This is also how a lapsed application is rejected.
+    This also rejects an application whose ballot ended without a decision (status "lapsed").
     """
     now = timezone.now()
     reason = required_text(reason, _("Write the reason; the applicant will read it."))

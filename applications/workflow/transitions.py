@@ -73,20 +73,27 @@ class Verb(Generic[By, P, R]):
     do_not_call_in_templates: ClassVar[bool] = True
 
     def __call__(self, application: Application, by: By, /, *args: P.args, **kwargs: P.kwargs) -> R:
+        """Run the workflow action as the user `by` in a transaction, and return its result.
+
+        The wrapped function gets a locked, reloaded copy of the application. Raise Refused if the user or the
+        application's state does not allow the action.
+        """
         with self.step(application, by) as locked:
             return self.act(locked, by, *args, **kwargs)
 
     @property
     def name(self) -> str:
-        """Return the name of the wrapped function, which is stored in the history."""
+        """Return the name of this workflow action, which is its function's name. The history stores it."""
         return self.act.__name__
 
     def is_legal(self, application: Application) -> bool:
-        """Return whether the application's status and the verb's `holds` condition allow the verb."""
+        """Return whether this workflow action accepts the application's status, and its extra condition `holds` is
+        met.
+        """
         return application.status in self.sources and self.holds(application)
 
     def refusal(self, application: Application) -> Refused | None:
-        """Return the exception that explains why the verb cannot run on the application now, or None if it can."""
+        """Return the exception that explains why this workflow action cannot run now, or None if it can."""
         if not self.is_legal(application):
             if self.actor == Actor.VOTER:
                 return VotingClosed()
@@ -102,10 +109,11 @@ class Verb(Generic[By, P, R]):
 
     @contextmanager
     def step(self, application: Application, by: User | None) -> Iterator[Application]:
-        """Open a transaction, lock and reload the application, check that `by` may run the verb, and yield the row.
+        """Open a transaction, lock and reload the application, check that `by` may run this action, and yield the row.
 
-        Raise NotEntitled, WrongStatus, VotingClosed or Refused. For a scheduled task `by` is None, and the verb's
-        `obstacle` is not enforced.
+        Raise NotEntitled, WrongStatus, VotingClosed or Refused if the action is not allowed. The user's permission is
+        checked again after the block. For a scheduled task `by` is None, and the action's `obstacle` check is not
+        enforced.
         """
         if self.actor == Actor.COORDINATOR and not self._may_act_as_coordinator(by):
             raise NotEntitled(_("Only the coordinator may do this."))
@@ -131,14 +139,19 @@ class Verb(Generic[By, P, R]):
                 raise RuntimeError(f"{self.name} does not declare that it leads to {locked.status}")
 
     def _may_act_as_coordinator(self, by: User | None) -> bool:
-        """Return whether `by` works on applications. Without a user, return whether the verb may be scheduled."""
+        """Return whether `by` is staff who work on applications. For None, return whether a task may run this
+        action.
+        """
         if by is None:
             return self.scheduled
         return works_on(by, DeskArea.APPLICATIONS)
 
 
 def _still_has_permission(user: User, founder: Member | None) -> bool:
-    """Return whether the user still votes for `founder` or, without a founder, still has the same rights."""
+    """Return whether the user still votes for `founder`.
+
+    If `founder` is None, return whether the user still has the rights that they had at the start of the request.
+    """
     if founder:
         return keeps_vote(user, founder)
     return keeps_rights(user)
@@ -159,11 +172,13 @@ def verb(
     holds: Callable[[Application], bool] = lambda application: True,
     obstacle: Callable[[Application], str] = lambda application: "",
 ) -> Callable[[Callable[Concatenate[Application, By, P], R]], Verb[By, P, R]]:
-    """Return a decorator that registers a function as a workflow verb under the function's name.
+    """Return a decorator that turns a function into a workflow action on an application, called a verb.
 
-    The verb may start in the statuses `sources` and must end in one of `targets`. With `scheduled`, a Celery task may
-    also call a coordinator's verb, without a user. `holds` is a further condition that the application must meet.
-    `obstacle` returns a message if something else prevents the verb now, and the desk then hides its button.
+    Each call then locks the application and checks that the user has the role `actor`. The action may start in the
+    statuses `sources` and must end in one of `targets`. `history_line` is its wording in the history. With `scheduled`,
+    a Celery task may also run a coordinator's action, without a user. `holds` is a further condition that the
+    application must meet. `obstacle` returns a message if something else prevents the action now, and the admin then
+    hides its button.
     """
 
     def declare(act: Callable[Concatenate[Application, By, P], R]) -> Verb[By, P, R]:

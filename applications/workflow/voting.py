@@ -106,8 +106,9 @@ def recuse(
 def take_back(application: Application, by: User, *, seen: str = "", link: VoteLink | None = None) -> None:
     """Withdraw the recusal, or else the vote, of the founder that the user `by` votes for.
 
-    After a recusal is withdrawn, an earlier vote counts again. `seen` is the ISO timestamp of the recusal or vote that
-    the page showed. It stops a second click from withdrawing the earlier vote as well.
+    After a recusal is withdrawn, an earlier vote counts again. The staff are notified, and the founder's voters get a
+    receipt. `seen` is the ISO timestamp of the recusal or vote that the page showed. Refused is raised if it does not
+    match, so a double click cannot withdraw the earlier vote as well.
     """
     ballot = application.ballot
     founder, said = to_take_back(ballot, by, link)
@@ -227,9 +228,9 @@ def object_to_vote(application: Application, by: User, objection: str, *, link: 
 def send_receipt(
     application: Application, founder: Member, by: User, link: VoteLink | None, taken_back: Vote | Recusal | None = None
 ) -> None:
-    """Email the founder's voters a receipt for the vote or recusal just made, or for the one in `taken_back`.
+    """Email the founder's voters that its vote or recusal was saved, or that the one in `taken_back` was withdrawn.
 
-    The user `by` gets the receipt only after acting through an emailed `link`, because somebody else may have used that
+    The acting user `by` is emailed only if they came by an emailed `link`, because somebody else may have used that
     link. No receipt is sent if the ballot has closed, because the voters get the result instead.
     """
     if application.ballot.closed_at:

@@ -43,6 +43,11 @@ class Admit(ApplicationStep):
     prompts = {"outside_decision": _("Name the decision that admits the organisation.")}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Add fields for the announcement email in both languages.
+
+        If the founders' vote ended without a decision, also ask which decision outside the portal admits the
+        organisation.
+        """
         super().__init__(*args, **kwargs)
         # A stale page that had this field keeps it, so that the typed text is not lost.
         if self.record.status == Status.LAPSED or self.data.get("outside_decision"):
@@ -88,9 +93,10 @@ class Admit(ApplicationStep):
         return [field for field in self.visible_fields() if field.name != "outside_decision"]
 
     def clean(self) -> dict[str, Any]:
-        """Return the verb's arguments: the announcement by language in `words`, and `outside_decision`.
+        """Validate the announcement email, and return the keyword arguments for the `admit` workflow action.
 
-        An empty subject or text falls back to the usual one.
+        `words` has the email's subject and text by language. An empty one falls back to the usual wording.
+        `outside_decision` names the decision taken outside the portal, if any.
         """
         super().clean()
         words = {}

@@ -40,7 +40,7 @@ class ApplicationStep(Step[Application]):
 
     @classmethod
     def obstacle(cls, record: Application) -> str:
-        """Return the message with which the verb would refuse this application, or an empty string."""
+        """Return why this step's workflow action cannot run on the application now, or an empty string if it can."""
         refusal = cls.verb.refusal(record)
         if refusal is None:
             return ""
@@ -48,15 +48,18 @@ class ApplicationStep(Step[Application]):
 
     @cached_property
     def happened(self) -> list[Event]:
-        """Return the application's history events, without reminders.
+        """Return the application's history events, which show whether it has changed since the page was opened.
 
-        Reminders change nothing and a scheduled task may send one at any time, so they must not make the page stale.
+        Reminders to vote are left out, because they change nothing and a scheduled task may send one at any time.
         """
         reminded = str(required(balloting.remind_voters.history_line).words)
         return [event for event in history(self.record, with_votes=self.watches_votes) if event.what != reminded]
 
     def state(self) -> str:
-        """Return the number of history events. The page sends it back, which reveals what has happened since."""
+        """Return the number of events in the application's history, as a version marker for the form.
+
+        A different number on submit means that the application has changed since the page was opened.
+        """
         return str(len(self.happened))
 
     def why_stale(self) -> str:
@@ -73,7 +76,7 @@ class ApplicationStep(Step[Application]):
         return message % {"what": "; ".join(descriptions)}
 
     def take(self, by: User) -> "StrOrPromise":
-        """Run the verb as the user `by` with the form's data, and return the success message."""
+        """Run this step's workflow action as the user `by` with the cleaned data, and return the success message."""
         self.verb(self.record, by, **self.cleaned_data)
         return self.done
 

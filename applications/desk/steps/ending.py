@@ -64,6 +64,7 @@ class Close(ApplicationStep):
     words = words_field(_("Explanation (optional)"), _("The applicant reads exactly these words."), required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Offer only the closing reasons that are allowed for this application."""
         super().__init__(*args, **kwargs)
         field = self.fields["reason"]
         if isinstance(field, forms.ChoiceField):

@@ -59,9 +59,11 @@ class Command(BaseCommand):
     help = "Makes the demo accounts and example applications; only with DEMO=1; safe to run again."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
+        """Accept the path of the cluster file to load as an optional argument."""
         parser.add_argument("file", nargs="?", type=Path, default=OWN_FILE, help="the cluster's file; ours by default")
 
     def handle(self, *args: Any, file: Path, **options: Any) -> None:
+        """Load the cluster file, create the demo data unless it exists, and print the demo log-ins. Requires DEMO=1."""
         if not settings.DEMO:
             raise CommandError("Demo accounts exist only where DEMO=1 is set.")
         # Send the output of `load_cluster` to stderr, so that stdout has only the log-ins.
@@ -184,10 +186,10 @@ def example(applicant: User, name: str, code: str) -> Application:
 
 
 def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User]) -> list[tuple[Any, ...]]:
-    """Return the workflow steps that bring a draft to `stage`, each as (verb, user, *other arguments).
+    """Return the workflow actions that bring a demo draft to `stage`, each as (action, user, *other arguments).
 
-    Together the stages produce every kind of application email. The last founders act first, so that the first demo
-    accounts find a ballot waiting for them.
+    `stage` is a status such as "voting" or "approved". Together the stages produce every kind of application email. The
+    last founders act first, so that the first demo accounts find a ballot waiting for them.
     """
     last, objecting, *others = reversed(voters)
     founder = required(founder_of(objecting))
@@ -251,7 +253,7 @@ def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User])
 
 
 def run_step(application: Application, verb: Verb[Any, ..., Any], by: User | None, *args: Any) -> None:
-    """Run one workflow verb on an example application, as if enough time had passed since the previous one."""
+    """Run the workflow action `verb` on a demo application, as if enough time had passed since the previous action."""
     now = timezone.now()
     ballots = Ballot.objects.filter(application=application)
     # Mark the queued emails as sent, because the verb would cancel some of them.
