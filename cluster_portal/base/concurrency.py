@@ -25,6 +25,7 @@ class ConcurrencyLimit:
     SECONDS = 20
 
     def __init__(self, at_once: int, waiting: int = 0) -> None:
+        """Allow `at_once` threads to work at the same time, and `waiting` more to queue for a free slot."""
         self._admitted = BoundedSemaphore(at_once + waiting)
         self._work = BoundedSemaphore(at_once)
 
@@ -49,6 +50,7 @@ def refused_while_busy(view: Callable[..., HttpResponseBase]) -> Callable[..., H
 
     @wraps(view)
     def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        """Call the view, and respond with the 503 "busy" page if it raises `Busy`."""
         try:
             return view(request, *args, **kwargs)
         except Busy:

@@ -101,7 +101,7 @@ def wrong(environ: Mapping[str, str]) -> dict[str, str]:
 
 
 def refusal(environ: Mapping[str, str]) -> str:
-    """Return the end of an error message that lists the missing and invalid variables, or "" if all are valid."""
+    """Return error text that lists the missing and invalid environment variables, or "" if there are none."""
     problems = []
     if missing_names := missing(environ):
         problems.append(f"set {', '.join(missing_names)} in the environment")

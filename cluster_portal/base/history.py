@@ -30,10 +30,10 @@ class HistoryEntry:
 
 
 def revisions(record: Any, besides: ExtraChanges | None = None) -> list[HistoryEntry]:
-    """Return the record's latest HISTORY_SHOWN history entries, newest first.
+    """Return who changed which of the record's fields and when, newest first, up to HISTORY_SHOWN entries.
 
-    `besides` adds changes that the record's own history table lacks, such as those of many-to-many fields. The history
-    row that comes with each of them identifies its author.
+    `besides` adds changes from other history tables, such as those of many-to-many fields. It maps the time of each
+    change to a pair: its history row, which identifies the author, and the `Change`.
     """
     extra_changes = dict(besides or {})
     # One more row is read, so that the oldest entry that is shown has a row to be compared with.

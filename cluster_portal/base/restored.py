@@ -10,10 +10,13 @@ from cluster_portal.base.models import RestoredCopy
 
 
 def restored_copy() -> RestoredCopy | None:
-    """Return the marker row if this portal is a restored backup that has not been resumed, otherwise None."""
+    """Return the `RestoredCopy` row if the database is a restored backup whose tasks are still paused, or else None."""
     return RestoredCopy.objects.first()
 
 
 def mark_as_copy(backed_up_at: datetime, is_drill: bool) -> None:
-    """Mark this portal as a restored backup, which stops its tasks. The copy of a drill can never be resumed."""
+    """Mark the database as a restored backup, which pauses background tasks until `manage.py resume` is run.
+
+    `is_drill` marks a test of the restore procedure. Such a copy can never be resumed.
+    """
     RestoredCopy.objects.update_or_create(pk=1, defaults={"backed_up_at": backed_up_at, "is_drill": is_drill})

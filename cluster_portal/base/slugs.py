@@ -63,6 +63,7 @@ class PageSlugField(SlugField):
     """
 
     def validate(self, value: Any, model_instance: Model | None) -> None:
+        """Run the usual validation, and reject a slug that would give the record the URL of another page."""
         super().validate(value, model_instance)
         if is_of_another_page(self.model, value):
             raise ValidationError(

@@ -67,7 +67,10 @@ class RecordSelect(AutocompleteSelect):
     chosen: models.Model | None = None
 
     def optgroups(self, name: str, value: Sequence[str], attr: Any = None) -> list[Any]:
-        """Return the selected option, built from `chosen` if that is the selected record."""
+        """Return the option for the selected record, ignoring invalid primary keys.
+
+        No query is needed if that record is already loaded in `self.chosen`.
+        """
         if self.chosen and list(value) == [str(self.chosen.pk)]:
             label = desk_admin_for(type(self.chosen)).label(self.chosen)
             option = self.create_option(name, value[0], label, selected=True, index=0)
@@ -81,6 +84,7 @@ class RecordChoiceField(forms.ModelChoiceField):
     """A choice field that labels each record with `DeskAdmin.label`."""
 
     def label_from_instance(self, obj: models.Model) -> str:
+        """Return the label that the record's model admin gives it."""
         return desk_admin_for(type(obj)).label(obj)
 
 
@@ -104,11 +108,13 @@ class StaffOnly(BaseModelAdmin):
         return super().formfield_for_foreignkey(db_field, request, **kwargs)
 
     def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        """Allow the staff who have access to this admin's area of work, such as members or news."""
         return works_on(request.user, self.area)
 
     has_module_permission = has_add_permission = has_change_permission = has_view_permission
 
     def has_delete_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        """Forbid deleting records, unless a subclass allows it."""
         return False
 
 
@@ -143,7 +149,10 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     }
 
     def __init__(self, model: type[models.Model], admin_site: admin.AdminSite) -> None:
-        """Default `area` to the admin's section. The section "mail" belongs to the area of settings."""
+        """Set the area of work that staff need for this admin, if none is declared, from its section of the menu.
+
+        The section "mail" requires the area "settings".
+        """
         super().__init__(model, admin_site)
         if not self.area:
             self.area = DeskArea.SETTINGS if self.section == "mail" else self.section
@@ -297,6 +306,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
 
         class RowForm(self.form):  # type: ignore[name-defined]
             def __init__(self, *args: Any, **kwargs: Any) -> None:
+                """Give each input of the list row an `aria-label` that names its field and its record."""
                 super().__init__(*args, **kwargs)
                 for field in self.fields.values():
                     field.widget.attrs["aria-label"] = f"{field.label}: {self.instance}"
@@ -304,6 +314,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return super().get_changelist_form(request, **{"form": RowForm, **kwargs})
 
     def get_changelist_formset(self, request: HttpRequest, **kwargs: Any) -> type[forms.BaseModelFormSet]:
+        """Return a formset for editable list rows that tolerates records which were deleted in the meantime."""
         return super().get_changelist_formset(request, **{"formset": RecordRows, **kwargs})
 
     def changeform_view(
@@ -375,10 +386,10 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             list(self.model._default_manager.select_for_update().filter(pk=pk).values_list("pk"))
 
     def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
-        """Display a step for the record with this primary key on GET. On POST, lock the record and take the step.
+        """Show an action's confirmation page (GET), or lock the record and perform the action on it (POST).
 
-        Step views must be methods of the admin, because the site finds the required permission through the method's
-        owner.
+        `step` is the form class that defines the action. Such views must be methods of the admin, because the site
+        finds the required permission through the method's owner.
         """
         data = None
         files = None
@@ -391,9 +402,10 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return self.run_step(request, step(data, files, record=record, initial=initial))
 
     def run_step(self, request: HttpRequest, step: Step) -> HttpResponse:
-        """Take the step and redirect if it was submitted, is valid and has no obstacles. Otherwise display its page.
+        """Perform the action that the form `step` defines and redirect, or else show its confirmation page.
 
-        A view calls this instead of `step_view` if it loads and locks the record, and builds the form, in its own way.
+        The action is performed if the form is submitted and valid, nothing blocks it and no preview was requested. A
+        view calls this instead of `step_view` if it loads the record and builds the form itself.
         """
         obstacles = step.obstacles()
         wants_preview = any(button in request.POST for button in step.preview_buttons)
@@ -420,7 +432,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         )
 
     def _take_step(self, request: HttpRequest, step: Step) -> HttpResponse:
-        """Execute a valid step, log it, add its message and redirect."""
+        """Perform the action of the valid form `step`, log it if it has a log message, show its result and redirect."""
         if not request.user.is_authenticated:
             raise PermissionDenied
         message = step.take(request.user)
@@ -454,6 +466,7 @@ class StaffReads(DeskAdmin):
     """A read-only admin. Staff see all records, but cannot add, edit or delete them through a form."""
 
     def has_add_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        """Forbid adding records, because this admin is read-only."""
         return False
 
     has_change_permission = has_add_permission

@@ -15,7 +15,10 @@ CHECKS: list[Check] = []
 
 
 def answer_before(request: HttpRequest) -> HttpResponseBase | None:
-    """Run the desk's entrance checks and return the response of the first one that fails, or None if all pass."""
+    """Run the checks that staff must pass before any admin page, and return the first refusal, or None if all pass.
+
+    A refusal is the response to send instead of the page. The checks are the functions in `CHECKS`.
+    """
     for check in CHECKS:
         if response := check(request):
             return response
@@ -23,13 +26,14 @@ def answer_before(request: HttpRequest) -> HttpResponseBase | None:
 
 
 def asks_staff(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
-    """Decorate a view outside the desk, so that staff must pass the desk's entrance checks first.
+    """Decorate a view outside the admin, so that staff must first pass the same extra checks as for admin pages.
 
     Use it where staff see something because they are staff. Other users are not checked.
     """
 
     @wraps(view)
     def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+        """Return the response of a failed admin entrance check if the user is staff, and otherwise call the view."""
         if is_coordinator(request.user):
             response = answer_before(request)
             if response:

@@ -59,7 +59,7 @@ class TextFilter(admin.SimpleListFilter):
         return [("", "")]
 
     def choices(self, changelist: ChangeList) -> Iterator[Any]:
-        """Yield the other query parameters, which the template resubmits, and a query string without this filter."""
+        """Yield the template data for the filter's text box: the other query parameters, and a link that clears it."""
         left_out = (self.parameter_name, "p")
         yield {
             "others": [(name, value) for name, value in self.request.GET.items() if name not in left_out],
@@ -67,6 +67,7 @@ class TextFilter(admin.SimpleListFilter):
         }
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        """Filter the list by the entered text, using the subclass's `matching`. Without a text, return it unchanged."""
         if not self.typed:
             return queryset
         return self.matching(queryset, self.typed)

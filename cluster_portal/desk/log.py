@@ -45,7 +45,10 @@ Records = dict[type[Model], dict[Any, Any]]
 
 
 def edited(row: Any, before: Any) -> Words:
-    """Describe a history row by comparing it with `before`, the previous row of the same record or None."""
+    """Return the audit log's description of a history row: a word such as "Created", or the changed fields.
+
+    The result is a pair of text and list of changes. `before` is the same record's previous history row, or None.
+    """
     if row.pgh_label == "delete":
         return _("Removed"), []
     if before is None:
@@ -85,7 +88,7 @@ class Trail:
 
     @property
     def record(self) -> type[Model]:
-        """Return the model of the record that a log line names."""
+        """Return the model that this table's audit log entries are about."""
         return next(iter(self.about))
 
     @property
@@ -94,9 +97,10 @@ class Trail:
         return hasattr(self.table, "pgh_tracked_model")
 
     def read(self, keys: Iterable[int]) -> dict[int, Any]:
-        """Load the rows with these primary keys, and set each one's `log_before` to its previous history row or None.
+        """Load the log rows with these primary keys, and return them by primary key.
 
-        Each row also gets `log_record`, the primary key of the record that it concerns.
+        Each row gets two attributes. `log_record` is the primary key of the record that it concerns. `log_before` is
+        that record's previous history row, or None.
         """
         rows = self.table._base_manager.annotate(log_record=Cast(self.about[self.record], BigIntegerField()))
         if self.is_history:
@@ -108,7 +112,7 @@ class Trail:
         return rows_by_pk
 
     def _previous_row_pk(self) -> Value | Subquery:
-        """Return an SQL expression for the primary key of a row's predecessor, which is NULL outside histories."""
+        """Return an SQL expression for the previous history row's primary key, or NULL outside history tables."""
         if not hasattr(self.table, "pgh_obj"):
             return Value(None, BigIntegerField())
         earlier = self.table._base_manager.filter(pk__lt=OuterRef("pk"))
@@ -118,7 +122,10 @@ class Trail:
 
 
 def history_of(model: Any, **more: Any) -> Trail:
-    """Return the `Trail` for a model's django-pghistory table (`events`). `more` sets other fields of the trail."""
+    """Return a `Trail` that shows the model's django-pghistory events in the audit log.
+
+    `more` sets other fields of the `Trail`, such as a filter.
+    """
     return Trail(model.events.rel.related_model, {model: "pgh_obj"}, **more)
 
 
@@ -134,7 +141,10 @@ def entry_words(entry: LogEntry, before: None) -> Words:
 
 
 def admin_log_trail(model: type[Model]) -> Trail:
-    """Return the `Trail` for the model's entries in Django's admin log, except those that its history also reports."""
+    """Return a `Trail` that shows the model's `LogEntry` rows in the audit log.
+
+    Entries that only repeat what the model's history table records are left out.
+    """
     redundant = Q(change_message="[]")
     if hasattr(model, "events"):
         redundant |= Q(action_flag=DELETION)
@@ -163,14 +173,17 @@ class LogForm(Prompts, forms.Form):
     until = forms.DateField(label=gettext_lazy("Until"), required=False, widget=forms.DateInput(attrs={"type": "date"}))
 
     def __init__(self, request: HttpRequest, admins: Admins) -> None:
-        """Bind the form to the query string. It offers only the models in `admins`, which the user may see."""
+        """Bind the audit log's filter form to the query string, offering only the models in `admins`."""
         super().__init__(request.GET)
         self.subjects = {str(Subject(model)): Subject(model) for model in admins}
         cast(forms.ModelChoiceField, self.fields["by"]).queryset = self._user_choices(request, admins)
         cast(forms.ChoiceField, self.fields["of"]).choices = self._subject_choices(request, admins)
 
     def _user_choices(self, request: HttpRequest, admins: Admins) -> QuerySet:
-        """Return all present and former staff, and also the user in the query string if users may be seen."""
+        """Return the users by whom the audit log can be filtered: present and former staff.
+
+        The user in the query parameter `by` is included too, if the viewer may see user accounts.
+        """
         user_model = get_user_model()
         # People who have left the desk keep their areas.
         condition = Q(desk_areas__len__gt=0)
@@ -180,9 +193,9 @@ class LogForm(Prompts, forms.Form):
         return user_model._base_manager.filter(condition).order_by("first_name", "email")
 
     def _subject_choices(self, request: HttpRequest, admins: Admins) -> list[tuple[str, str]]:
-        """Return the choices for `of`: everything, the record in the query string if there is one, and each model.
+        """Return the choices for filtering the audit log by subject: everything, each model, or one record.
 
-        That record is also added to `self.subjects`.
+        The record is the one in the query parameter `of`, if any. It is also added to `self.subjects`.
         """
         choices = [("", _("everything"))]
         model_label, _colon, pk = request.GET.get("of", "").partition(":")
@@ -208,6 +221,7 @@ class LogForm(Prompts, forms.Form):
         return self.subjects.get(self.cleaned_data["of"])
 
     def clean(self) -> None:
+        """Refuse a range of dates that ends before it begins."""
         since = self.cleaned_data.get("since")
         until = self.cleaned_data.get("until")
         if since and until and since > until:
@@ -267,7 +281,7 @@ def log(
 def filtered_rows(
     trail: Trail, by: "User | None", of: Subject | None, since: date | None, until: date | None
 ) -> QuerySet:
-    """Return the trail's rows that match the log's filters: the user, the record and the range of dates."""
+    """Return the rows of one audit log table that match the user `by`, the record `of` and the range of dates."""
     lookups: dict[str, object] = {}
     if by:
         lookups[trail.by] = by.pk
@@ -382,7 +396,10 @@ def historical_name(row: Any, model_admin: DeskAdmin) -> str:
 
 
 def anonymous_origin(row: Model) -> str:
-    """Return the text that replaces the user's name if nobody was logged in: a visitor, or no web request at all."""
+    """Return the text that the audit log shows as the author of a change when nobody was logged in.
+
+    It says whether the change came from an anonymous visitor or from outside any web request.
+    """
     context = getattr(row, "pgh_context", None)
     if context and context.metadata.get("url"):
         return _("a visitor who was not logged in")

@@ -104,6 +104,7 @@ class Task(models.Model):
 
     @property
     def is_overdue(self) -> bool:
+        """Return whether the task is not done and its due date has passed."""
         return self.done_at is None and self.due_on < timezone.localdate()
 
 

@@ -33,7 +33,7 @@ class Subject(NamedTuple):
     key: int | str | None = None
 
     def __str__(self) -> str:
-        """Return the form that the log's `of` parameter uses: "members.member" or "members.member:12"."""
+        """Return "app.model" or "app.model:pk", the value by which the audit log's URL filters for this subject."""
         label = self.model._meta.label_lower
         if not self.key:
             return label
@@ -82,11 +82,12 @@ class MenuSection:
 
     @property
     def title(self) -> str | Promise:
+        """Return the section's translatable title."""
         return SECTIONS[self.name]
 
     @property
     def address(self) -> str:
-        """Return the URL that the section's link leads to: the list of settings, or else its first page."""
+        """Return the URL that this menu section links to: its first page, or the overview for "settings"."""
         if self.name == "settings":
             return reverse("admin:settings")
         return self.pages[0].address
@@ -133,7 +134,10 @@ def _list_page(model_admin: "DeskAdmin") -> Page:
 
 
 def _visible_pages(request: HttpRequest, section: str, list_pages: Mapping[type[Model], Page]) -> list[Page]:
-    """Return the entries of one menu section that the user may see, using `list_pages` for those given as models."""
+    """Return the entries of one menu section that the user may see.
+
+    `list_pages` maps each model to the entry for its admin list, because the menu may name just the model.
+    """
     pages = []
     for entry in MENU[section]:
         page = entry if isinstance(entry, Page) else list_pages[entry]

@@ -37,7 +37,7 @@ def page_of(record: models.Model | None) -> str:
 
 
 def content_types_for(person: Account) -> list[ContentType]:
-    """Return the content types of the models that take notes and tasks and that the person works on."""
+    """Return the content types of the records to which this staff member may attach notes and tasks."""
     accessible_models = [
         model
         for model, model_admin in admin.site._registry.items()
@@ -61,7 +61,10 @@ class AboutForm(EditForm):
     must_be_about = False
 
     def clean_about(self) -> str:
-        """Attach a new note or task to the named record, which must exist and be of an allowed type."""
+        """Attach a new note or task to the record that the field `about` names as "<content type ID>-<pk>".
+
+        Refuse a record that does not exist, or whose type the user has no access to.
+        """
         about: str = self.cleaned_data["about"]
         if self.instance.pk or (not about and not self.must_be_about):
             return about
@@ -122,7 +125,7 @@ class AboutAdmin(DeskAdmin):
     def get_form(
         self, request: HttpRequest, obj: Any = None, change: bool = False, **kwargs: Any
     ) -> type[forms.ModelForm]:
-        """Limit the form to the content types that the user works on."""
+        """Return a form class that attaches notes or tasks only to the types of record that the user has access to."""
         # Django builds a new subclass on each call, so the attribute is not shared between requests.
         form_class = cast(type[AboutForm], super().get_form(request, obj, change, **kwargs))
         form_class.content_types = content_types_for(request.user)
@@ -137,6 +140,7 @@ class AboutAdmin(DeskAdmin):
         return super().render_change_form(request, context, *args, **kwargs)
 
     def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
+        """Allow any current staff member, whatever their areas of work."""
         return is_coordinator(request.user)
 
     has_module_permission = has_add_permission = has_change_permission = has_delete_permission = has_view_permission
@@ -146,23 +150,25 @@ class AboutAdmin(DeskAdmin):
         self.log_done(request, obj.record or obj, self.added)
 
     def log_change(self, request: HttpRequest, obj: Note | Task, message: Any) -> Any:
-        """Log the change on the related record. Django's list of changed fields is replaced by a fixed message."""
+        """Log that a note or task was changed, on the record that it is attached to, without listing the fields."""
         if not isinstance(message, str):
             message = self.changed
         self.log_done(request, obj.record or obj, message)
 
     def log_deletions(self, request: HttpRequest, queryset: Any) -> Any:
-        """Log each deletion on the related record."""
+        """Log each deletion of a note or task on the record that it was attached to."""
         for obj in queryset:
             self.log_done(request, obj.record or obj, self.removed)
 
     def response_add(self, request: HttpRequest, obj: Any, post_url_continue: str | None = None) -> HttpResponse:
+        """Confirm that the note or task was saved, and redirect to its record's page, or else to the start page."""
         messages.success(request, gettext("Saved."))
         return redirect(page_of(obj.record))
 
     response_change = response_add
 
     def response_delete(self, request: HttpRequest, obj_display: str, obj_id: Any) -> HttpResponse:
+        """Confirm that the note or task was removed, and redirect to the start page."""
         messages.success(request, gettext("Removed."))
         return redirect("admin:index")
 
@@ -180,6 +186,7 @@ class NoteAdmin(AboutAdmin):
     list_select_related = ["author"]
 
     def save_model(self, request: HttpRequest, obj: Note, form: forms.ModelForm, change: bool) -> None:
+        """Save the note. A new one gets the current user as its author."""
         if not change:
             obj.author_id = required(request.user.pk)
         super().save_model(request, obj, form, change)
@@ -192,6 +199,7 @@ class DoneFilter(admin.SimpleListFilter):
     parameter_name = "done"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, Any]]:
+        """Offer the choice "done". Open tasks are the default and need no choice of their own."""
         return [("yes", pgettext_lazy("tasks", "done"))]
 
     def choices(self, changelist: Any) -> Any:
@@ -200,6 +208,7 @@ class DoneFilter(admin.SimpleListFilter):
         return [{**default, "display": _("open")}, *others]
 
     def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
+        """Filter to the completed tasks if "done" is chosen, and otherwise to the open ones."""
         return queryset.filter(done_at__isnull=self.value() != "yes")
 
 
@@ -219,6 +228,7 @@ class TaskAdmin(AboutAdmin):
     search_help_text = _("Search by what is to be done")
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
+        """Return the tasks that the user may see, with the records that they concern prefetched."""
         return super().get_queryset(request).prefetch_related("record")
 
     @admin.display(description=_("about"))
@@ -227,6 +237,7 @@ class TaskAdmin(AboutAdmin):
         return str(task.record or "–")
 
     def get_changeform_initial_data(self, request: HttpRequest) -> dict[str, Any]:
+        """Prefill a new task with the current user as its assignee and a due date one week from today."""
         return {
             **super().get_changeform_initial_data(request),
             "assignee": request.user.pk,
@@ -241,6 +252,7 @@ class TaskAdmin(AboutAdmin):
         return super().formfield_for_foreignkey(db_field, request, **kwargs)
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URL that marks a task as done."""
         done = path("<int:pk>/done/", self.admin_site.admin_view(self.done_view), name="desk_task_done")
         return [done, *super().get_urls()]
 

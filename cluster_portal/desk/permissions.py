@@ -36,7 +36,7 @@ class Account(Protocol):
 
 
 def is_coordinator(user: Account) -> bool:
-    """Return whether the user is active staff of the coordinator whose last day (`desk_until`) has not passed."""
+    """Return whether the user is active staff whose access has not expired (`desk_until`)."""
     last_day = getattr(user, "desk_until", None)
     return user.is_active and user.is_staff and (last_day is None or localdate() <= last_day)
 
@@ -64,10 +64,10 @@ def staff(*areas: str) -> models.QuerySet:
 
 
 def keeps_rights(user: Account) -> bool:
-    """Return whether the user still has the rights loaded at the start of the request, and lock their row if so.
+    """Return whether the user is still active and has the staff rights that were loaded, and lock their row if so.
 
-    The lock preserves those rights until the transaction ends. Call this last, after everything that the transaction
-    may have waited for. See "Who may see what" in `docs/architecture.md`.
+    The lock stops those rights from being revoked until the transaction ends. Call this last, after any other lock that
+    the transaction may have waited for. See "Who may see what" in `docs/architecture.md`.
     """
     rights: dict[str, object] = {}
     if user.is_superuser:

@@ -73,14 +73,14 @@ class Group:
 
     @property
     def total(self) -> int:
-        """Return the number of records in the source, including those that are not shown."""
+        """Return the number of records in this group, including those that are not shown."""
         return self.rows[0].total
 
     @property
     def whole_list(self) -> str:
-        """Return the URL of the source's full list, or "" if it has none or there is no reason to go there.
+        """Return the URL of the admin list with all of this group's records, or "" if no link is needed or possible.
 
-        The reasons are that some records are not shown, or that the list offers an action on all of them.
+        A link is needed if some records are not shown, or if the list offers an action on all of them.
         """
         url_name, _mark, query = self.source.whole_list.partition("?")
         is_needed = self.source.step or self.total > len(self.rows)
@@ -90,7 +90,10 @@ class Group:
 
 
 def rows_of(source: Source, records: QuerySet, most: int, newest_first: bool = False) -> list[Row]:
-    """Return at most `most` of the records as rows, oldest first by default. Each row has the total count."""
+    """Turn up to `most` of the records into display rows with a label and a time, oldest first by default.
+
+    `source` says which fields give the label and the time. Each row also has the total number of records.
+    """
     annotated = records.order_by().annotate(
         row_label=Cast(source.label, TextField()),
         row_moment=Cast(source.moment, DateTimeField()),
@@ -114,9 +117,9 @@ SEARCHED: list[Source] = []
 
 
 def search(words: str, sources: list[Source]) -> list[Group]:
-    """Search the sources for the query `words`, and return the newest matches grouped by source.
+    """Search each kind of record in `sources` for the text `words`, and return the newest matches of each as a group.
 
-    A query without any letter or digit finds nothing.
+    A text without any letter or digit finds nothing.
     """
     if not any(character.isalnum() for character in words):
         return []

@@ -63,6 +63,7 @@ class PickerView(AutocompleteJsonView):
     model_admin: DeskAdmin
 
     def serialize_result(self, obj: Model, to_field_name: str) -> dict[str, str]:
+        """Return one autocomplete result, with the label that the record's model admin gives it."""
         return {**super().serialize_result(obj, to_field_name), "text": self.model_admin.label(obj)}
 
 
@@ -108,6 +109,7 @@ class CoordinatorSite(admin.AdminSite):
         }
 
     def has_permission(self, request: HttpRequest) -> bool:
+        """Admit only active staff whose access has not expired."""
         return is_coordinator(request.user)
 
     def get_app_list(self, request: HttpRequest, app_label: str | None = None) -> list[Any]:
@@ -115,6 +117,7 @@ class CoordinatorSite(admin.AdminSite):
         return []
 
     def each_context(self, request: HttpRequest) -> dict[str, Any]:
+        """Add the menu, the user's areas of work and the portal's version to the context of every admin page."""
         areas = [area for area in DeskArea.values if works_on(request.user, area)]
         return {
             **super().each_context(request),
@@ -124,7 +127,10 @@ class CoordinatorSite(admin.AdminSite):
         }
 
     def visible_sources(self, sources: Iterable[Source], request: HttpRequest) -> list[Source]:
-        """Return the sources whose records the user may see, through their model admin or through their `area`."""
+        """Return the `sources` (lists of records for the start page or the search) that the user may see.
+
+        The user needs access to the source's model admin, or to the area of work that it names.
+        """
         url_name_prefixes = tuple(
             f"admin:{model._meta.app_label}_{model._meta.model_name}_" for model in self.visible_admins(request)
         )
@@ -185,9 +191,9 @@ class CoordinatorSite(admin.AdminSite):
         messages.error(request, " ".join(str(error) for errors in form.errors.values() for error in errors))
 
     def snooze(self, request: HttpRequest) -> HttpResponse:
-        """Hide a to-do item until a date or until it changes.
+        """Hide a to-do item from the user's start page until a date or until it changes, and redirect there.
 
-        If the POST contains `wake`, restore all items that were hidden until a date instead.
+        If the POST has `wake`, instead show again all items that the user has hidden until a date.
         """
         user_pk = required(request.user.pk)
         form = start_page.SnoozeForm(request.POST)
@@ -229,6 +235,7 @@ class CoordinatorSite(admin.AdminSite):
         return redirect(f"{list_url}?{saved.query}")
 
     def autocomplete_view(self, request: HttpRequest) -> Any:
+        """Serve the autocomplete results, each with the label that its model admin gives it."""
         return PickerView.as_view(admin_site=self)(request)
 
     def app_index(self, request: HttpRequest, app_label: str, extra_context: Any = None) -> Any:
@@ -246,6 +253,7 @@ class CoordinatorSite(admin.AdminSite):
         model_admin = page_of_view(view)
 
         def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
+            """Check the user's access and call the view. Roll back a POST if that access was revoked meanwhile."""
             if request.user.is_authenticated:
                 if not self.has_permission(request):
                     raise PermissionDenied

@@ -45,7 +45,7 @@ class Item:
 
     @property
     def address(self) -> str:
-        """Return the URL of the page where the item is done."""
+        """Return the URL of the page on which the user can complete this checklist item."""
         url_name, suffix = required(re.fullmatch(r"([\w:-]+)(.*)", self.page)).groups()
         return reverse(url_name) + suffix
 
@@ -96,7 +96,10 @@ class SnoozeForm(Prompts, forms.Form):
 
 
 def checklist(person: Account) -> list[Item]:
-    """Return the person's unfinished checklist items, using one query. A snoozed checklist gives none."""
+    """Return the items of the portal's setup checklist that the person has yet to complete, using one query.
+
+    The list is empty while the person has snoozed the checklist.
+    """
     items = [item for item in CHECKLIST if not item.area or works_on(person, item.area)]
     snoozed = Snooze.objects.filter(person=OuterRef("pk"), source=CHECKLIST_SNOOZED, until__gt=timezone.localdate())
     account = get_user_model()._base_manager.filter(~Exists(snoozed), pk=person.pk)
@@ -127,7 +130,7 @@ def without_snoozed(records: QuerySet, source: Source, person: Account) -> Query
 
 
 def dates_to_come(person: Account, sources: list[Source]) -> list[Row]:
-    """Return the next DATES_SHOWN dates across these sources, the earliest first."""
+    """Return the first DATES_SHOWN upcoming dates, such as deadlines, for the person's start page, earliest first."""
     rows = []
     for source in sources:
         rows += rows_of(source, source.records(person), DATES_SHOWN)

@@ -48,7 +48,7 @@ class Preview:
 
     @property
     def addressed(self) -> "list[Recipient]":
-        """Return the recipients of all `letters`."""
+        """Return the recipients of all the emails in this preview (`letters`)."""
         return [recipient for letter in self.letters for recipient in letter.recipients]
 
 
@@ -81,6 +81,7 @@ class Step(SeenForm, Generic[RecordT]):
     do_not_call_in_templates = True
 
     def __init__(self, *args: Any, record: RecordT, **kwargs: Any) -> None:
+        """Create the form for an action on `record`, and note the record's state to detect concurrent changes."""
         self.record = record
         super().__init__(*args, state=self.state(), **kwargs)
 
@@ -91,11 +92,11 @@ class Step(SeenForm, Generic[RecordT]):
 
     @classmethod
     def obstacle(cls, record: RecordT) -> str:
-        """Return the reason why the step cannot be taken on this record, or "" if it can."""
+        """Return the reason why this form's action cannot be performed on the record, or "" if it can."""
         return ""
 
     def obstacles(self) -> list[str]:
-        """Return all reasons why the step cannot be taken. If there are any, the page shows them instead of a preview.
+        """Return all reasons why this form's action cannot be performed, to be shown instead of a preview.
 
         Override this rather than `obstacle` if there can be several, or if they depend on more than the record.
         """
@@ -105,7 +106,10 @@ class Step(SeenForm, Generic[RecordT]):
 
     @classmethod
     def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
-        """Prepare the uploaded files for the form. This may be slow, so it runs before the record is locked."""
+        """Return the uploaded files for the form, unchanged unless a subclass processes them.
+
+        Processing may be slow, so this runs before the record is locked.
+        """
         return files
 
     def state(self) -> str:
@@ -116,11 +120,11 @@ class Step(SeenForm, Generic[RecordT]):
         return ""
 
     def preview(self) -> Preview:
-        """Describe what the step will do. This is called only if there are no obstacles."""
+        """Describe the action's effects for its confirmation page. It is called only if nothing blocks the action."""
         raise NotImplementedError
 
     def take(self, by: "User") -> "StrOrPromise":
-        """Execute the step with the validated form data and return the message to show. May raise StepRefused."""
+        """Perform the action with the validated form data, and return the message to show. May raise StepRefused."""
         raise NotImplementedError
 
     def back_url(self) -> str:

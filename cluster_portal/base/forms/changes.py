@@ -24,7 +24,7 @@ CONTEXT_LENGTH = 60
 
 
 def own_field(model: models.Model | type[models.Model], name: str) -> models.Field:
-    """Return the model's field of this name. Raises FieldDoesNotExist for a reverse relation too."""
+    """Return the model's field of this name. Raises FieldDoesNotExist if it is missing or is a reverse relation."""
     field = model._meta.get_field(name)
     if not isinstance(field, models.Field):
         raise FieldDoesNotExist(name)
@@ -37,7 +37,7 @@ def values(record: models.Model, names: Iterable[str]) -> dict[str, Any]:
 
 
 def _snapshot_value(record: models.Model, name: str) -> object:
-    """Return the value of one field in the form that `values` uses."""
+    """Return a field's value in a form that can be compared later: related objects as primary keys, files as names."""
     field = own_field(record, name)
     if field.many_to_many:
         if not record.pk:
@@ -98,7 +98,7 @@ class Change:
 
     @property
     def logo_notice(self) -> str:
-        """Return the text that is shown instead of the old and new values of a logo."""
+        """Return "New logo" or "Logo removed", which is shown instead of the old and new values of a picture field."""
         return _("New logo") if self.after else _("Logo removed")
 
     @property
@@ -116,7 +116,7 @@ class Change:
 
     @property
     def difference(self) -> tuple[str, str]:
-        """Return the old and new text, starting shortly before their first difference.
+        """Return the field's old and new text, without most of the beginning that they have in common.
 
         Lists truncate long texts, which would otherwise hide the change.
         """
@@ -164,7 +164,10 @@ def shortened(text: str) -> str:
 
 
 def changes(model: type[models.Model], before: dict[str, Any], after: dict[str, Any]) -> list[Change]:
-    """Return a `Change` for each field that differs between two snapshots made by `values`."""
+    """Return a `Change` for each field whose value differs between the dictionaries `before` and `after`.
+
+    Empty values, such as None and "", count as equal.
+    """
     return [
         Change(own_field(model, name), old, after[name])
         for name, old in before.items()
@@ -173,9 +176,9 @@ def changes(model: type[models.Model], before: dict[str, Any], after: dict[str, 
 
 
 def in_words(field: Any, value: Any) -> str:
-    """Return a field's value, as given by `values`, as readable text. An empty value gives "".
+    """Format a model field's value as readable text. An empty value gives "".
 
-    Related objects may also be passed as instances, which saves queries if the caller has loaded them in bulk.
+    Related objects may be given as primary keys, or as instances to save queries.
     """
     if isinstance(value, bool):
         return _("yes") if value else _("no")

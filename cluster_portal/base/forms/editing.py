@@ -29,6 +29,7 @@ class SeenField(forms.CharField):
     widget = forms.HiddenInput
 
     def has_changed(self, initial: Any, data: Any) -> bool:
+        """Return False, so that this hidden field never counts as an edit by the user."""
         return False
 
 
@@ -44,6 +45,7 @@ class SeenForm(Prompts, forms.Form):
     seen = SeenField(label="", required=False)
 
     def __init__(self, *args: Any, state: str, **kwargs: Any) -> None:
+        """Put `state`, a fingerprint of the displayed data, into a hidden field to detect concurrent changes."""
         super().__init__(*args, **kwargs)
         self.initial["seen"] = state
 
@@ -52,6 +54,7 @@ class SeenForm(Prompts, forms.Form):
         return str(self.stale)
 
     def clean(self) -> dict[str, Any]:
+        """Reject the form if its data changed after the page was rendered. Submitting it again is then accepted."""
         cleaned = super().clean() or {}
         cleaned.pop("seen", None)
         current_state = self.initial["seen"]
@@ -75,6 +78,7 @@ class OpenedForm(Prompts, forms.ModelForm):
     seen = SeenField(label="", required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Remember the record's stored values, and put their hashes into a hidden field to detect concurrent edits."""
         super().__init__(*args, **kwargs)
         model_field_names = {field.name for field in model_fields(self.instance)}
         self.names = [name for name in self.fields if name in model_field_names]
@@ -85,7 +89,10 @@ class OpenedForm(Prompts, forms.ModelForm):
         self.initial["seen"] = json.dumps(digests(self.stored))
 
     def fingerprints(self) -> dict[str, str]:
-        """Return the fingerprints submitted in `seen` by field name, or {} if they are missing or malformed."""
+        """Return the hashes of the values that the page displayed, by field name, from the hidden field `seen`.
+
+        Return {} if that field is missing or malformed.
+        """
         try:
             seen = json.loads(self.data.get(self.add_prefix("seen")) or "{}")
         except (ValueError, RecursionError):
@@ -111,16 +118,17 @@ class OpenedForm(Prompts, forms.ModelForm):
         return digests({name: comparable(sent)})[name] == self.fingerprints()[name]
 
     def seen_once_saved(self, stored: dict[str, Any]) -> str:
-        """Return the new value of `seen` for a page that stays open after this form was saved.
+        """Return the updated value of the hidden field `seen` for a page that stays open after the form was saved.
 
-        `stored` has the values after saving. Only the saved fields get new fingerprints, because the page still
-        displays the old values of the fields that others have changed.
+        That field has a hash of each displayed value, to detect concurrent edits. `stored` has the record's values
+        after saving. Only the saved fields get new hashes, because the page still displays the old values of fields
+        that others changed.
         """
         saved = digests({name: stored[name] for name in self.names if name in self.cleaned_data})
         return json.dumps({**self.fingerprints(), **saved})
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
-        """Set `seen` to the fingerprints of `stored`, so that the next submit overwrites those values."""
+        """Treat the values in `stored` as seen by the user, so that the next submit may overwrite them."""
         self.data = _copy_with(self.data, self.add_prefix("seen"), json.dumps(digests(stored)))
 
     def stored_in_words(self, name: str) -> str:
@@ -154,6 +162,11 @@ class EditForm(OpenedForm):
         return not self.is_as_shown(name, submitted)
 
     def clean(self) -> dict[str, Any]:
+        """Reject the form once if someone else changed the record while this user was editing it.
+
+        The error says who changed what, and a second submit overwrites it. If this user edited nothing, the other
+        person's values are kept without an error.
+        """
         super().clean()
         changed_by_others = self.changed_meanwhile()
         if changed_by_others and self.has_changed():
@@ -229,6 +242,7 @@ class RecordRows(forms.BaseModelFormSet):
     data: QueryDict
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Limit the number of forms, and drop the submitted rows whose records have been deleted in the meantime."""
         super().__init__(*args, **kwargs)
         # Django's default allows 2,000 forms, which take half a minute to process.
         self.absolute_max = len(self.get_queryset()) + MORE_ROWS
@@ -275,6 +289,7 @@ class RecordRows(forms.BaseModelFormSet):
         return data
 
     def clean(self) -> None:
+        """Reject the formset once if someone else has deleted the record of one of its rows."""
         super().clean()
         if self.has_dropped_rows:
             raise forms.ValidationError(

@@ -29,11 +29,15 @@ class Prompts(forms.BaseForm):
     prompts: ClassVar[Mapping[str, str | Promise]] = {}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Build the form, then replace its fields' generic error messages with ones that say what to enter."""
         super().__init__(*args, **kwargs)
         self.prompt_fields()
 
     def prompt_fields(self) -> None:
-        """Apply the prompts to all fields. A form that adds fields in `__init__` must call this again."""
+        """Give every field specific error messages, a label for its blank choice and a clearer length check.
+
+        The messages come from the form's `prompts`. A form that adds fields in `__init__` must call this again.
+        """
         for name, field in self.fields.items():
             set_error_messages(name, field, self.prompts.get(name))
             label_blank_choice(field, self.prompts.get(name))
@@ -48,7 +52,11 @@ class Prompts(forms.BaseForm):
 
 
 def set_error_messages(name: str, field: forms.Field, prompt: str | Promise | None) -> None:
-    """Replace the field's default error messages with the prompt, or with a message built from its label."""
+    """Replace the field's generic "required" error with the message `prompt`, or with one built from its label.
+
+    For numbers, dates, email addresses and choices, `prompt` also replaces the errors about an invalid value. Messages
+    that the field declares itself are kept, except a phone field's error for an invalid number.
+    """
     messages: dict[str, Any] = field.error_messages
     if messages["required"] == default_message(field, "required"):
         messages["required"] = prompt or format_lazy(_("Fill in “{label}”."), label=field.label or pretty_name(name))
@@ -61,7 +69,7 @@ def set_error_messages(name: str, field: forms.Field, prompt: str | Promise | No
 
 
 def label_blank_choice(field: forms.Field, prompt: str | Promise | None) -> None:
-    """Replace the "---------" option of a choice field with the prompt, or else with "Choose" or "Not chosen"."""
+    """Relabel the "---------" option of a choice field with the text `prompt`, or else "Choose" or "Not chosen"."""
     if prompt:
         label = str(prompt)
     elif field.required:
@@ -87,15 +95,17 @@ class AtMost(MaxLengthValidator):
     )
 
     def __call__(self, value: str) -> None:
+        """Raise ValidationError if the text is too long, saying by how many characters."""
         excess = len(value) - self.limit_value
         if excess > 0:
             raise forms.ValidationError(self.message, self.code, {"excess": excess, "limit_value": self.limit_value})
 
 
 def allow_overlong_input(field: forms.Field) -> None:
-    """Remove the widget's `maxlength`, at which browsers silently cut pasted text, and validate with `AtMost` instead.
+    """Let users enter too long a text in the field, and show an error that says how much too long it is.
 
-    Users can then shorten the text themselves. A textarea gets `data-limit`, for the character counter in `portal.js`.
+    This removes the widget's `maxlength`, at which browsers silently cut pasted text. A textarea gets `data-limit`
+    instead, for the character counter in `portal.js`.
     """
     limit = field.widget.attrs.pop("maxlength", None)
     if limit and isinstance(field.widget, forms.Textarea):

@@ -34,16 +34,19 @@ OF_ALL = 200
 
 
 def keeps_typed(view: View) -> View:
-    """Mark a view whose POST data is stored if the session has expired. On GET the view reads it with `typed`."""
+    """Mark a view so that form input posted to it after the session expired is stored instead of being lost.
+
+    After the user has logged in again, the view gets the input back by calling `typed`.
+    """
     vars(view)["keeps_typed"] = True
     return view
 
 
 def keep(request: HttpRequest, view: Callable[..., HttpResponseBase], response: HttpResponseBase) -> bool:
-    """Store the POST data that was sent to `view`, and set a cookie with its key on `response`.
+    """Store a rejected POST's form input so that it can be restored after a log-in, and return whether it was stored.
 
-    Return False if the request is not a POST, the view is not marked with `keeps_typed`, or a limit is exceeded. Files
-    are not stored.
+    A cookie with its key is set on `response`. Nothing is stored if the request is not a POST, `view` is not marked
+    with `keeps_typed`, or a size or rate limit is exceeded. Files are never stored.
     """
     if request.method != "POST" or not getattr(view, "keeps_typed", False):
         return False
@@ -73,9 +76,10 @@ def an_hour_ago() -> datetime:
 
 
 def typed(request: HttpRequest, path: str = "") -> QueryDict | None:
-    """Return the stored POST data for the current page, or for the page at `path`, or None if there is none.
+    """Return the form input that was stored when this page's POST was rejected for an expired session, or None.
 
-    The stored data is deleted when its form is submitted again, or if it belongs to another user.
+    `path` selects another page than the current one. The stored input is deleted when its form is submitted again, or
+    if it belongs to another user.
     """
     key = request.COOKIES.get(COOKIE)
     if not key:

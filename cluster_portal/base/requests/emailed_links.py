@@ -43,7 +43,7 @@ OPEN_AGAIN = _(
 
 
 def reference(token: str) -> str:
-    """Return the stable, non-secret hash that replaces the token in URLs."""
+    """Return a short, non-secret hash of an emailed link's token, which replaces the token in URLs."""
     return salted_hmac(SALT, token, algorithm="sha256").hexdigest()[:16]
 
 
@@ -51,6 +51,7 @@ class ForAnother(Exception):
     """The logged-in user is not the person to whom the link was sent."""
 
     def __init__(self, typed: str) -> None:
+        """Store the user's form input, `typed`, so that the "logged in as someone else" page can display it."""
         super().__init__()
         self.typed = typed
 
@@ -76,6 +77,10 @@ def by_emailed_link(view: View) -> View:
     @never_cache
     @wraps(view)
     def wrapper(request: HttpRequest, token: str, **kwargs: Any) -> HttpResponseBase:
+        """Move the token from the URL into a cookie and redirect, or else call the view with the real token.
+
+        Respond with 403 if the view finds that the link was sent to someone other than the logged-in user.
+        """
         is_reference = REFERENCE.fullmatch(token) is not None
         if not is_reference and request.method != "POST":
             return redirect_with_cookie(path_with_reference(request, token), request, token)
@@ -94,9 +99,10 @@ def by_emailed_link(view: View) -> View:
 
 
 def lead_on(request: HttpRequest, view_name: str, token: str) -> HttpResponseBase:
-    """Redirect to `view_name` with a new token in the cookie, after an action has used up the previous token.
+    """Redirect to the emailed-link view `view_name`, storing a new secret token for it in cookies.
 
-    The new token must be for the same kind of link as the current page.
+    Use it after an action has used up the previous token. The new one must be for the same kind of link as the current
+    page.
     """
     return redirect_with_cookie(reverse(view_name, kwargs={"token": reference(token)}), request, token)
 
@@ -109,13 +115,16 @@ def redirect_with_cookie(url: str, request: HttpRequest, token: str) -> HttpResp
 
 
 def path_with_reference(request: HttpRequest, token: str) -> str:
-    """Return the path of the requested page in the current language, with the token replaced by its reference."""
+    """Return the requested page's path in the current language, with the secret token replaced by its public hash."""
     match = required(request.resolver_match)
     return reverse(match.view_name, kwargs={**match.kwargs, "token": reference(token)})
 
 
 def cookie_name(link: str) -> str:
-    """Return the name of the token cookie for the link with this reference, in the current language."""
+    """Return the name of the cookie that stores an emailed link's token, in the current language.
+
+    `link` is the token's public hash, as it appears in the URL.
+    """
     prefix = "__Secure-" if settings.HTTPS else ""
     return f"{prefix}link-{link}-{translation.get_language()}"
 
@@ -142,7 +151,10 @@ def set_token_cookies(response: HttpResponseBase, request: HttpRequest, token: s
 
 
 def token_in_cookie(request: HttpRequest, link: str) -> str:
-    """Return the token from the cookie for the reference `link`, or "" if it is missing, invalid or expired."""
+    """Return an emailed link's secret token from its cookie, or "" if the cookie is missing, invalid or expired.
+
+    `link` is the token's public hash, as it appears in the URL.
+    """
     try:
         return signing.loads(request.COOKIES.get(cookie_name(link), ""), salt=SALT + link, max_age=SECONDS)
     except signing.BadSignature:

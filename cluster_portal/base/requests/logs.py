@@ -28,6 +28,7 @@ class ShortRefusals(logging.Filter):
     """Remove the traceback from log records with a status code below 500. Only server errors need one."""
 
     def filter(self, record: logging.LogRecord) -> bool:
+        """Remove the traceback from a log record whose HTTP status is below 500. No record is dropped."""
         if getattr(record, "status_code", 500) < 500:
             record.exc_info = None
         return True
@@ -37,13 +38,16 @@ class LineFormatter(logging.Formatter):
     """A formatter that uses UTC and escapes control characters, so that user input cannot forge a log entry."""
 
     def formatTime(self, record: logging.LogRecord, datefmt: str | None = None) -> str:
+        """Return the record's time in UTC, in ISO format with milliseconds. `datefmt` is ignored."""
         return datetime.fromtimestamp(record.created, UTC).isoformat(timespec="milliseconds")
 
     def format(self, record: logging.LogRecord) -> str:
+        """Add the current request's ID to the log record, and format it."""
         record.request_id = request_id.get()
         return super().format(record)
 
     def formatMessage(self, record: logging.LogRecord) -> str:
+        """Escape the control characters in the log message, so that user input cannot forge a log line."""
         record.message = CONTROL.sub(lambda found: found[0].encode("unicode_escape").decode(), record.message)
         return super().formatMessage(record)
 
@@ -52,6 +56,7 @@ class JsonFormatter(LineFormatter):
     """A formatter that writes one JSON object per line, including any traceback."""
 
     def format(self, record: logging.LogRecord) -> str:
+        """Return the log record as one line of JSON, with the request's ID and any traceback."""
         entry = {
             "time": self.formatTime(record),
             "level": record.levelname,

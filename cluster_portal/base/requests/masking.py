@@ -23,6 +23,7 @@ class TokenFilter(logging.Filter):
     """A logging filter that masks tokens in messages and tracebacks."""
 
     def filter(self, record: logging.LogRecord) -> bool:
+        """Mask the secret tokens of emailed links in the log record's message and traceback. No record is dropped."""
         record.msg = masked(record.getMessage())
         record.args = None
         if record.exc_info and not record.exc_text:

@@ -34,6 +34,7 @@ def refuse_odd_requests(get_response: Callable[[HttpRequest], HttpResponseBase])
     """
 
     def middleware(request: HttpRequest) -> HttpResponseBase:
+        """Reject an unsupported method (405) or a path like "//other.site" (400), and pass other requests on."""
         if request.method not in METHODS:
             return HttpResponseNotAllowed(METHODS)
         if OTHER_SITE.match(request.path):
@@ -47,7 +48,7 @@ class LogInMiddleware(LoginRequiredMiddleware):
     """Require a log-in unless the view is exempt, and preserve form input that arrives after the session ended."""
 
     def process_view(self, request: HttpRequest, view_func: Callable[..., HttpResponseBase], *arguments: Any) -> Any:
-        """Skip public views first, because Django would load the user from the database before checking that."""
+        """Require a log-in unless the view is public. For a public view, the user is not loaded from the database."""
         if not getattr(view_func, "login_required", True):
             return None
         return super().process_view(request, view_func, *arguments)
@@ -84,6 +85,7 @@ class PrivatePagesMiddleware(MiddlewareMixin):
     """
 
     def process_response(self, request: HttpRequest, response: HttpResponseBase) -> HttpResponseBase:
+        """Forbid caching a response that may contain personal data, unless its Cache-Control says "public"."""
         if self._is_private(request, response) and "public" not in response.get("Cache-Control", ""):
             patch_cache_control(response, private=True, no_store=True)
         return response
@@ -103,5 +105,6 @@ class HistoryMiddleware(pghistory_middleware.HistoryMiddleware):
     """Record the user and the URL of each change in the history, with the tokens of emailed links masked."""
 
     def get_context(self, request: HttpRequest) -> dict[str, Any]:
+        """Return the user and URL to store in the change history, with secret tokens in the URL masked."""
         context = super().get_context(request)
         return {**context, "url": masked(context["url"])}

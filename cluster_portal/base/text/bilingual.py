@@ -12,9 +12,11 @@ class Bilingual:
     """
 
     def __set_name__(self, owner: type, name: str) -> None:
+        """Remember the attribute's name, from which the field names `<name>_lt` and `<name>_en` are built."""
         self.name = name
 
     def __get__(self, instance: Any, owner: type | None = None) -> Any:
+        """Return the instance's text in the current language, or in the other language if that text is empty."""
         if instance is None:
             return self
         preferred, fallback = field_order(self.name)

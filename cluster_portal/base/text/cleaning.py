@@ -172,6 +172,7 @@ class CleanTextMiddleware(MiddlewareMixin):
     ADDRESS = re.compile(r"login$|(.*[-_])?email2?$")
 
     def process_request(self, request: HttpRequest) -> None:
+        """Normalise the GET and POST values, except passwords, and drop cookies that contain a NUL character."""
         # The portal sets no cookie with a NUL character, and PostgreSQL would reject one in the session query.
         for name in [name for name, value in request.COOKIES.items() if "\0" in value]:
             del request.COOKIES[name]
@@ -206,6 +207,7 @@ class PlainInMigrations(models.Field):
     """
 
     def deconstruct(self) -> Any:
+        """Describe the field to migrations as the built-in Django field that it extends."""
         name, _path, args, kwargs = super().deconstruct()
         base = next(base for base in type(self).__mro__ if base.__module__.startswith("django.db.models"))
         return name, f"django.db.models.{base.__name__}", args, kwargs
@@ -217,6 +219,7 @@ class CleanField(PlainInMigrations):
     clean_value: Callable[[str], str]
 
     def to_python(self, value: Any) -> Any:
+        """Normalise a text value with the field class's `clean_value`, for example by removing invisible characters."""
         value = super().to_python(value)
         if isinstance(value, str):
             return type(self).clean_value(value)
@@ -243,6 +246,7 @@ class LongTextField(CleanField, models.TextField):
     clean_value = staticmethod(clean_text)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Add a validator for `max_length`, which Django's TextField enforces only in forms."""
         super().__init__(*args, **kwargs)
         if self.max_length is not None:
             self.validators.append(MaxLengthValidator(self.max_length))
@@ -272,4 +276,5 @@ class WebsiteField(CleanField, models.URLField):
     default_validators = [URLValidator(["http", "https"]), refuse_mailbox]
 
     def formfield(self, **kwargs: Any) -> Any:
+        """Return a form field that assumes "https" for a URL that is typed without a scheme."""
         return super().formfield(**{"assume_scheme": "https", **kwargs})

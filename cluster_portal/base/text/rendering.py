@@ -50,7 +50,7 @@ def as_markdown(text: str) -> str:
 
 
 def with_markdown_break(match: re.Match[str]) -> str:
-    """Return the line that `LINE_END` matched, followed by a paragraph break or a hard line break.
+    """Return the matched line with a Markdown paragraph break if it seems complete, or else with a hard line break.
 
     Text pasted from Word has one paragraph on each line. People also type lines that belong together, such as a postal
     address.
@@ -121,6 +121,7 @@ class Plain(MarkdownIt):
     """A Markdown parser for only paragraphs, lists and external links. All other syntax is treated as text."""
 
     def __init__(self, renderer: type[RendererHTML] = RendererHTML) -> None:
+        """Set up a Markdown parser that recognises only paragraphs, line breaks, lists and links."""
         super().__init__("zero", {"breaks": True}, renderer_cls=renderer)
         self.enable(["newline", "list", "link"])
 

@@ -77,8 +77,9 @@ _OFFICE_REFUSALS = {
 def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
     """Validate an upload by its content and return it ready to be stored. Pictures are re-encoded.
 
-    Raises ValidationError with a message for the user. Office documents are accepted only with `takes_office`.
-    Applications do not accept them, because what is voted on must not be editable.
+    PDFs, pictures and digitally signed containers are accepted, and office documents only with `takes_office`.
+    Membership applications do not accept those, because what is voted on must not be editable. Raises ValidationError
+    with a message for the user.
     """
     name = upload.name or ""
     if not upload.size:
@@ -111,7 +112,10 @@ def _check_pdf(content: bytes) -> None:
 
 
 def _inspected(name: str, content: bytes, takes_office: bool) -> CheckedFile:
-    """Validate a signed container or, with `takes_office`, an office document. Raises ValidationError otherwise."""
+    """Return the validated file if it is a digitally signed container (ASiC-E, ADOC), or raise ValidationError.
+
+    With `takes_office`, an office document is accepted too.
+    """
     result = read_by(inspection.__file__, content)
     if result.returncode == inspection.SIGNED:
         inner_files = [clean_line(inner)[:200] for inner in json.loads(result.stdout)]
@@ -125,7 +129,7 @@ def _inspected(name: str, content: bytes, takes_office: bool) -> CheckedFile:
 
 
 def _refusal(name: str, status: int, takes_office: bool) -> ValidationError:
-    """Return the error that explains why a file with this inspection status is rejected."""
+    """Return the error that tells the user why a file is rejected. `status` is the exit status of `inspection.py`."""
     if status in _REFUSALS:
         message = _REFUSALS[status]
     elif takes_office:
@@ -138,7 +142,7 @@ def _refusal(name: str, status: int, takes_office: bool) -> ValidationError:
 
 
 def checked_files(files: Mapping[str, Any]) -> dict[str, Any]:
-    """Validate each upload with `checked`, and return its CheckedFile or its ValidationError by field name.
+    """Validate each uploaded attachment, and map its field name to the resulting CheckedFile or ValidationError.
 
     This is slow, so call it before taking any lock.
     """
@@ -157,7 +161,10 @@ class CheckedFileField(forms.FileField):
     widget: forms.FileInput = KeepsFiles(attrs=ACCEPT)
 
     def clean(self, data: Any, initial: Any = None) -> Any:
-        """Raise the error that `checked_files` found, or remember the accepted file in the widget and return it."""
+        """Return an upload that was validated in advance, or raise `data` if it is that validation's error.
+
+        The widget remembers an accepted file, so that it is not lost if the form is shown again.
+        """
         if isinstance(data, ValidationError):
             raise data
         if data and isinstance(self.widget, KeepsFiles):

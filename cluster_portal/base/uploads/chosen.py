@@ -54,6 +54,7 @@ class KeepsFiles(forms.FileInput):
         return ""
 
     def get_context(self, name: str, value: object, attrs: dict[str, Any] | None) -> dict[str, Any]:
+        """Store the accepted files temporarily and list them, so that a redisplayed form keeps its uploads."""
         context = super().get_context(name, value, attrs)
         context["widget"]["kept"] = [
             {"name": file.name, "token": f"{_store(file.content)}/{file.name}", "preview": self.preview(file.content)}
@@ -75,6 +76,7 @@ class ChosenFilesMiddleware(MiddlewareMixin):
     """Add the stored files that a form refers to into `request.FILES`, so that views treat them as new uploads."""
 
     def process_request(self, request: HttpRequest) -> None:
+        """Put the uploads stored from a form's earlier submit back into `request.FILES`, for logged-in users."""
         tokens = {name: values for name, values in request.POST.lists() if name.endswith("-kept")}
         if not tokens or not request.user.is_authenticated:
             return

@@ -22,6 +22,7 @@ class Disk(FileSystemStorage):
         return path
 
     def _open(self, name: str, mode: str = "rb") -> File:
+        """Open a stored file. Raises OSError if it is a symbolic link, a named pipe or otherwise not a regular file."""
         return File(open(self.path(name), mode, opener=open_regular_file))
 
 

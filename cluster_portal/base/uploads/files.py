@@ -38,6 +38,7 @@ class FollowsRow(PlainInMigrations):
     """
 
     def contribute_to_class(self, cls: type[models.Model], name: str, *args: Any, **kwargs: Any) -> None:
+        """Add the field to the model, and connect a signal that deletes the stored file when its row is deleted."""
         super().contribute_to_class(cls, name, *args, **kwargs)
         if not cls._meta.abstract:
             signals.post_delete.connect(self.delete_file_on_commit, sender=cls)
@@ -63,7 +64,7 @@ class Written(FieldFile):
     """A FieldFile whose newly saved file is deleted again if the transaction is rolled back."""
 
     def save(self, name: str, content: File, save: bool = True) -> None:
-        """Store the file. Raises NoStorage if that fails."""
+        """Store the file, and delete it again if the transaction is rolled back. Raises NoStorage if storing fails."""
         try:
             super().save(name, content, save=False)
         except Exception as error:  # Each storage backend raises its own exceptions.
@@ -120,7 +121,10 @@ class NoStorageMiddleware(MiddlewareMixin):
     """Show a form again, with the user's input and an error at the file field, if its upload could not be stored."""
 
     def process_exception(self, request: HttpRequest, exception: Exception) -> HttpResponseBase | None:
-        """On NoStorage, call the view again with uploads that raise ValidationError when they are read."""
+        """If an upload could not be stored, call the view again so that its form shows an error for the file.
+
+        The request's uploads are changed to raise ValidationError when they are read.
+        """
         match = request.resolver_match
         if not isinstance(exception, NoStorage) or not request.FILES or not match:
             return None

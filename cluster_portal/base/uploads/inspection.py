@@ -65,7 +65,11 @@ Finding = tuple[int, list[str]]
 
 
 def inspect_document(content: bytes) -> Finding:
-    """Identify a ZIP-based file or an old binary Office document, and return the exit status and the list to print."""
+    """Identify a ZIP-based file or an old binary Office document, and return a status code and a list of details.
+
+    The status is a constant such as SIGNED, OFFICE or MACROS. The list has the names of the documents in a digitally
+    signed container, or the extension of an acceptable office document.
+    """
     if content.startswith(OLD_OFFICE):
         return _compound_file(content), []
     try:
@@ -76,7 +80,7 @@ def inspect_document(content: bytes) -> Finding:
 
 
 def _compound_file(content: bytes) -> int:
-    """Return the status of an OLE compound file: an Outlook email, an encrypted new document or an old document."""
+    """Classify an OLE file: UNKNOWN for an Outlook email, LOCKED for an encrypted document, or else OLD_FORMAT."""
     if "__substg1.0_".encode("utf-16-le") in content:
         return UNKNOWN
     if "EncryptedPackage".encode("utf-16-le") in content:
@@ -162,14 +166,17 @@ def _open_document(file: ZipFile, kind: str, manifest: str) -> Finding:
 
 
 def _office_document(file: ZipFile, extension: str) -> Finding:
-    """Accept an office document with this extension, unless it unpacks to an excessive size."""
+    """Return the status OFFICE with the extension, or the status HUGE if the document unpacks to an excessive size."""
     if _unpacked_size(file) > UNPACKED_MAX:
         return HUGE, []
     return OFFICE, [extension]
 
 
 def _signed_container(file: ZipFile, size: int) -> Finding:
-    """List the documents in a signed container of `size` bytes, unless it has too many or unpacks to too much."""
+    """Return the status SIGNED with the names of the documents in a digitally signed ZIP container of `size` bytes.
+
+    Return the status TOO_MUCH if it has too many entries or unpacks to an excessive size.
+    """
     if len(file.infolist()) > FILES_MAX or _unpacked_size(file) > min(UNPACKED_MAX, COMPRESSION_RATIO_MAX * size):
         return TOO_MUCH, []
     names = [entry.filename for entry in file.infolist() if not entry.is_dir()]
@@ -177,6 +184,7 @@ def _signed_container(file: ZipFile, size: int) -> Finding:
 
 
 def _unpacked_size(file: ZipFile) -> int:
+    """Return the total size in bytes that the ZIP file's entries declare for their unpacked content."""
     return sum(entry.file_size for entry in file.infolist())
 
 

@@ -52,7 +52,10 @@ class KeptFile(models.Model):
         return self.name
 
     def keep(self, name: str, content_type: str, content: ContentFile, inner_files: Sequence[str] = ()) -> None:
-        """Store the file and save the row. The arguments are the fields of the result of `attachments.checked`."""
+        """Store a validated attachment under a random name, and save the row with its real name, type and size.
+
+        `inner_files` names the documents inside a digitally signed container.
+        """
         self.name = name
         self.content_type = content_type
         self.size = content.size

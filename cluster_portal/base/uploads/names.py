@@ -52,7 +52,7 @@ class _Parser(MultiPartParser):
 def _parse(
     request: HttpRequest, meta: dict[str, str], body: BytesIO | HttpRequest
 ) -> tuple[QueryDict, MultiValueDict[str, UploadedFile]]:
-    """Parse a multipart body with `_Parser`. This replaces `HttpRequest.parse_file_upload`."""
+    """Parse a multipart body like `HttpRequest.parse_file_upload`, but keep special characters in file names."""
     return _Parser(meta, body, request.upload_handlers, request.encoding).parse()
 
 
@@ -63,4 +63,5 @@ class FileNamesMiddleware(MiddlewareMixin):
     """
 
     def process_request(self, request: HttpRequest) -> None:
+        """Make the request parse uploads with a parser that keeps special characters in file names."""
         vars(request)["parse_file_upload"] = partial(_parse, request)

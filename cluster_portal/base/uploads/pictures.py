@@ -53,6 +53,7 @@ def is_picture(content: bytes) -> bool:
 
 
 def is_heic(content: bytes) -> bool:
+    """Return whether the content has the file signature of a HEIC photo, as iPhones take them."""
     return content[4:12] in HEIC
 
 

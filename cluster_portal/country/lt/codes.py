@@ -54,6 +54,11 @@ class CodeField(CleanField, models.CharField):
     is_valid = staticmethod(company_code_is_valid)
 
     def clean(self, value: Any, model_instance: models.Model | None) -> Any:
+        """Normalise and validate a company or VAT code, and reject it if its check digit is wrong.
+
+        Such a code is still accepted if the instance's `<field>_confirmed` is true, or if a stored record already has
+        it.
+        """
         code = super().clean(value, model_instance)
         if not code or self.is_valid(code) or getattr(model_instance, f"{self.name}_confirmed", False):
             return code
@@ -63,13 +68,14 @@ class CodeField(CleanField, models.CharField):
 
     @property
     def validators(self) -> Any:
-        """Return a new list each time, which discards the length validator that CharField appends.
+        """Return a copy of the field's validators, so that the length validator which CharField appends is discarded.
 
         Its error would repeat that of the field's own validators.
         """
         return list(super().validators)
 
     def formfield(self, **kwargs: Any) -> Any:
+        """Return a form field that removes spaces, dots and dashes from the code, and so has no maximum length."""
         # The typed code may be longer than the column, because of the separators that cleaning removes.
         overrides = {"form_class": TypedCode, "max_length": None, "clean_value": type(self).clean_value}
         return super().formfield(**{**kwargs, **overrides})
@@ -86,8 +92,10 @@ class TypedCode(forms.CharField):
     """A form field that normalises a code with `clean_value` before validating it."""
 
     def __init__(self, *, clean_value: Callable[[str], str] = clean_code, **kwargs: Any) -> None:
+        """Create a text field that normalises its input with the function `clean_value`."""
         self.clean_value = clean_value
         super().__init__(**kwargs)
 
     def to_python(self, value: Any) -> str:
+        """Return the typed code normalised by `clean_value`, which by default removes spaces, dots and dashes."""
         return self.clean_value(super().to_python(value) or "")

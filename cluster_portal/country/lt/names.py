@@ -95,14 +95,14 @@ WORD = re.compile(r"[^\W\d_]+")
 def membership_noun(name: str, legal_name: str, is_company: bool) -> str:
     """Return the Lithuanian word for "member" in the gender of the organisation's name: „nare“ or „nariu“.
 
-    According to the glossary, a company or zone „tapo nare“, whereas a university, institute, park or fund „tapo
-    nariu“. The first rule that applies decides:
+    „Nare“ is feminine and „nariu“ is masculine. The first rule that applies decides:
 
-    1. A company's legal form in either name gives „nare“, even in UAB „Saulės parkas“.
-    2. The last descriptive noun outside quotation marks in `name` gives its gender. Failing that, VšĮ or BĮ gives
-       „nare“. Failing that, a descriptive noun inside quotation marks gives its gender.
+    1. A company's legal form in either name is feminine, even in UAB „Saulės parkas“.
+    2. The last noun for a kind of organisation (such as "university" or "zone") outside quotation marks in `name` gives
+       its gender. Failing that, the legal forms VšĮ and BĮ are feminine. Failing that, such a noun inside quotation
+       marks gives its gender.
     3. The same is tried with `legal_name`.
-    4. A company gets „nare“, and any other body the unmarked form „nariu“.
+    4. A company is feminine, and any other body is masculine.
     """
     names = [name, legal_name]
     if any(has_company_form(each) for each in names):
@@ -119,10 +119,11 @@ def membership_noun(name: str, legal_name: str, is_company: bool) -> str:
 
 
 def quoted_name(name: str, legal_name: str, is_company: bool) -> str:
-    """Return an organisation's name as a Lithuanian sentence writes it: „Alfa“, UAB „Alfa“, Kauno universitetas.
+    """Return an organisation's name with the quotation marks that a Lithuanian sentence needs.
 
-    Lithuanian puts symbolic names in quotation marks, but not descriptive ones, which end in a noun such as
-    "universitetas". A company's name is always treated as symbolic. A name that already has quotation marks keeps them.
+    Examples are „Alfa“, UAB „Alfa“ and Kauno universitetas. Proper names are quoted, but not descriptive ones, which
+    end in a noun such as "universitetas". A company's name is always quoted. A name that already has quotation marks
+    keeps them.
     """
     name = one_line(name)
     if IN_QUOTES.search(name):
@@ -179,7 +180,10 @@ def is_descriptive(name: str) -> bool:
 
 
 def head_gender(name_words: list[str]) -> str | None:
-    """Return FEMININE or MASCULINE for the last descriptive noun among the words, or None if there is none."""
+    """Return the grammatical gender of the last word that names a kind of organisation, such as "institutas".
+
+    The result is FEMININE, MASCULINE, or None if there is no such word.
+    """
     for word in reversed(name_words):
         if word in GENDERS:
             return GENDERS[word]

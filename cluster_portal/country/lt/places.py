@@ -66,6 +66,7 @@ class Places(Generic[Place]):
     """
 
     def __init__(self, municipalities: Iterable[Place]) -> None:
+        """Index the municipalities by ISO code and by their Lithuanian and English names, for `find`."""
         self.codes: dict[str, Place] = {}
         # The municipalities by town, then by kind.
         self.named: dict[str, dict[str, Place]] = {}

@@ -119,7 +119,10 @@ def root_query(root: str) -> str:
 
 
 def search_name_field() -> models.GeneratedField:
-    """Return a generated column with the name and legal name normalised by `bare`, for ranking search results."""
+    """Return a generated column with the name and legal name in lower case, without diacritics or punctuation.
+
+    It is used for ranking search results.
+    """
     return models.GeneratedField(
         expression=bare(F("name"), Value(" "), F("legal_name")),
         output_field=models.TextField(),
@@ -153,9 +156,9 @@ def key_name_field() -> models.GeneratedField:
 
 
 def key_words(names: Collection[str]) -> dict[str, frozenset[str]]:
-    """Return the set of words of each name, normalised as in `key_name_field`, using one query.
+    """Map each organisation name to its set of words, in lower case and without diacritics or legal forms.
 
-    The names do not have to be stored in a table.
+    PostgreSQL normalises the names in one query, exactly as for `key_name_field`. They need not be stored in a table.
     """
     with connection.cursor() as cursor:
         cursor.execute(
@@ -229,7 +232,7 @@ class SearchQuerySet(models.QuerySet):
         return self._ranked(array(words), Value(" ".join(words)))
 
     def matching(self, words: Expression) -> Self:
-        """Search like `search_words`, for words that are given as an SQL expression of the type text[]."""
+        """Return the rows that contain all the `words` (an SQL text[] expression), best match first."""
         phrase = Func(words, Value(" "), function="array_to_string", output_field=TextField())
         return self._ranked(words, phrase)
 
@@ -248,10 +251,9 @@ class SearchQuerySet(models.QuerySet):
         return self.filter(Found(F("search_vector"), query)).order_by(rank.desc(), *ordering)
 
     def nearest(self, roots: list[str]) -> Self:
-        """Return the rows that contain a word with any of the roots, those with the most roots first.
+        """Return the rows that contain a word with any of these word roots, those that match the most roots first.
 
-        Among rows with equally many, later roots count more, because the last word of a Lithuanian phrase names the
-        thing ("metalo dažymas").
+        In a tie, later roots count more, because the last word of a Lithuanian phrase is usually its main noun.
         """
         if not roots:
             return self.none()
@@ -266,9 +268,9 @@ class SearchQuerySet(models.QuerySet):
         return self.filter(Found(F("search_vector"), any_of_them)).order_by(score.desc(), rank.desc(), *ordering)
 
     def corrected(self, words: list[str]) -> list[str]:
-        """Return the words with each unknown one replaced by the most similar known word.
+        """Correct typos in search words by replacing each unknown word with the most similar known one.
 
-        They are returned unchanged if some public row contains them all.
+        The words are returned unchanged if some public row contains them all.
         """
         with connections[self.db].cursor() as cursor:
             cursor.execute(f"SELECT {self.corrections}(%s::text[])", [words])
