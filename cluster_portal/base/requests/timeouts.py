@@ -35,6 +35,7 @@ class Timeouts:
     """
 
     def __init__(self, seconds: float) -> None:
+        """Create a psycopg2 wait callback that cancels statements after `seconds`, or never if that is 0."""
         self.seconds = seconds
         self.given_up_until = 0.0
 
