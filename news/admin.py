@@ -38,6 +38,7 @@ class StateFilter(admin.SimpleListFilter):
     parameter_name = "state"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> "list[tuple[str, StrOrPromise]]":
+        """Offer the publication states, members-only posts, each kind of post, and joint projects as filters."""
         kinds = [kind.desk_filter for kind in registered_kinds() if kind.desk_filter]
         return [
             ("draft", _("draft")),
@@ -49,6 +50,7 @@ class StateFilter(admin.SimpleListFilter):
         ]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet[Post]) -> QuerySet[Post]:
+        """Return the posts of the selected state or kind, or all posts if none is selected."""
         posts = cast(PostQuerySet, queryset)
         choices = {
             "draft": posts.filter(status=Post.Status.DRAFT),
@@ -88,7 +90,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
 
     def get_fieldsets(self, request: HttpRequest, obj: Post | None = None) -> list[tuple[Any, Any]]:
-        """Return the form's sections. Corrections are offered only for a post that people may have read."""
+        """Return the sections of the post's form. The correction fields appear only once the post has been visible."""
         has_appeared = obj is not None and self.may_have_been_read(obj)
 
         main_fields = ["title_lt", "summary_lt", "body_lt", "picture", "picture_alt_lt"]
@@ -117,7 +119,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         return fieldsets
 
     def may_have_been_read(self, post: Post) -> bool:
-        """Return whether the stored post is visible, or has corrections from a time when it was."""
+        """Return whether readers can see the saved post now, or it has corrections, which show that they once could."""
         return bool(post.corrections_lt) or Post.objects.live().filter(pk=post.pk).exists()
 
     def has_delete_permission(self, request: HttpRequest, obj: Post | None = None) -> bool:
@@ -126,25 +128,31 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
 
     @admin.display(description=_("status"), ordering="status")
     def state(self, post: Post) -> str:
-        """Return the post's status for the list, where a scheduled post is not called published."""
+        """Return the post's status for the list column. A post with a future publication time reads "scheduled"."""
         return post.state
 
     @admin.display(description=_("published at"), ordering="published_at")
     def public_from(self, post: Post) -> datetime | None:
-        """Return the publication time, or None for a draft, whose time would suggest that it is still scheduled."""
+        """Return the publication time for the list column, or None for a draft, which would otherwise look
+        scheduled.
+        """
         if post.status == Post.Status.DRAFT:
             return None
         return post.published_at
 
     @admin.display(description=_("event or call"), ordering="starts_at")
     def event_day(self, post: Post) -> str | datetime | None:
-        """Return the column that depends on the post's kind, such as an event's start or a call's last day."""
+        """Return the value of the list's "event or call" column, such as an event's start or a call's last day."""
         return post.kind.desk_summary()
 
     def view_on_site(self, post: Post) -> str | None:
+        """Return the URL for the "View on site" link, or None for a draft or a scheduled post."""
         return None if post.is_hidden else post.get_absolute_url()
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URLs of a saved post's preview and of the actions on events and calls, such as cancelling an
+        event.
+        """
         wrap = self.admin_site.admin_view
         urls = [path("<int:pk>/look/<slug:language>/", wrap(self.preview_saved), name="news_post_look")]
         for kind in registered_kinds():
@@ -155,7 +163,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Add the desk section of the post's kind to the page.
+        """Render the post's edit page with the extra context of its kind: an event's participants or a call's answers.
 
         The post is loaded again, because an invalid form has written its values into `context["original"]`.
         """
@@ -165,7 +173,10 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         return super().render_change_form(request, context, *args, **kwargs)
 
     def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
-        """Show or take a step, and log who took it. The entry names nobody else, because the log is never erased."""
+        """Show the confirmation page of an action on the post, or run the action on POST and log who ran it.
+
+        The log entry names no participant or other person, because the log is never erased.
+        """
         response = super().step_view(request, pk, step)
         if response.status_code == HTTPStatus.FOUND:
             with translation.override(None):
@@ -173,6 +184,10 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         return response
 
     def save_model(self, request: HttpRequest, obj: Post, form: PostForm, change: bool) -> None:
+        """Save the post and its files, and delete the pictures that the edit has left unused.
+
+        Warn of a reused slug or a change of visibility. Editing an event or a call may also send or cancel emails.
+        """
         before = Post.objects.filter(pk=obj.pk).first()
         super().save_model(request, obj, form, change)
         if form.save_files():
@@ -197,7 +212,10 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
             messages.warning(request, message % {"title": former})
 
     def handle_visibility_change(self, request: HttpRequest, post: Post) -> None:
-        """Report that a visible post became members-only or public, and cancel emails that outsiders must not get."""
+        """Warn the coordinator that a published post has become members-only or public.
+
+        If it became members-only, also cancel its unsent emails to subscribers who may not read it.
+        """
         if post.members_only:
             emails.recall_from_outsiders(post)
             message = gettext(
@@ -217,6 +235,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         return [], {}, set(), []
 
     def delete_model(self, request: HttpRequest, obj: Post) -> None:
+        """Delete the post, and those of its pictures that no other post shows."""
         super().delete_model(request, obj)
         remove_unshown([obj.body_lt, obj.body_en])
 

@@ -25,7 +25,10 @@ class PostsTable(Table):
     refers_to = {"member": ("members", "founders")}
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Post:
-        """Build an unsaved, published post from the entry. Raises ValidationError if its day is missing or invalid."""
+        """Build an unsaved, published post with the slug `key` from an entry of the cluster's data file.
+
+        Raise ValidationError if the entry's `published_on` is missing or invalid.
+        """
         post = super().record(key, entry, file)
         day = entry.get("published_on")
         if day is None:
@@ -40,6 +43,6 @@ class PostsTable(Table):
         return post
 
     def save(self, record: Post, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
-        """Link the post to the member that the entry names, and save it."""
+        """Link the imported post to the member that its `entry` in the cluster's data file names, and save it."""
         record.member = Member.objects.filter(pk__in=self.referred("member", entry, loaded)).first()
         super().save(record, key, entry, loaded)

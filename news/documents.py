@@ -30,6 +30,10 @@ class DocumentsField(forms.FileField):
     )
 
     def clean(self, data: list[UploadedFile] | None, initial: object = None) -> list[CheckedFile]:
+        """Check each uploaded file and return them all, or raise ValidationError naming every refused file.
+
+        The widget remembers the accepted files, so the user need not upload them again after an error.
+        """
         files = []
         errors = []
         for upload in data or []:
@@ -44,6 +48,7 @@ class DocumentsField(forms.FileField):
         return files
 
     def has_changed(self, initial: object, data: object) -> bool:
+        """Return whether any file was uploaded."""
         return bool(data)
 
 

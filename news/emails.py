@@ -32,10 +32,10 @@ REASONS = {Announcement.NEWS.value: SUBSCRIBED, Announcement.MAILINGS.value: TO_
 
 
 def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_mails) -> None:
-    """Email a post to everybody in the audience who does not have it yet.
+    """Email a post to everybody in the audience who has not been emailed it yet.
 
-    People who may respond to the post get an invitation with a personal link, and the others get the news email. All
-    audiences share the post's keys, so a person who belongs to several gets only one email.
+    People who may register for the event or answer the call get an invitation with a personal link. The others get the
+    news email. A person who belongs to several audiences gets only one email.
 
     Pass a `MailPreview` as `put` to render the emails without queuing them. That is not supported for an audience with
     `ordered_by`, whose news email is stored as a `Mailing`.
@@ -64,9 +64,10 @@ def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_m
 def queue_invitations(
     post: Post, people: list[Recipient], announcement: str, put: Callable[..., None] = queue_mails
 ) -> None:
-    """Queue the post's invitation for each person, with a personal link for responding without a log-in.
+    """Queue an invitation to the event or call for each person, with a link for responding without a log-in.
 
-    This does not check who may respond. To email a post, call `send_post`.
+    `announcement` is the `Announcement` category from which the email lets the recipient unsubscribe. `put` is the
+    function that queues the emails. This does not check who may respond. To email a post, call `send_post`.
     """
     recipients = []
     for person in people:
@@ -123,12 +124,12 @@ def send_test(post: Post, person: User) -> None:
 
 
 def mails_about(post: Post) -> OutgoingMailQuerySet:
-    """Return the emails that announced the post, including those of an admission, which share the post's key."""
+    """Return the emails that announced the post. For a post about a new member, the admission emails count too."""
     return mails_with_key(post.topic)
 
 
 def renew_invitations(post: Post) -> None:
-    """Replace the invitations that are not known to have arrived with ones that have the post's current details."""
+    """Cancel the post's pending or failed invitation emails, and queue new ones with its current details."""
     unsent = mails_about(post).exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
     old = list(unsent.filter(confidential=True, recalled=False).select_for_update())
     replaced = OutgoingMail.objects.filter(pk__in=[mail.pk for mail in old])
@@ -151,7 +152,10 @@ def recall_from_outsiders(post: Post) -> int:
 
 
 def recall_and_free_keys(mails: OutgoingMailQuerySet) -> int:
-    """Cancel those of the emails that are unsent, allow them to be queued again, and return how many."""
+    """Cancel the unsent emails among `mails`, and return how many.
+
+    Their deduplication keys are released, so the same emails can be queued again later.
+    """
     count = mails.recall()
     mails.filter(status=OutgoingMail.Status.DISCARDED).free_keys()
     return count

@@ -31,6 +31,7 @@ class RemovedFilesField(forms.TypedMultipleChoiceField):
     """A choice of files to remove that accepts any primary key, since a colleague may have removed a file already."""
 
     def valid_value(self, value: str) -> bool:
+        """Accept any number as a file's primary key, because a colleague may have removed that file already."""
         return value.isdecimal()
 
 
@@ -132,6 +133,7 @@ class PostForm(EditForm):
     }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Make the slug optional, validate the texts' pictures, and set up the fields that add and remove files."""
         super().__init__(*args, **kwargs)
         self.fields["slug"].required = False
         for name in ("body_lt", "body_en"):
@@ -155,9 +157,10 @@ class PostForm(EditForm):
             del self.fields["removed_files"]
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
-        """Prepare a stale form for a second submit, and tick "members only" if a colleague has set it meanwhile.
+        """Mark the post's `stored` values as seen by the user, so that submitting again overwrites a colleague's edit.
 
-        The second submit then replaces the colleague's texts, but does not make the post public by accident.
+        If the colleague has made the post members-only, tick that box, so that the post does not become public by
+        accident.
         """
         became_members_only = stored["members_only"] and "members_only" in self.changed_meanwhile()
         super().show_as_seen(stored)
@@ -166,6 +169,7 @@ class PostForm(EditForm):
             cast(QueryDict, self.data)["members_only"] = "on"
 
     def clean_picture(self) -> ContentFile | None:
+        """Return the uploaded picture scaled down, or None. The widget keeps it in case the form is shown again."""
         if not self.cleaned_data["picture"]:
             return None
         picture = resize_upload(self.cleaned_data["picture"])
@@ -173,6 +177,7 @@ class PostForm(EditForm):
         return picture
 
     def clean_slug(self) -> str:
+        """Return the slug unchanged. If it is new, lock the table of posts so that no other request takes it too."""
         slug = self.cleaned_data["slug"]
         if slug and slug != self.instance.slug:
             # The lock serialises two requests that choose the same slug at once.
@@ -180,6 +185,11 @@ class PostForm(EditForm):
         return slug
 
     def clean(self) -> dict[str, Any]:
+        """Validate the picture, the files and the fields of an event or call, and fill in derived values.
+
+        Corrections get today's date, and an empty slug is generated from the title. Making a members-only post public
+        must be confirmed by a second submit.
+        """
         cleaned = super().clean()
         self.check_picture(cleaned)
         # The kinds get a copy, because `add_error` removes a field from the cleaned data.
@@ -200,7 +210,7 @@ class PostForm(EditForm):
         return cleaned
 
     def check_kind(self, data: dict[str, Any]) -> None:
-        """Check that at most one kind is ticked, and let each kind validate its fields."""
+        """Check that the post is not both an event and a call, and add the errors in the fields of either kind."""
         ticked = [kind for kind in registered_kinds() if data[kind.flag]]
         if len(ticked) > 1:
             self.add_error(ticked[-1].flag, gettext("A post is either an event or a call. Untick one of the two."))
@@ -221,7 +231,8 @@ class PostForm(EditForm):
     def ask_once(self, question: str, field: str | None, message: str) -> None:
         """Reject the form with `message` on the first submit only, so that submitting again confirms it.
 
-        The hidden field `seen` records which questions were asked. The name of a `question` must start with "asked".
+        The error is shown on `field`. `question` is a key that must start with "asked". The hidden field `seen` stores
+        it to remember that the message was shown.
         """
         asked = {name: True for name in self.fingerprints() if name.startswith("asked")}
         if question not in asked and "_preview" not in self.data:

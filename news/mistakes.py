@@ -7,7 +7,7 @@ from members.models import Member
 
 
 def effects(member: Member) -> list[str]:
-    """Return the sentences that tell the coordinator what `detach` will do."""
+    """Return sentences on what marking a member as entered by mistake does to its posts, registrations and answers."""
     sentences = []
     for post in member.posts.all():
         words = _("The post “%(title)s” stays, without its link to the organisation. Check whether it is still true.")
@@ -20,7 +20,10 @@ def effects(member: Member) -> list[str]:
 
 
 def detach(member: Member) -> None:
-    """Unlink the member from its posts, turn its participants into guests where allowed, and withdraw its answers."""
+    """Unlink a member that was entered by mistake from its posts, and withdraw its answers to calls.
+
+    At events that admit guests, its registered people become guests.
+    """
     now = timezone.now()
     member.posts.update(member=None, updated_at=now)
     # At events without guests the registrations keep their member, which is how its people are recognised as excluded.

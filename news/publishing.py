@@ -31,7 +31,10 @@ def publish(posts: PostQuerySet, at: datetime | None = None, is_mailed: bool = T
 
 
 def email_to_members(posts: Iterable[Post], by: User | None) -> None:
-    """Arrange that the posts are emailed to all members in the name of `by` when they appear. None cancels this."""
+    """Mark the posts to be emailed to all members in the name of the user `by` once they are published.
+
+    Pass None as `by` to remove the mark.
+    """
     for post in posts:
         post.to_members_by = by
         post.save(update_fields=["to_members_by"])
@@ -41,8 +44,8 @@ def email_to_members(posts: Iterable[Post], by: User | None) -> None:
 def take_back(posts: PostQuerySet) -> tuple[list[Post], int]:
     """Turn the published and scheduled posts into drafts, and cancel their unsent emails.
 
-    Returns these posts and the number of cancelled emails. An event that `expects_people` stays published and is not
-    returned.
+    Return these posts and the number of cancelled emails. A coming event for which people have registered stays
+    published and is not returned.
     """
     published = posts.exclude(status=Post.Status.DRAFT).select_for_update(of=("self",))
     drafts = [post for post in published if not expects_people(post)]
@@ -55,7 +58,10 @@ def take_back(posts: PostQuerySet) -> tuple[list[Post], int]:
 
 
 def expects_people(post: Post) -> bool:
-    """Return whether people have registered for a coming event. Cancel it before unpublishing, to notify them."""
+    """Return whether the post is a coming event for which people have registered.
+
+    Such an event must be cancelled, which notifies them, before it can be unpublished.
+    """
     return post.kind.expects_people()
 
 

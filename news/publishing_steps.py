@@ -38,15 +38,18 @@ class PostsStep(Step[Post]):
     preview_buttons: ClassVar[tuple[str, ...]] = ()
 
     def __init__(self, data: QueryDict | None, posts: PostQuerySet, **kwargs: Any) -> None:
+        """Set up a confirmation form for one or more posts. The first post becomes `self.record`."""
         self.posts = posts
         super().__init__(data, record=posts[0], **kwargs)
 
     def back_url(self) -> str:
+        """Return the URL to go back to: the admin's list if there are several posts, or else the post's admin page."""
         if len(self.posts) > 1:
             return reverse("admin:news_post_changelist")
         return super().back_url()
 
     def extra_context(self) -> dict[str, Any]:
+        """Give the template the posts after the first one, as `also`."""
         return {"also": list(self.posts)[1:]}
 
 
@@ -73,6 +76,10 @@ class PublishStep(PostsStep):
     prompts = {"at": DAY_AND_TIME}
 
     def __init__(self, data: QueryDict | None, posts: PostQuerySet, *, may_email_all: bool) -> None:
+        """Set up the form that publishes the drafts and scheduled posts among `posts` and asks who is emailed.
+
+        `may_email_all` is whether the user may choose to email all members.
+        """
         self.may_email_all = may_email_all
         self.unpublished = list(posts.hidden())
         self.emailed = [post for post in self.unpublished if post.kind.is_news]
@@ -179,6 +186,7 @@ class PublishStep(PostsStep):
         return any(is_usually_sent_to_all_members(post) and not post.to_members_by for post in self.emailed)
 
     def extra_context(self) -> dict[str, Any]:
+        """Add to the template's context which members would be emailed the posts, as `reaches`."""
         return {**super().extra_context(), "reaches": self.reaches()}
 
     def reaches(self) -> list[tuple[str, Reach]]:

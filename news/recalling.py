@@ -11,9 +11,10 @@ from news.models import Post
 
 
 def recall_mails_for_members(loss: Loss) -> None:
-    """Cancel the unsent emails for members to the people in `loss`, unless they still act for another member.
+    """Cancel the unsent members-only emails and mailings to people who are losing their access to a member.
 
-    Emails to an event's participants are not touched here. `events/freeing.py` handles them with the registrations.
+    `loss` has the member and their email addresses. People who still represent another member keep their emails. Emails
+    to an event's participants are handled by `events/freeing.py` instead.
     """
     without_access = []
     for address in loss.addresses:

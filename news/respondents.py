@@ -61,12 +61,15 @@ class Respondent(NamedTuple):
         return signing.Signer(salt=SALT).sign_object([post.pk, *self])
 
     def link(self, post: Post) -> Callable[[], str]:
-        """Return a function that builds the URL of this person's page for the post, in the email's language."""
+        """Return a function that builds this person's signed URL for registering for the event or answering the call.
+
+        The URL is built later so that it is in the language of the email that contains it.
+        """
         return lambda: settings.SITE_URL + reverse("events:link", args=[self.token(post)])
 
 
 def logged_in(user: User | AnonymousUser) -> Respondent | None:
-    """Return the respondent for a logged-in user, or None for an anonymous one."""
+    """Return a `Respondent` with the user's email address, for registering or answering, or None if anonymous."""
     if not user.is_authenticated:
         return None
     return Respondent(user.email.lower())

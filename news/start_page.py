@@ -44,10 +44,10 @@ def coming_events() -> QuerySet:
 
 
 def calls_with_answers() -> QuerySet:
-    """Return the calls that have answers but no outcome.
+    """Return the published calls for partners that have answers but no recorded outcome.
 
-    Each is annotated with `moved_at`, the time of its latest answer or of its closing. A call that was marked as seen
-    therefore comes back after each new answer, and after its last day.
+    Each is annotated with `moved_at`, the time of its latest answer or its passed deadline, whichever is later. The
+    admin's start page uses that to show a dismissed call again when something new has happened.
     """
     answers = CallAnswer.objects.filter(post=OuterRef("pk")).order_by("-changed_at")
     end_of_last_day = Cast(F("answer_by") + timedelta(days=1), DateTimeField())

@@ -49,7 +49,10 @@ def remind_of_events() -> None:
 
 @shared_task
 def free_places_left_over() -> None:
-    """Free the places of people who lost access under an earlier version, or by a direct database change."""
+    """Cancel the registrations for coming member events that people still have after losing their member access.
+
+    They remain if the access was ended by an earlier version of the portal or directly in the database.
+    """
     freeing.free_places_left_over()
 
 

@@ -49,6 +49,10 @@ class CallAnswerForm(SeenForm):
     )
 
     def __init__(self, post: Post, member: Member, data: QueryDict | None = None) -> None:
+        """Prefill the form with the member's stored answer to the call, even a withdrawn one.
+
+        The form also records the answer and the call's sharing setting, to detect a change while the page is open.
+        """
         self.member = member
         self.answer: CallAnswer | None = None
         stored = post.answers.filter(member=member).first()
@@ -60,7 +64,10 @@ class CallAnswerForm(SeenForm):
         super().__init__(data, state=state, initial=initial, auto_id=f"id_%s_{member.pk}")
 
     def repeats(self, person: Respondent) -> bool:
-        """Return whether this person has already saved the same text, as after a double click. Validate first."""
+        """Return whether this person has already saved the submitted text, as after a double click.
+
+        Call `is_valid` first.
+        """
         if self.answer is None:
             return False
         return self.answer.email == person.email and self.answer.text == self.cleaned_data.get("text")
@@ -69,10 +76,10 @@ class CallAnswerForm(SeenForm):
 def panel(
     post: Post, user: User | AnonymousUser, person: Respondent | None, sent: CallAnswerForm | None = None
 ) -> dict[str, Any]:
-    """Return the context of `news/calls/panel.html`, with one form for each member that the person represents.
+    """Return the context of `news/calls/panel.html`, with an answer form for each member that `person` represents.
 
-    `sent` is a submitted form to show again. The other members' answers and the outcome are included only for a
-    logged-in user, because an emailed link can be forwarded.
+    `sent` is a submitted form to show again. The other members' answers and the call's outcome are included only if
+    `user` is logged in and may read them, because an emailed link can be forwarded.
     """
     members = []
     if person and post.pk:
@@ -111,9 +118,10 @@ def from_page(request: HttpRequest, slug: str) -> HttpResponseBase:
 def answer(
     request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase, waiting: QueryDict | None = None
 ) -> HttpResponseBase:
-    """Show the person's answer forms on GET. On POST, save or withdraw an answer and return `afterwards`.
+    """Show the person's forms for answering a call for partners, or on POST save or withdraw an answer.
 
-    `waiting` is a form that was submitted before the person had to log in. It is shown again on GET.
+    `afterwards` is the response to return on success. `waiting` is form data that was posted before the person had to
+    log in. It is shown again on GET.
     """
     is_sent = request.method == "POST"
     data = waiting or QueryDict()

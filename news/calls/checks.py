@@ -10,7 +10,10 @@ from news.models import CallAnswer, Post
 
 
 def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
-    """Return error messages by field name for the cleaned data `typed`. The caller must lock the `stored` post."""
+    """Validate the call-for-partners fields of a post's form, and return error messages by field name.
+
+    `typed` is the form's cleaned data, and `stored` is the post before the edit. The caller must hold its row lock.
+    """
     day = typed["answer_by"]
     if day and day != stored.answer_by and abs(day.year - timezone.localdate().year) > 10:
         return {"answer_by": _("Check the year: it is more than ten years from now.")}
@@ -26,10 +29,10 @@ def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
 
 
 def is_closed_early(typed: dict[str, Any], stored: Post) -> bool:
-    """Return the value to save in `is_closed_early`, given the form's cleaned data `typed`.
+    """Return whether the call for partners should be saved as closed early, given the form's cleaned data `typed`.
 
-    It follows the checkbox, with two exceptions before the deadline. Writing the outcome closes the call, and changing
-    the deadline reopens a call that was closed early.
+    The result follows the checkbox, with two exceptions before the deadline. Writing the outcome closes the call, and
+    changing the deadline reopens a call that was closed early. `stored` is the post before the edit.
     """
     deadline = typed.get("answer_by")
     if deadline and deadline >= timezone.localdate():

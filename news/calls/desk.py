@@ -58,6 +58,7 @@ def as_called(post: Post) -> list[str]:
 
 
 def _shortened_names(members: Iterable[Member]) -> str:
+    """Return the members' names separated by commas, truncated to 600 characters."""
     return Truncator(", ".join(member.name for member in members)).chars(600)
 
 
@@ -88,6 +89,7 @@ class CallPages(DeskAdmin):
     """The views that calls add to the admin of posts."""
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URL that downloads a call's answers as an XLSX file."""
         wrap = self.admin_site.admin_view
         return [
             path("<int:pk>/answers.xlsx", wrap(self.answers_view), name="news_post_answers"),

@@ -22,9 +22,9 @@ MORNING = time(9)
 
 
 def key_of(post: Post) -> str:
-    """Return the `OutgoingMail.series` of the emails that follow a call, such as "call:12".
+    """Return the label (`OutgoingMail.series`) shared by the follow-up emails about a call, such as "call:12".
 
-    The invitations to the call belong to a different series, which is the post's topic.
+    The invitations to the call have a different label, `post.topic`.
     """
     return f"call:{post.pk}"
 

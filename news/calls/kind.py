@@ -42,7 +42,11 @@ class CallKind(PostKind):
 
     @classmethod
     def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
-        """Return error messages by field name for the call's last day and its flag."""
+        """Validate the call's last day, and refuse to turn an answered call into another kind of post.
+
+        Return error messages by field name. `data` is the form's cleaned data, and `stored` is the post before the
+        edit.
+        """
         return checks.call_faults(data, stored)
 
     @classmethod
@@ -65,7 +69,7 @@ class CallKind(PostKind):
     desk_section_template = "admin/news/post/answers.html"
 
     def desk_context(self) -> dict[str, Any]:
-        """Return the call and its answers for the post's page at the desk."""
+        """Return the template context with the call and its answers for the post's admin page."""
         return {"call": self.post, "answers": desk.answers(self.post)}
 
     def desk_summary(self) -> str:
@@ -79,7 +83,9 @@ class CallKind(PostKind):
     # Publishing
 
     def publishing_notes(self) -> list[str]:
-        """Return sentences on the call's last day and its matching members, to read before publishing."""
+        """Return sentences for the publishing page that state the call's last day and the members whose offers
+        match.
+        """
         return desk.as_called(self.post)
 
     def why_too_late(self, at: datetime) -> str:
@@ -103,7 +109,10 @@ class CallKind(PostKind):
         return answering.panel(self.post, user, person)
 
     def feed_updated_at(self) -> datetime:
-        """Count the end of the last day as a change, so that feed readers fetch the closed call again."""
+        """Return when the call's Atom feed entry last changed: its publication, last edit or passed deadline.
+
+        The deadline counts as a change so that feed readers fetch the closed call again.
+        """
         edited_at = super().feed_updated_at()
         closes_at = required(self.post.closes_at)
         if closes_at <= timezone.now():
@@ -115,6 +124,7 @@ class CallKind(PostKind):
         return {"call": {"last_day": self.post.answer_by, "is_open": self.post.takes_answers}}
 
     def calendar_entry(self) -> icalendar.Event:
+        """Return the all-day calendar entry for the last day to answer the call."""
         return calendar.last_day(self.post)
 
     # The invitation
@@ -129,7 +139,10 @@ class CallKind(PostKind):
 
     @property
     def invitation_key(self) -> str:
-        """Return a key of its own, so that people who got the post as plain news can still be invited."""
+        """Return the deduplication key of the call's invitation emails, such as "post:12:call".
+
+        It differs from the news email's key, so that people who got the post as plain news can still be invited.
+        """
         return f"{self.post.topic}:call"
 
     def matching_members(self) -> QuerySet[Member] | None:
@@ -145,5 +158,5 @@ class CallKind(PostKind):
         return self.post.answers.values_list("member", flat=True)
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
-        """Serve the page on which the person answers the call. Return `afterwards` on success."""
+        """Serve the page on which the person answers the call. `afterwards` is the response to return on success."""
         return answering.answer(request, self.post, person, afterwards)

@@ -17,9 +17,9 @@ def change_address(old: str, new: str) -> None:
 
 
 def keep_one_answer(kept: Member, other: Member) -> None:
-    """Before two members are merged, delete one of their answers to each call that both have answered.
+    """Before two members are merged, leave only one answer to each call that both have answered.
 
-    An answer that was not withdrawn is preferred, and then the later one.
+    An answer that was not withdrawn is kept in preference to a withdrawn one. Otherwise the later answer is kept.
     """
     for post in other.call_answers.filter(post__answers__member=kept).values_list("post", flat=True):
         both = CallAnswer.objects.filter(post=post, member__in=[kept, other])

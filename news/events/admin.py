@@ -37,6 +37,7 @@ class CorrectionForm(EditForm):
         labels = {"organisation": _("A guest’s organisation")}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Require the name, and offer the active members and the registration's present member as choices."""
         super().__init__(*args, **kwargs)
         # An erased registration is read-only, so its form has no fields.
         if self.fields.keys() >= {"name", "member"}:
@@ -78,21 +79,26 @@ class RegistrationAdmin(DeskAdmin):
         return super().lookups(request) | {"post__in"}
 
     def has_add_permission(self, request: HttpRequest, obj: Registration | None = None) -> bool:
+        """Forbid adding a registration here. People are added on the event's page."""
         return False
 
     def has_change_permission(self, request: HttpRequest, obj: Registration | None = None) -> bool:
+        """Apply the usual permission, but forbid editing a registration whose personal data has been erased."""
         return super().has_change_permission(request, obj) and (obj is None or bool(obj.name))
 
     @admin.display(description=_("first and last name"))
     def person(self, row: Registration) -> str:
+        """Return the registered person's name for the list column."""
         return str(row)
 
     @admin.display(description=_("organisation"))
     def comes_from(self, row: Registration) -> str:
+        """Return the registered person's organisation for the list column."""
         return row.comes_from
 
     @admin.display(description=_("day"), ordering="post__starts_at")
     def day(self, row: Registration) -> str:
+        """Return the event's start date for the list column, or an empty string if it has none."""
         if row.post.starts_at is None:
             return ""
         return short_date(timezone.localdate(row.post.starts_at))
@@ -102,9 +108,13 @@ class RegistrationAdmin(DeskAdmin):
         registering.locked_for(Registration.objects.filter(pk=parse_pk(Registration, object_id or "")))
 
     def log_change(self, request: HttpRequest, obj: Registration, message: Any) -> Any:
-        """Log the change on the event, without the person's name, which would otherwise outlive their erasure."""
+        """Log the correction in the event's history instead of the registration's.
+
+        The entry omits the person's name, because the log is kept when their data is erased.
+        """
         self.log_done(request, obj.post, gettext_noop("A registration was corrected."))
 
     def response_change(self, request: HttpRequest, obj: Registration) -> HttpResponse:
+        """Confirm that the registration was saved, and redirect to its event's admin page."""
         self.message_user(request, gettext("Saved."))
         return redirect("admin:news_post_change", obj.post_id)

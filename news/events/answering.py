@@ -89,13 +89,15 @@ class RegistrationForm(Prompts, forms.Form):
         return names
 
     def clean_organisation(self) -> str:
+        """Return the organisation's name as one cleaned line of text."""
         return clean_line(self.cleaned_data["organisation"])
 
 
 def panel(post: Post, person: Respondent | None, data: QueryDict | None = None) -> dict[str, Any]:
-    """Return the context of `news/events/panel.html`: the person's registrations, and the form or why there is none.
+    """Return the context of `news/events/panel.html`: the person's registrations and the registration form.
 
-    Without a `person`, the form asks for a link by email. `data` is a submitted form to show again.
+    `obstacle` in the context says why the person cannot register, if so. Without a `person`, the form lets a visitor
+    request a registration link by email. `data` is posted form data to show again.
     """
     free = None
     if post.is_ahead:
@@ -182,7 +184,10 @@ def _why_no_link(address: str, ip_address: str) -> str:
 
 
 def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
-    """Show the person's registrations on GET. On POST, add or cancel some and return `afterwards`."""
+    """Show the person's registrations for an event, or on POST register people or cancel a registration.
+
+    `afterwards` is the response to return on success.
+    """
     is_sent = request.method == "POST"
     data = None
     if is_sent and "cancel" not in request.POST:

@@ -16,9 +16,10 @@ HALF_A_DAY = timedelta(hours=12)
 
 
 def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
-    """Return error messages by field name for the cleaned data `typed`. The caller must lock the `stored` post.
+    """Validate the event fields of a post's form, and return error messages by field name.
 
-    Besides invalid dates, this refuses changes that would harm the people who have already registered.
+    Besides invalid dates, this refuses changes that would harm the people who have already registered. `typed` is the
+    form's cleaned data, and `stored` is the post before the edit. The caller must hold its row lock.
     """
     if typos := _fields_with_distant_years(typed, stored):
         return dict.fromkeys(typos, _("Check the year: it is more than ten years from now."))

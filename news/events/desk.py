@@ -97,6 +97,7 @@ def as_workbook(post: Post) -> bytes:
 
 
 def _attendance_label(row: Registration, post: Post) -> str:
+    """Return "yes" if the person attended, "no" if not, or an empty string if that is not known before the start."""
     if row.attended:
         return gettext("yes")
     if post.has_begun:
@@ -136,6 +137,7 @@ class EventPages(DeskAdmin):
     """The views that events add to the admin of posts."""
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URLs that download an event's participants and that save who attended."""
         wrap = self.admin_site.admin_view
         downloads = [
             path(f"<int:pk>/participants.{kind}", wrap(self.file_view), kwargs={"kind": kind}, name=f"news_post_{kind}")
@@ -148,6 +150,7 @@ class EventPages(DeskAdmin):
         ]
 
     def get_event_or_404(self, request: HttpRequest, pk: int) -> Post:
+        """Return the post with this primary key if the user may edit it. Raise Http404 if it is not an event."""
         post: Post = self.get_editable_or_404(request, pk)
         if not post.is_event:
             raise Http404

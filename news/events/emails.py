@@ -29,9 +29,9 @@ _NEVER_REPLACED = [LETTER, "registration_cancelled", "place_withdrawn"]
 
 
 def key_of(post: Post) -> str:
-    """Return the `OutgoingMail.series` of the emails to an event's participants, such as "event:12".
+    """Return the label (`OutgoingMail.series`) shared by the emails to an event's participants, such as "event:12".
 
-    Invitations belong to a different series, which is the post's topic.
+    The invitations to the event have a different label, `post.topic`.
     """
     return f"event:{post.pk}"
 
@@ -68,10 +68,11 @@ def by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
 def notify_participants(
     post: Post, kind: str, addresses: Collection[str], calendar_status: str = "", key: str = "", **context: Any
 ) -> None:
-    """Queue the email `news/emails/<kind>` to registered addresses, each with its personal link and its people.
+    """Queue the email `news/emails/<kind>` to those of the email addresses that are registered for the event.
 
-    With a `calendar_status`, a calendar entry of that status is attached. Addresses that have lost access to the event
-    are skipped. Without a `key`, every call sends a new email.
+    Each email gets the recipient's personal link and the registrations made from that email address. With a
+    `calendar_status`, a calendar entry of that status is attached. People who have lost access to the event are
+    skipped. A recipient gets only one email with a given `key`. Without a `key`, every call sends a new email.
     """
     people = by_address(post.registrations.filter(email__in=set(addresses) - addresses_of_outsiders(post)))
     if not people:
@@ -110,9 +111,9 @@ def addresses_with_a_place(post: Post) -> set[str]:
 
 
 def notify_everybody(post: Post, kind: str, calendar_status: str, **context: Any) -> None:
-    """Email all participants and the waiting list, and cancel unsent reminders.
+    """Send the email `news/emails/<kind>` to all participants and the waiting list, and cancel unsent reminders.
 
-    Only those who have a place get the calendar entry.
+    Those who have a place also get a calendar entry with the iCalendar status `calendar_status`.
     """
     mails_to_registered(post).filter(kind=REMINDER).recall()
     holders = addresses_with_a_place(post)
@@ -133,10 +134,10 @@ def registered(post: Post, rows: list[Registration]) -> None:
 
 
 def _missed_entry(post: Post, address: str) -> str:
-    """Return CONFIRMED if the address has a place but may have missed its calendar entry, or else an empty string.
+    """Return the calendar status CONFIRMED if this participant needs the calendar entry again, or else "".
 
-    The next email then attaches the entry, which contains the link for joining online. The earlier email that failed
-    cannot be resent once a later one has been sent.
+    That is so if the email address has a place and an earlier email with the entry may not have arrived. The entry
+    contains the link for joining online, and the earlier email cannot be resent once a later one has been sent.
     """
     trouble = [OutgoingMail.Status.FAILED, OutgoingMail.Status.UNCERTAIN]
     missed = mails_to_registered(post).filter(to=address, status__in=trouble, content__file__isnull=False)

@@ -11,11 +11,11 @@ from news.models import Post, Registration
 
 
 def colleagues_of(addresses: Collection[str], name: str) -> dict[Post, list[Registration]]:
-    """Return, for each event, the other people who were registered from these email addresses.
+    """Return, for each event, the registrations that one person made for other people.
 
-    A registration does not record whether it is the sender's own, so the person's `name` decides. If the name is not
-    known, the part of the email address before the @ is used instead. If that fits nobody, the first registration
-    counts as the person's own, because the form suggests their name first.
+    `addresses` are that person's email addresses. Their own registration is recognised by `name`, and left out. Without
+    a name, the part of the email address before the @ is used. If that fits nobody, the first registration counts as
+    their own, because the form suggests their name first.
     """
     by_event: dict[Post, list[Registration]] = {}
     for row in Registration.objects.filter(email__in=addresses).exclude(name="").select_related("post"):

@@ -34,7 +34,10 @@ class _Outcome:
 
 
 def preview(loss: Loss) -> list[str]:
-    """Return sentences that say which registrations a loss of access will cancel, and which will stay."""
+    """Return sentences that say which event registrations will be cancelled, and which will stay.
+
+    `loss` describes a person's removal from a member, or the end of a whole membership.
+    """
     freed = _(
         "These registrations for “%(title)s” are cancelled for good, and any places go to the waiting list: %(names)s."
     )
@@ -49,9 +52,11 @@ def preview(loss: Loss) -> list[str]:
 
 @transaction.atomic
 def free_places(loss: Loss) -> None:
-    """Cancel the registrations of the people who lose access, email them, and give their places to those waiting.
+    """Cancel the registrations of people who lose member access, email them, and give their places to those waiting.
 
-    If the person's email address is only being corrected, their registrations move to the new one instead.
+    `loss` describes a person's removal from a member, or the end of a whole membership. Only coming events that admit
+    no guests are affected. If the person's email address is only being corrected, their registrations move to the new
+    one instead.
     """
     if loss.new_address:
         for address in loss.addresses:
@@ -74,7 +79,10 @@ def free_places(loss: Loss) -> None:
 
 
 def free_places_left_over() -> None:
-    """Free the places of people whose access was ended by an earlier version or directly in the database."""
+    """Cancel the registrations for coming member events that people still have after losing their member access.
+
+    They remain if the access was ended by an earlier version of the portal or directly in the database.
+    """
     if not _losses_left_over():
         return
     with transaction.atomic():
@@ -85,7 +93,7 @@ def free_places_left_over() -> None:
 
 
 def _losses_left_over() -> list[Loss]:
-    """Return a `Loss` for each person or member that has lost access but still has a registration."""
+    """Return a `Loss` for each removed person or inactive member that is still registered for a coming event."""
     events = Post.objects.filter(pk__in=_at_coming_events().values("post"))
     outsiders = {(row.member, row.email) for post in events for row in registrations_of_outsiders(post)}
     losses = []
@@ -105,7 +113,7 @@ def _at_coming_events() -> QuerySet[Registration]:
 
 
 def _concerned(loss: Loss) -> QuerySet[Registration]:
-    """Return the registrations that a loss of access affects.
+    """Return the registrations for coming events that a person's removal or the end of a membership affects.
 
     The end of a membership affects all of the member's registrations, including those that the coordinator added. The
     removal of a person affects those made from their email addresses, and those in their name unless a remaining
@@ -122,9 +130,9 @@ def _concerned(loss: Loss) -> QuerySet[Registration]:
 
 
 def _outcomes(loss: Loss) -> dict[Post, _Outcome]:
-    """Decide, for each event, what happens to the registrations that a loss of access affects.
+    """Decide, for each event, which registrations to cancel, keep or move when people lose their member access.
 
-    The result is the same before and after the loss, so the preview and the action agree.
+    Nothing is saved. The result is the same before and after the loss, so the preview and the action agree.
     """
     colleagues = {}
     if not loss.is_whole_membership:

@@ -66,7 +66,7 @@ class EventKind(PostKind):
     desk_section_template = "admin/news/post/attendees.html"
 
     def desk_context(self) -> dict[str, Any]:
-        """Return the event and its attendees for the post's page at the desk."""
+        """Return the template context with the event and its participants for the post's admin page."""
         return {"event": self.post, "attendees": desk.attendees(self.post)}
 
     def desk_summary(self) -> str | datetime | None:
@@ -122,6 +122,7 @@ class EventKind(PostKind):
         return required(self.post.starts_at)
 
     def calendar_entry(self) -> icalendar.Event:
+        """Return the event's entry for the public calendar, marked as confirmed or cancelled."""
         status = calendar.CANCELLED if self.post.cancelled_at else calendar.CONFIRMED
         return calendar.entry(self.post, status)
 
@@ -136,13 +137,16 @@ class EventKind(PostKind):
 
     @property
     def invites_guests(self) -> bool:
+        """Return whether the event admits guests, so that people who represent no member are invited too."""
         return self.post.admits_guests
 
     def expects_guest(self, email: str) -> bool:
-        """Return whether the email address still has a registration, and its holder has not lost access."""
+        """Return whether this email address is registered for the event, and its holder has not lost member access."""
         is_registered = self.post.registrations.listed().filter(email=email).exists()
         return is_registered and email not in addresses_of_outsiders(self.post)
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
-        """Serve the page on which the person registers or cancels. Return `afterwards` on success."""
+        """Serve the page on which the person registers or cancels. `afterwards` is the response to return on
+        success.
+        """
         return answering.answer(request, self.post, person, afterwards)

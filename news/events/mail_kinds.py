@@ -51,7 +51,10 @@ OF_REGISTERED = (
 
 
 def kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
-    """Declare a kind of email about an event. It also gets the `EVENT` placeholders."""
+    """Return the definition of the event email `news/emails/<name>`, with the placeholders that its text may use.
+
+    Placeholders for the event's title, time, venue and page are always added. `fields` are passed on to `EmailKind`.
+    """
     fields.setdefault("reason", REGISTERED)
     return EmailKind(f"news/emails/{name}", title, (*EVENT, *placeholders), **fields)
 

@@ -12,10 +12,10 @@ from news.models import Post, Registration
 
 
 def registrations_of_outsiders(post: Post) -> list[Registration]:
-    """Return the registrations made for a member that is not active, or by a person who was removed from it.
+    """Return the event's registrations whose member is no longer active, or whose maker was removed from the member.
 
-    A guest's registration has no member, so it is never included. Nor is one whose email address has access for another
-    member.
+    The list is empty if the event admits guests. It leaves out registrations that have no member, and those whose email
+    address still represents another member.
     """
     if post.admits_guests:
         return []

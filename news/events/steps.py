@@ -50,6 +50,7 @@ class EventStep(Step[Post]):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
+        """Return an error message if the post is not a published event or was cancelled, or else an empty string."""
         if record.is_hidden or not record.is_event:
             return gettext("This post is not a published event.")
         if record.cancelled_at:
@@ -70,6 +71,7 @@ class AddAttendee(EventStep):
     email = forms.EmailField(label=_("Email address"), max_length=254, required=False)
 
     def preview(self) -> Preview:
+        """Say whether the added person will get a place, wait or be marked as present, and whether they are emailed."""
         if self.record.has_begun and self.record.online_url and not self.record.is_over:
             message = _("The event has started, so the person is marked as present and is emailed the link to join.")
             return Preview([message])
@@ -83,6 +85,10 @@ class AddAttendee(EventStep):
         return Preview([place, emailed])
 
     def take(self, by: User) -> str:
+        """Register the person whom the coordinator entered, and return a message with their name and status.
+
+        Before the event starts, a person with an email address is sent a confirmation.
+        """
         typed = self.cleaned_data
         person = Respondent(typed["email"].lower())
         row = Registration(
@@ -106,6 +112,7 @@ class RegistrationStep(EventStep):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
+        """Return an error message if the event is unpublished, cancelled or has started, or else an empty string."""
         if reason := super().obstacle(record):
             return reason
         if not record.is_ahead:
@@ -132,11 +139,15 @@ class GivePlace(RegistrationStep):
     title = _("Give an extra place")
 
     def preview(self) -> Preview:
+        """Say on the confirmation page that the event gets an extra place, who gets it and who is emailed."""
         row = self.row(registering.in_line(self.record))
         sentence = gettext("The event gets one more place, and it goes to %(name)s.") % {"name": row}
         return Preview([sentence, *unreachable([row])], recipients([row]))
 
     def take(self, by: User) -> str:
+        """Add a place to the event, give it to the chosen waiting person, email them, and return the success
+        message.
+        """
         row = self.row(registering.in_line(self.record))
         registering.give_extra_place(self.record, row)
         return gettext("Given a place: %(names)s.") % {"names": row}
@@ -147,11 +158,13 @@ class CancelRegistration(RegistrationStep):
     is_final = True
 
     def preview(self) -> Preview:
+        """Say on the confirmation page whose registration is cancelled, who gets the place and who is emailed."""
         row = self.row(self.record.registrations.active())
         sentence = gettext("%(name)s will be removed from the list.") % {"name": row}
         return Preview([sentence, *self.successor(row)], recipients([row]))
 
     def take(self, by: User) -> str:
+        """Cancel the registration, email the person, pass their place to the waiting list, and return a message."""
         row = self.row(self.record.registrations.active())
         registering.cancel(self.record, row.pk)
         return gettext("Registration cancelled: %(name)s.") % {"name": row}
@@ -165,15 +178,21 @@ class EraseRegistration(RegistrationStep):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
+        """Return an empty string, because personal data may be erased whatever the event's state."""
         return ""
 
     def preview(self) -> Preview:
+        """Warn on the confirmation page that the erasure is final, and say who gets the freed place."""
         row = self.row(self.record.registrations.exclude(name=""))
         message = gettext("The name and address of %(name)s will be erased from this event. This cannot be undone.")
         counted = gettext("Somebody who was present is still counted; anybody else leaves the list and gets no email.")
         return Preview([message % {"name": row}, counted, *self.successor(row)])
 
     def take(self, by: User) -> str:
+        """Erase the registration's personal data, cancel it unless the person attended, and return a message.
+
+        If the email address has no other registration for the event, it is also erased from the emails to participants.
+        """
         rows = self.record.registrations
         row = self.row(rows.exclude(name=""))
         if not row.attended:
@@ -192,17 +211,20 @@ class WriteToAttendees(WriteToRespondents):
     to_waiting = forms.BooleanField(label=_("To those on the waiting list as well"), required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Remove the option to write to the waiting list if nobody is waiting."""
         super().__init__(*args, **kwargs)
         if not self.record.registrations.waiting().exists():
             del self.fields["to_waiting"]
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
+        """Return an error message if no registered person can be emailed, or else an empty string."""
         if not recipients(record.registrations.listed()):
             return gettext("Nobody on the list has an email address.")
         return ""
 
     def preview(self) -> Preview:
+        """List the participants who will get the email, and name those who will not."""
         message = _(
             "The subject is the event’s title. Everybody gets an email of their own, with the text as you write it."
         )
@@ -214,6 +236,7 @@ class WriteToAttendees(WriteToRespondents):
         return Preview(sentences, recipients(rows))
 
     def take(self, by: User) -> str:
+        """Email the entered text to the participants, and to the waiting list if chosen. Return the result message."""
         rows = self._addressed()
         if self.cleaned_data.get("to_waiting"):
             people = recipients(rows.listed())
@@ -237,6 +260,7 @@ class CancelEvent(EventStep):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
+        """Return an error message if the event is unpublished, already cancelled or over, or else an empty string."""
         if reason := super().obstacle(record):
             return reason
         if record.is_over:
@@ -244,6 +268,7 @@ class CancelEvent(EventStep):
         return ""
 
     def preview(self) -> Preview:
+        """Warn that cancelling the event is final, and list the registered people who will and will not be emailed."""
         sentences = [
             _("The event’s page and the calendar will say that it is cancelled. This cannot be undone."),
             _("To postpone it instead, change its time: the registrations stay."),
@@ -252,6 +277,7 @@ class CancelEvent(EventStep):
         return Preview([*sentences, *unreachable(rows)], recipients(rows))
 
     def take(self, by: User) -> str:
+        """Cancel the event, email the entered reason to the registered people, and return the success message."""
         registering.call_off(self.record, self.cleaned_data["reason"])
         return gettext("The event has been cancelled.")
 

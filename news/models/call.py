@@ -67,7 +67,10 @@ class CallDetails(models.Model):
         return gettext("Only the coordinator and your organisation’s representatives will see your answer.")
 
     def tags(self) -> list[Tag]:
-        """Return the call's offers as tags under their current names. An unknown name becomes an unsaved tag."""
+        """Return the `Tag` for each product or service that the call seeks, following renamed tags.
+
+        A name that matches no tag becomes an unsaved tag.
+        """
         known = Tag.meant_by(self.offers)
         tags = (known.get(name, Tag(name_lt=name)) for name in self.offers)
         return list({tag.name_lt: tag for tag in tags}.values())

@@ -20,4 +20,5 @@ class Document(KeptFile):
         ordering = ["pk"]
 
     def get_absolute_url(self) -> str:
+        """Return the URL that serves this attached file."""
         return reverse("news:file", args=[self.pk])

@@ -24,6 +24,7 @@ class RegistrationQuerySet(models.QuerySet["Registration"]):
         return self.filter(status=Registration.State.COMING)
 
     def waiting(self) -> "RegistrationQuerySet":
+        """Return the registrations on the waiting list."""
         return self.filter(status=Registration.State.WAITING)
 
     def participants(self) -> "RegistrationQuerySet":
@@ -104,6 +105,7 @@ class Registration(models.Model):
 
     @property
     def has_place(self) -> bool:
+        """Return whether the person has a confirmed place, or was added as present after the event began."""
         return self.status in (self.State.COMING, self.State.WALK_IN)
 
     @property
