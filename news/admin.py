@@ -133,9 +133,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
 
     @admin.display(description=_("published at"), ordering="published_at")
     def public_from(self, post: Post) -> datetime | None:
-        """Return the publication time for the list column, or None for a draft, which would otherwise look
-        scheduled.
-        """
+        """Return the publication time for the list column, or None for a draft, so it does not look scheduled."""
         if post.status == Post.Status.DRAFT:
             return None
         return post.published_at
@@ -150,9 +148,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         return None if post.is_hidden else post.get_absolute_url()
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs of a saved post's preview and of the actions on events and calls, such as cancelling an
-        event.
-        """
+        """Add the URLs of a saved post's preview and of the coordinator's actions on events and calls."""
         wrap = self.admin_site.admin_view
         urls = [path("<int:pk>/look/<slug:language>/", wrap(self.preview_saved), name="news_post_look")]
         for kind in registered_kinds():

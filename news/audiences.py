@@ -37,13 +37,19 @@ def subscribers(post: Post) -> Audience:
 
 
 def all_members(post: Post, ordered_by: User) -> Audience:
-    """Return the people of all active members who should get the post and do not have it yet."""
+    """Return the people at all active members who should be emailed the post and have not been yet.
+
+    `ordered_by` is the staff user who chose to email all members.
+    """
     people = reach_of(post, Member.objects.public()).recipients
     return Audience(people, Announcement.MAILINGS, ordered_by=ordered_by)
 
 
 def matching_members(post: Post) -> Audience:
-    """Return the people of the members that the post singles out, such as those that offer what a call needs."""
+    """Return the people to email at the members whose offers match a call for partners.
+
+    The audience is empty for a closed call and for other kinds of post.
+    """
     members = post.kind.matching_members()
     if members is None:
         return Audience([], Announcement.MAILINGS)
@@ -51,7 +57,7 @@ def matching_members(post: Post) -> Audience:
 
 
 def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
-    """Return which people of these members would get an email about the post now, and which members would not.
+    """Return who at these member organisations would be emailed the post now, and which members would be left out.
 
     People who already have the email and members that have already responded are left out.
     """
@@ -67,14 +73,18 @@ def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
 
 
 def goes_to_everybody(post: Post) -> bool:
-    """Return whether all of a member's people get the post. Ordinary public news goes to one person per member."""
+    """Return whether the post is emailed to all people of each member organisation, instead of to one.
+
+    That is so for a members-only post, and for an event or call that is open for responses.
+    """
     return post.kind.is_inviting or post.members_only
 
 
 def split_by_email(post: Post, people: list[Recipient]) -> tuple[list[Recipient], list[Recipient]]:
     """Split the people into those who get a personal invitation and those who get the ordinary news email.
 
-    Everybody who may respond to the post is invited. People who already have their email are in neither list.
+    People are invited if they may register for the event or answer the call. People who have already been sent their
+    email are in neither list.
     """
     kind = post.kind
     invited = []
@@ -103,15 +113,15 @@ def count_recipients(post: Post, *, to_subscribers: bool, to_members: bool, to_m
 
 
 def mails_with_key(key: str) -> OutgoingMailQuerySet:
-    """Return the emails that were queued with this key.
+    """Return the emails that were queued with this deduplication key, such as "post:12".
 
-    For a post's key this includes the invitations to its call, because their recipients know of the post too.
+    If the post is a call for partners, its invitations are included, although they have a key of their own.
     """
     return OutgoingMail.objects.filter(occasion__in=[key, f"{key}:call"])
 
 
 def not_yet_emailed(key: str, people: list[Recipient]) -> list[Recipient]:
-    """Return the people who have no email with this key yet, without duplicates."""
+    """Return the people for whom no email with this deduplication key has been queued, each only once."""
     emailed = _emailed_addresses(key)
     return [person for person in without_repeats(people) if person.email.lower() not in emailed]
 

@@ -44,6 +44,7 @@ class PostKind:
     flag: ClassVar[str]
 
     def __init__(self, post: "Post") -> None:
+        """Wrap the post for which this object supplies the behaviour of its kind (news, event or call)."""
         self.post = post
 
     # The form at the desk
@@ -55,10 +56,10 @@ class PostKind:
 
     @classmethod
     def validate(cls, data: dict[str, Any], stored: "Post") -> dict[str, str]:
-        """Return error messages by field name for the form's cleaned `data`.
+        """Validate the form fields of this kind of post, and return error messages by field name.
 
-        `stored` is the post before the edit, and its row is locked. The method is not called if one of `form_fields`
-        already has an error.
+        `data` is the form's cleaned data. `stored` is the post before the edit, and its row is locked. The method is
+        not called if one of `form_fields` already has an error.
         """
         return {}
 
@@ -81,11 +82,11 @@ class PostKind:
     desk_section_template: ClassVar[str] = ""
 
     def desk_context(self) -> dict[str, Any]:
-        """Return the context that the kind's desk templates need."""
+        """Return the extra template context that this kind of post needs on its admin page."""
         return {}
 
     def desk_summary(self) -> str | datetime | None:
-        """Return the value of the kind's column in the desk's list of posts."""
+        """Return the value for the "event or call" column in the admin's list of posts, or None for plain news."""
         return None
 
     # Publishing
@@ -99,7 +100,7 @@ class PostKind:
         return ""
 
     def expects_people(self) -> bool:
-        """Return whether people rely on the post, so that it must not be unpublished."""
+        """Return whether the post must stay published because people plan to attend, as for a coming event."""
         return False
 
     # Public pages
@@ -121,7 +122,10 @@ class PostKind:
     panel_template: ClassVar[str] = ""
 
     def panel_context(self, user: "User | AnonymousUser", person: "Respondent | None") -> dict[str, Any]:
-        """Return the context that `panel_template` needs. `person` is the logged-in user as a respondent."""
+        """Return the context of the panel beside the post's text, such as an event's registration form.
+
+        `person` identifies the logged-in user by email address, and is None for an anonymous visitor.
+        """
         return {}
 
     def linked_data(self) -> list[dict[str, Any]]:
@@ -137,7 +141,10 @@ class PostKind:
         return max(self.post.published_at, self.post.updated_at)
 
     def api_fields(self) -> dict[str, Any]:
-        """Return the kind's values for the post in `/api/v1/news`. `news.api.PostOut` must declare them."""
+        """Return the extra fields that this kind of post has in `/api/v1/news`.
+
+        `news.api.PostOut` must declare them.
+        """
         return {}
 
     def calendar_entry(self) -> "icalendar.Event | None":
@@ -153,12 +160,12 @@ class PostKind:
 
     @property
     def is_inviting(self) -> bool:
-        """Return whether people can respond at present, so that they get the invitation instead of the news email."""
+        """Return whether people can register or answer now. If so, they are emailed an invitation, not plain news."""
         return False
 
     @property
     def invitation_key(self) -> str:
-        """Return the outbox key of the invitation. Each email address gets at most one email with a given key."""
+        """Return the deduplication key of the post's invitation emails, so that nobody is invited twice."""
         return self.post.topic
 
     @property
@@ -167,7 +174,7 @@ class PostKind:
         return False
 
     def matching_members(self) -> "QuerySet[Member] | None":
-        """Return the members that the post singles out for an invitation at present, or None if it does not do so."""
+        """Return the members to invite because their offers match the post, or None unless it is an open call."""
         return None
 
     def responded_member_ids(self) -> Iterable[int]:
@@ -175,11 +182,14 @@ class PostKind:
         return []
 
     def expects_guest(self, email: str) -> bool:
-        """Return whether this person, who represents no member, may still use their link to a members-only post."""
+        """Return whether a guest with this email address may still open the members-only post by their emailed link."""
         return False
 
     def respond(self, request: HttpRequest, person: "Respondent", afterwards: HttpResponseBase) -> HttpResponseBase:
-        """Serve the page behind the invitation's link. Return `afterwards` once a response has been saved."""
+        """Serve the page on which an invited person registers or answers. Plain news has none, and raises Http404.
+
+        `afterwards` is the response to return on success.
+        """
         raise Http404
 
 
@@ -191,7 +201,7 @@ class NewsKind(PostKind):
 
 
 def registered_kinds() -> list[type[PostKind]]:
-    """Return the classes that `KINDS` lists. `NewsKind` is not among them."""
+    """Return the classes of the special kinds of post, such as events and calls. Plain news is not among them."""
     return [import_string(path) for path in KINDS]
 
 
@@ -205,9 +215,10 @@ def flag_fields() -> list[str]:
 
 
 def kind_of(post: "Post") -> PostKind:
-    """Return the kind whose flag is set on the post, or `NewsKind` if no flag is.
+    """Return the object that supplies the post's behaviour as an event, a call for partners or plain news.
 
-    A saved post has at most one flag: both the form and a database constraint refuse an event that is also a call.
+    The post's `is_event` or `is_call` flag decides. Both the form and a database constraint refuse a post that has
+    both.
     """
     for kind in registered_kinds():
         if getattr(post, kind.flag):

@@ -27,6 +27,7 @@ class PublishingPages(DeskAdmin):
     actions = ["publish", "take_back"]
 
     def get_urls(self) -> list[URLPattern]:
+        """Add the URLs of the pages that publish and unpublish posts."""
         wrap = self.admin_site.admin_view
         return [
             path("publish/", wrap(self.publish_view), name="news_post_publish"),
@@ -35,11 +36,13 @@ class PublishingPages(DeskAdmin):
         ]
 
     def response_add(self, request: HttpRequest, obj: Post, post_url_continue: str | None = None) -> HttpResponse:
+        """After a new post is saved, redirect to the publishing page if the user pressed the publish button."""
         if "_publish" in request.POST:
             return _redirect_to_step(PUBLISH_URL_NAME, [obj])
         return super().response_add(request, obj, post_url_continue)
 
     def response_change(self, request: HttpRequest, obj: Post) -> HttpResponse:
+        """After an edited post is saved, redirect to the publishing page if the user pressed the publish button."""
         if "_publish" in request.POST:
             return _redirect_to_step(PUBLISH_URL_NAME, [obj])
         return super().response_change(request, obj)

@@ -62,7 +62,10 @@ def for_page(html: str) -> str:
 
 
 def responsive_attributes(match: re.Match[str]) -> str:
-    """Return the `src` attribute that `PICTURE_SRC` matched, followed by the picture's size and its `srcset`."""
+    """Return the `src`, `srcset`, size and lazy-loading attributes for an uploaded picture's `img` tag.
+
+    `match` is a match of `PICTURE_SRC`, with the picture's URL, width and height. A small picture gets no `srcset`.
+    """
     url = match[1]
     width = int(match[2])
     height = int(match[3])

@@ -66,9 +66,9 @@ class Paper:
         }
 
     def after_step(self, request: HttpRequest) -> HttpResponseBase:
-        """Redirect to the ballot page after an action.
+        """Redirect to the ballot page after the user has voted, recused, objected or withdrawn a vote.
 
-        A user who came by an emailed link gets a new link, because the action has spent the old one.
+        An emailed vote link works for one action only, so a user who came by one is redirected to a new link.
         """
         if not self.link:
             return redirect(self.address())
@@ -98,7 +98,7 @@ class Paper:
             )
 
     def check(self, may: Callable[[Ballot, User, VoteLink | None], object]) -> None:
-        """Raise VotingClosed if voting has ended, and otherwise run the permission check `may`.
+        """Raise VotingClosed if voting has ended, and otherwise call `may`, which raises if the user may not act.
 
         Views call this before validating their form, so that the user sees such a refusal whatever the form contains.
         """
@@ -132,7 +132,10 @@ def for_voters(view: View) -> View:
 
 
 def by_log_in(view: View) -> View:
-    """Decorate a view to receive the `Paper` of the logged-in voter. A ballot the user may not see gives 404."""
+    """Decorate a ballot view for logged-in voters. It gets a `Paper` (application, user, founder) instead of `pk`.
+
+    A ballot that the user may not see gives 404.
+    """
 
     @wraps(view)
     @for_voters
@@ -147,9 +150,10 @@ def by_log_in(view: View) -> View:
 
 
 def by_link(view: View) -> View:
-    """Decorate a view to receive the `Paper` that an emailed vote link opens.
+    """Decorate a ballot view for emailed vote links. It gets a `Paper` (application, user, founder), not the token.
 
-    If the link is invalid or spent, or voting has ended, the user gets an error page that also shows any typed text.
+    If the link is invalid or already used, or voting has ended, the user gets an error page that also shows any typed
+    text.
     """
 
     @by_emailed_link

@@ -38,13 +38,14 @@ class SectionForm(OpenedForm):
     prompts = PROMPTS
 
     def __init__(self, *args: Any, lenient: bool = False, **kwargs: Any) -> None:
+        """Mark the fields needed for submission as required, unless `lenient` allows saving a partial draft."""
         super().__init__(*args, **kwargs)
         self.require(not lenient)
 
     def require(self, required: bool) -> None:
-        """Make the fields needed for submission required or optional.
+        """Set whether the fields that an application needs for submission are required in this form.
 
-        The name is always required once the application has been submitted.
+        The organisation's name is always required once the application has been submitted.
         """
         for name, field in self.fields.items():
             if name in self.prompts:
@@ -52,13 +53,20 @@ class SectionForm(OpenedForm):
                 field.required = (required and self.needs(name)) or was_submitted
 
     def needs(self, name: str) -> bool:
-        """Return whether the field `name`, which must be a key of `prompts`, is required for submission."""
+        """Return whether the normally mandatory field `name` is required for this application.
+
+        Some fields are not required of an organisation that has no company code.
+        """
         return not (self.instance.without_code and name in REGISTERED_ONLY_FIELDS)
 
     def before_save(self) -> None:
-        """Apply the section's side effects. This hook runs on a POST even if the application is then not saved."""
+        """Do nothing by default. A subclass overrides this to save data that is not stored on the application.
+
+        It runs on every POST of the form, even if the application is then not saved.
+        """
 
     def clean(self) -> dict[str, Any]:
+        """Drop the fields that another user has changed and this user has not edited, so both edits are kept."""
         super().clean()
         self.leave_to_others()
         return self.cleaned_data
@@ -93,6 +101,7 @@ class CodeForm(SectionForm):
     code: ClassVar[str]
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Show the "code is correct" check box only for a well-formed code with a wrong check digit."""
         super().__init__(*args, **kwargs)
         typed = self.data.get(self.code) if self.is_bound else getattr(self.instance, self.code)
         code = self.fields[self.code].to_python(typed)
@@ -102,7 +111,10 @@ class CodeForm(SectionForm):
             setattr(self.instance, f"{self.code}_confirmed", False)
 
     def leave_conflicts(self) -> list[tuple[str, str]]:
-        """Drop conflicting values as the base class does. If the stored code is kept, keep its confirmation too."""
+        """Drop the posted values that would overwrite another user's change, and return (label, stored text) for each.
+
+        If the stored company or VAT code stays, the user's earlier confirmation of its wrong check digit stays too.
+        """
         conflicts = super().leave_conflicts()
         confirm = f"{self.code}_confirmed"
         if confirm not in self.fields and getattr(self.instance, self.code) == self.stored.get(self.code):
@@ -133,6 +145,7 @@ class CodeForm(SectionForm):
         return code
 
     def clean(self) -> dict[str, Any]:
+        """Reject a company or VAT code with a wrong check digit, unless the user has confirmed that it is correct."""
         cleaned = super().clean()
         confirm = f"{self.code}_confirmed"
         if cleaned.get(self.code) and confirm in self.fields and not cleaned.get(confirm):
@@ -162,6 +175,11 @@ class CompanyCodeForm(CodeForm):
         widgets = {"company_code": forms.TextInput(attrs={"inputmode": "numeric", "autocomplete": "off"})}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Remove the fields that do not apply to this user.
+
+        The first and last name are asked for only if the account lacks them. The box for starting a separate
+        application appears only if somebody else has an open application with the posted company code.
+        """
         super().__init__(*args, **kwargs)
         for name, autocomplete in (("first_name", "given-name"), ("last_name", "family-name")):
             self.fields[name].widget.attrs["autocomplete"] = autocomplete
@@ -199,12 +217,17 @@ class CompanyCodeForm(CodeForm):
         return f"{reverse('applications:access')}?code={signed}", _("If it is yours, ask for access.")
 
     def clean_company_code(self) -> str:
+        """Reject a company code that a member or an open application already has.
+
+        Another user's application is no obstacle if this user has ticked the box for a separate application.
+        """
         code = self.refuse_duplicate()
         if "separate" in self.fields and not self.data.get("separate"):
             raise_error_with_link(_("There already is an application for this organisation."), *self.help_link(code))
         return code
 
     def clean(self) -> dict[str, Any]:
+        """Discard the company code and its errors if the user ticked that the organisation has no code."""
         if self.cleaned_data.get("without_code"):
             # Ignore any code that was typed before the box was ticked.
             self.cleaned_data["company_code"] = ""
@@ -212,7 +235,7 @@ class CompanyCodeForm(CodeForm):
         return super().clean()
 
     def needs(self, name: str) -> bool:
-        """Return whether the field is required. The company code is not if the organisation has none."""
+        """Return whether the field `name` is required. The company code is optional if the organisation has none."""
         return name != "company_code" or not self.data.get("without_code", self.instance.without_code)
 
     def before_save(self) -> None:
@@ -247,10 +270,12 @@ class OrganisationForm(CodeForm):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Label the empty option of the municipality field."""
         super().__init__(*args, **kwargs)
         cast(forms.ModelChoiceField, self.fields["municipality"]).empty_label = _("Choose a municipality")
 
     def clean_vat_code(self) -> str:
+        """Reject a VAT code that a member or another of this user's open applications already has."""
         return self.refuse_duplicate()
 
 
@@ -279,6 +304,10 @@ class ActivityForm(SectionForm):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Keep the summary and description fields only in the language in which the applicant writes.
+
+        A POST from an earlier version's page, which asked for the motivation separately, keeps only that page's fields.
+        """
         super().__init__(*args, **kwargs)
         language = self.writing_language()
         unused_language = "en" if language == "lt" else "lt"

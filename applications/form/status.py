@@ -90,7 +90,7 @@ def queue_question(application: Application, person: User, question: str) -> Non
 
 
 def _series_of_questions(application: Application, person: User) -> str:
-    """Return the `series` value that groups this user's questions about the application in the outbox."""
+    """Return the label (`OutgoingMail.series`) shared by the emails with this user's questions on the application."""
     return f"questions:{application.pk}:{person.pk}"
 
 

@@ -36,8 +36,9 @@ class FoundersVote:
     """
 
     def __init__(self, founder: Member, vote: Vote | None, recusal: Recusal | None) -> None:
-        """Store one founder's vote and recusal. After a recusal `self.vote` is None, and `self.earlier` has the
-        vote.
+        """Store one founder's vote and recusal.
+
+        After a recusal `self.vote` is None, and only `self.earlier` has the vote.
         """
         self.founder = founder
         self.recusal = recusal
@@ -51,9 +52,7 @@ class FoundersVote:
 
     @property
     def has_spoken(self) -> bool:
-        """Return whether the founder itself voted or recused itself. A vote entered by the coordinator does not
-        count.
-        """
+        """Return whether the founder voted or recused itself. A vote entered by the coordinator is ignored."""
         return self.recusal is not None or (self.vote is not None and not self.vote.is_recorded)
 
     @property

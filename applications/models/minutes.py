@@ -12,8 +12,9 @@ from applications.models.application import Application
 
 class MinutesQuerySet(models.QuerySet["Minutes"]):
     def listed(self) -> "MinutesQuerySet":
-        """Return the minutes without their large PDF and content columns, with the PDF sizes as `size_lt` and
-        `size_en`.
+        """Return the minutes for a list, without loading their large PDF and content columns.
+
+        Each is annotated with the PDF sizes in bytes, as `size_lt` and `size_en`.
         """
         return self.defer("pdf_lt", "pdf_en", "content").annotate(size_lt=Length("pdf_lt"), size_en=Length("pdf_en"))
 

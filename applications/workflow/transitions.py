@@ -87,9 +87,7 @@ class Verb(Generic[By, P, R]):
         return self.act.__name__
 
     def is_legal(self, application: Application) -> bool:
-        """Return whether this workflow action accepts the application's status, and its extra condition `holds` is
-        met.
-        """
+        """Return whether the application's status and the extra condition `holds` allow this workflow action."""
         return application.status in self.sources and self.holds(application)
 
     def refusal(self, application: Application) -> Refused | None:
@@ -139,8 +137,9 @@ class Verb(Generic[By, P, R]):
                 raise RuntimeError(f"{self.name} does not declare that it leads to {locked.status}")
 
     def _may_act_as_coordinator(self, by: User | None) -> bool:
-        """Return whether `by` is staff who work on applications. For None, return whether a task may run this
-        action.
+        """Return whether the user `by` is one of the staff who work on applications.
+
+        If `by` is None, return whether a scheduled task may run this workflow action.
         """
         if by is None:
             return self.scheduled

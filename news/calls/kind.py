@@ -83,9 +83,7 @@ class CallKind(PostKind):
     # Publishing
 
     def publishing_notes(self) -> list[str]:
-        """Return sentences for the publishing page that state the call's last day and the members whose offers
-        match.
-        """
+        """Return sentences for the publishing page on the call's last day and the members whose offers match."""
         return desk.as_called(self.post)
 
     def why_too_late(self, at: datetime) -> str:

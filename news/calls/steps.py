@@ -26,6 +26,7 @@ class CallStep(Step[Post]):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
+        """Return an error message unless the post is a published call for partners, or else an empty string."""
         if record.is_hidden or not record.is_call:
             return gettext("This post is not a published call.")
         return ""
@@ -42,6 +43,7 @@ class SendCall(CallStep):
     to = forms.ChoiceField(label=_("Who gets it"), widget=forms.RadioSelect)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Offer the matching members and all members as audiences, each with its count. An empty one is left out."""
         super().__init__(*args, **kwargs)
         choices = [
             ("matching", gettext("Members whose offers match (recipients: %(count)d)")),
@@ -65,6 +67,7 @@ class SendCall(CallStep):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
+        """Return why the call cannot be emailed, or an empty string. It must be published, open and new to somebody."""
         if why := super().obstacle(record):
             return why
         if not record.takes_answers:
@@ -77,9 +80,14 @@ class SendCall(CallStep):
         return " ".join([gettext("Every member that can be emailed has got it already."), *reasons])
 
     def preview(self) -> Preview:
+        """Explain on the confirmation page which representatives will be emailed the call."""
         return Preview([_("Every representative gets the call, unless they have opted out or have it already.")])
 
     def take(self, by: User) -> str:
+        """Email the call to the chosen members, and return a message with the number of emails.
+
+        Raise StepRefused if all members were chosen and the user `by` does not work on members.
+        """
         if self.cleaned_data["to"] == "all" and not may_email_all_members(by):
             raise StepRefused(gettext("Only a colleague who works on the members can email all of them."))
         people = self.reach[self.cleaned_data["to"]].recipients
@@ -107,14 +115,17 @@ class AddAnswer(CallStep):
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Offer only the active members that have no current answer to the call."""
         super().__init__(*args, **kwargs)
         field = cast(forms.ModelChoiceField, self.fields["member"])
         field.queryset = Member.objects.public().exclude(pk__in=self.record.answers.standing().values("member"))
 
     def preview(self) -> Preview:
+        """Explain on the confirmation page who will see the answer, and that nobody is emailed."""
         return Preview([_("The member’s representatives see the answer; other members do not. Nobody is emailed.")])
 
     def take(self, by: User) -> str:
+        """Save the answer that the coordinator entered for the chosen member, and return the success message."""
         save_answer(self.record, self.cleaned_data["member"], self.cleaned_data["text"])
         return gettext("Saved.")
 
@@ -134,10 +145,12 @@ class RemoveAnswer(Step[Post]):
         return found
 
     def preview(self) -> Preview:
+        """Warn on the confirmation page that the member's answer will be deleted for good."""
         message = gettext("The answer of “%(name)s” will be deleted, and nobody is emailed. This cannot be undone.")
         return Preview([message % {"name": self.answer()}])
 
     def take(self, by: User) -> str:
+        """Delete the member's answer to the call without emailing anybody, and return the success message."""
         self.answer().delete()
         return gettext("The answer has been removed.")
 
@@ -148,6 +161,7 @@ class WriteToInterested(WriteToRespondents):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
+        """Return an error message if nobody who answered the call can be emailed, or else an empty string."""
         if not emails.interested(record).recipients:
             return gettext("Nobody on the list has an email address.")
         return ""
@@ -157,12 +171,14 @@ class WriteToInterested(WriteToRespondents):
         return [("", emails.interested(self.record))]
 
     def preview(self) -> Preview:
+        """Describe the email to the members that answered the call, and list its recipients."""
         message = _(
             "The subject is the call’s title. Everybody gets an email of their own, with the text as you write it."
         )
         return Preview([message], emails.interested(self.record).recipients)
 
     def take(self, by: User) -> str:
+        """Email the entered text to one person at each member that answered the call, and return the result message."""
         people = emails.interested(self.record).recipients
         return self.send(people, "news/emails/call_message", emails.key_of(self.record))
 

@@ -146,7 +146,5 @@ class EventKind(PostKind):
         return is_registered and email not in addresses_of_outsiders(self.post)
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
-        """Serve the page on which the person registers or cancels. `afterwards` is the response to return on
-        success.
-        """
+        """Serve the page on which the person registers or cancels. Return the response `afterwards` on success."""
         return answering.answer(request, self.post, person, afterwards)

@@ -145,9 +145,7 @@ class GivePlace(RegistrationStep):
         return Preview([sentence, *unreachable([row])], recipients([row]))
 
     def take(self, by: User) -> str:
-        """Add a place to the event, give it to the chosen waiting person, email them, and return the success
-        message.
-        """
+        """Add a place to the event for the chosen waiting person, email them, and return the success message."""
         row = self.row(registering.in_line(self.record))
         registering.give_extra_place(self.record, row)
         return gettext("Given a place: %(names)s.") % {"names": row}

@@ -38,7 +38,7 @@ POSTS_ON_MEMBER_PAGE = 5
 
 
 def _published_revisions() -> models.QuerySet:
-    """Return the history rows in which a post was not a draft. Links with their slugs may have been shared."""
+    """Return the history rows of posts that were not drafts at the time, whose slugs may be in shared links."""
     return apps.get_model("news.PostEvent").objects.exclude(status=Post.Status.DRAFT)
 
 
@@ -47,11 +47,14 @@ class PostQuerySet(SearchQuerySet):
     title_field = "search_title"
 
     def published(self) -> "PostQuerySet":
-        """Return the posts that the public sees: published for everybody, with a time that has come."""
+        """Return the posts that anybody may read: published, not members-only, and not scheduled for later."""
         return self.filter(status=Post.Status.PUBLISHED, published_at__lte=timezone.now())
 
     def live(self) -> "PostQuerySet":
-        """Return the posts that have appeared, including members-only posts, which visitors must not see."""
+        """Return the published posts whose publication time has come, including members-only posts.
+
+        Do not show the result to anonymous visitors.
+        """
         return self.exclude(status=Post.Status.DRAFT).filter(published_at__lte=timezone.now())
 
     def visible_to(self, user: User | AnonymousUser) -> "PostQuerySet":
@@ -75,7 +78,10 @@ class PostQuerySet(SearchQuerySet):
         return self.filter(**{kind.flag: False for kind in registered_kinds() if not kind.is_news})
 
     def formerly_at(self, slug: str) -> "PostQuerySet":
-        """Return the posts that were once published under this slug but have another, its latest user first."""
+        """Return the posts that were once published under this slug and now have a different one.
+
+        The post that had the slug most recently comes first.
+        """
         revisions = _published_revisions().filter(slug=slug)
         latest_revision = revisions.filter(pgh_obj=OuterRef("pk")).order_by("-pgh_id").values("pgh_id")[:1]
         renamed = self.filter(pk__in=revisions.values("pgh_obj")).exclude(slug=slug)
@@ -107,6 +113,7 @@ class PostQuerySet(SearchQuerySet):
         return self.filter(is_closed, is_call=True).order_by("-answer_by", "-pk")
 
     def events_and_calls(self) -> "PostQuerySet":
+        """Return the posts that are events or calls for partners."""
         return self.filter(models.Q(is_event=True) | models.Q(is_call=True))
 
     def joint_projects(self) -> "PostQuerySet":
@@ -118,6 +125,7 @@ class PostQuerySet(SearchQuerySet):
         return self.filter(models.Q(status=Post.Status.DRAFT) | models.Q(published_at__gt=timezone.now()))
 
     def scheduled(self) -> "PostQuerySet":
+        """Return the posts that are set to be published at a future time. Drafts are left out."""
         return self.hidden().exclude(status=Post.Status.DRAFT)
 
     def agenda(self) -> "PostQuerySet":
@@ -134,9 +142,10 @@ class PostQuerySet(SearchQuerySet):
         return self.live().filter(is_event=True, cancelled_at=None, starts_at__lte=timezone.now())
 
     def misnamed(self) -> "PostQuerySet":
-        """Return the posts whose text has a former name of their member, or the name of a member merged into it.
+        """Return the posts whose text still uses an outdated name for the member that they are about.
 
-        Each post is annotated with `renamed_at`, the time of the renaming or the merge.
+        That is a former name, or the name of a member merged into it. Each post is annotated with `renamed_at`, the
+        time of the renaming or the merge.
         """
         all_texts = Concat(*TEXTS, output_field=TextField())
         without_escapes = Replace(all_texts, Value("\\"))
@@ -255,11 +264,13 @@ class Post(EventDetails, CallDetails):
         return self.title
 
     def save(self, *args: Any, **kwargs: Any) -> None:
+        """Save the post. Unless it is a draft, first make its status agree with `members_only`."""
         if self.status in (self.Status.PUBLISHED, self.Status.FOR_MEMBERS):
             self.status = self.Status.FOR_MEMBERS if self.members_only else self.Status.PUBLISHED
         super().save(*args, **kwargs)
 
     def get_absolute_url(self) -> str:
+        """Return the URL of the post's page, which depends on the kind of post."""
         return reverse(self.kind.url_name, args=[self.slug])
 
     @property
@@ -286,7 +297,10 @@ class Post(EventDetails, CallDetails):
 
     @property
     def topic(self) -> str:
-        """Return the outbox topic of the post's emails. It is also the key that limits each person to one email."""
+        """Return the label that groups the post's emails in the outbox, such as "post:12".
+
+        It is also their deduplication key, so that nobody is emailed the post twice.
+        """
         return f"post:{self.pk}"
 
     @property
@@ -296,7 +310,7 @@ class Post(EventDetails, CallDetails):
 
     @property
     def page_html(self) -> SafeString:
-        """Return `html` with the additions that the post's own page needs."""
+        """Return the post's text as HTML for its own page, with responsive pictures and scrollable tables."""
         return mark_safe(text.for_page(self.html))
 
     @property
@@ -306,9 +320,9 @@ class Post(EventDetails, CallDetails):
 
     @property
     def lead(self) -> str:
-        """Return the summary to show above the text, or an empty string if the text already contains it.
+        """Return the summary to show above the text, or an empty string if the text already contains the summary.
 
-        The text of a post that announces an admission does contain it.
+        For example, the text of a post about a new member repeats its summary.
         """
         words = " ".join(bare_words(self.summary))
         return "" if words in " ".join(bare_words(self.body)) else self.summary
@@ -320,6 +334,7 @@ class Post(EventDetails, CallDetails):
 
     @property
     def is_scheduled(self) -> bool:
+        """Return whether the post is set to be published at a future time. A draft is not."""
         return self.status != self.Status.DRAFT and self.published_at > timezone.now()
 
     @property

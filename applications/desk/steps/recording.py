@@ -50,6 +50,7 @@ class RecordVotes(ApplicationStep):
     early = ""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Add a vote field for each founder whose vote may be recorded, and state the scan's size limit."""
         super().__init__(*args, **kwargs)
         self.fields["scan"].help_text = gettext(
             "PDF, picture or signed document, at most %(size)s. The coordinator and the founders can open it."
@@ -96,9 +97,10 @@ class RecordVotes(ApplicationStep):
                 yield stand, None, ""
 
     def clean(self) -> dict[str, Any]:
-        """Return the verb's arguments, with the vote fields collected into `choices` by founder.
+        """Require at least one vote, and return the keyword arguments for the `record_votes` workflow action.
 
-        A date before the ballot's opening is rejected once, and accepted if the user submits it again.
+        `choices` maps each founder to its vote. A date before the ballot's opening is rejected once, and accepted if
+        the user submits it again.
         """
         super().clean()
         data = self.cleaned_data
