@@ -152,7 +152,7 @@ def recall_from_outsiders(post: Post) -> int:
 
 
 def recall_and_free_keys(mails: OutgoingMailQuerySet) -> int:
-    """Cancel the unsent emails among `mails`, and return how many.
+    """Cancel those of the given emails that are still unsent, and return how many.
 
     Their deduplication keys are released, so the same emails can be queued again later.
     """
