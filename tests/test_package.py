@@ -61,7 +61,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
         assert said[-2] == f"The mail it sends: http://127.0.0.1:{port}/demo/mail/"
         pages = {path: read(port, path).text for path in ("/", "/en/", "/demo/mail/")}
         assert "Baltijos medienos klasteris" in pages["/"]
-        assert ">Nariai</a>" in pages["/"]
+        assert re.search(r">\s*Nariai\s*</a>", pages["/"])
         assert "Baltic Wood cluster" in pages["/en/"]
         assert ":root" in read(port, re.search(r'href="(/static/css/portal[^"]+)"', pages["/"])[1]).text
         mails = re.findall(r"\?mail=(\d+)", pages["/demo/mail/"])

@@ -306,9 +306,9 @@ def test_all_recused_is_said_plainly(client, application, founders):
     client.force_login(founders[0].voter)
     page = client.get(reverse("ballots:detail", args=[application.pk]))
     assert page.context["tally"].all_recused
-    assert "kvorumas" not in page.content.decode().split('id="votes"')[1].split("</section>")[0]
+    assert "kvorumas" not in markup(page).split('id="votes"')[1].split("</section>")[0]
     for address in (reverse("ballots:list"), reverse("ballots:detail", args=[application.pk])):
-        words = client.get(address).content.decode().lower()
+        words = markup(client.get(address)).lower()
         assert ("nusišalino visi steigėjai" in words, "nėra kvorumo" in words) == (True, False)
     email = OutgoingMail.objects.get(key__contains=":voting_closed:")
     assert "balsavo" not in email.text

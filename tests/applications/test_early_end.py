@@ -21,6 +21,7 @@ from applications.workflow.transitions import guard_lifted
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
 from tests import factories
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
 
@@ -188,9 +189,7 @@ def test_the_applicant_sees_nothing_of_an_early_end(client, clock, application, 
     address = reverse("applications:detail", args=[application.pk])
 
     def seen() -> str:
-        return (
-            client.get(address).content.decode().split("<main")[1].split("</main>")[0].split("csrfmiddlewaretoken")[0]
-        )
+        return markup(client.get(address)).split("<main")[1].split("</main>")[0].split("csrfmiddlewaretoken")[0]
 
     before = seen()
     assert "ne ilgiau kaip iki 2027 m." in before.replace("\xa0", " ")

@@ -13,6 +13,7 @@ from pypdf import PdfWriter
 
 from applications.models import Attachment
 from tests import factories
+from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 CASES = Path(__file__).parents[1] / "cases"
@@ -124,7 +125,7 @@ def test_signed_documents_are_kept_as_they_are_and_only_downloaded(attach, clien
     assert (attachment.name, attachment.inner_files) == (kept_as, ["Sutartis.pdf", "Priedas.pdf"])
     answer = client.get(f"/prasymai/{draft.pk}/attachments/{attachment.pk}/")
     assert (b"".join(answer), answer["Content-Disposition"][:10]) == (content, "attachment")
-    assert "Sutartis.pdf; Priedas.pdf" in client.get(f"/prasymai/{draft.pk}/attachments/").content.decode()
+    assert "Sutartis.pdf; Priedas.pdf" in markup(client.get(f"/prasymai/{draft.pk}/attachments/"))
 
 
 BAD = {

@@ -543,7 +543,7 @@ def test_the_links_show_number_size_and_checksum_in_one_query(decided, coordinat
     for record in decided.minutes.all():
         for language in LANGUAGES:
             address = f"/balsavimai/{decided.pk}/protokolas/{record.file_name(language)}"
-            assert f'href="{address}" hreflang="{language}"' in html
+            assert f'href="{address}" hreflang="{language}"' in " ".join(html.split())
             assert getattr(record, f"sha256_{language}") in html
             assert f"{len(getattr(record, f'pdf_{language}')) / 1024:.1f}".replace(".", ",") in html
     assert "su įrašu apie priėmimą" in html

@@ -118,11 +118,11 @@ def test_the_browser_asks_before_a_text_to_somebody_is_left_unsent(client, appli
 
 def test_a_copy_to_read_and_to_keep(client, clarified, applicant):
     log_in(client, applicant)
-    status = client.get(clarified.get_absolute_url()).content.decode()
+    status = markup(client.get(clarified.get_absolute_url()))
     for number, summary in ((1, "Gaminame tikslias detales."), (2, "Gaminame tikslias detales laivams.")):
         page = reverse("applications:copy", args=[clarified.pk, number])
         assert page in status
-        assert f">{summary}<" in client.get(page).content.decode()
+        assert f">{summary}<" in markup(client.get(page))
         assert client.get(f"{page}pdf/").content.startswith(b"%PDF")
     assert client.get(reverse("applications:copy", args=[clarified.pk, 3])).status_code == 404
 

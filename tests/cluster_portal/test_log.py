@@ -32,7 +32,7 @@ def pages() -> dict[Any, Any]:
 
 def text_of(client, address: str = LOG) -> str:
     """Return the log page's text, without its filter form."""
-    page = client.get(address).content.decode().split("</form>")[-1]
+    page = markup(client.get(address)).split("</form>")[-1]
     return re.sub(r"\s+", " ", re.sub("<[^>]+>", " ", page))
 
 

@@ -331,7 +331,7 @@ def test_a_forbidden_page_is_told_without_the_database(anonymous, language, titl
     with translation.override(language):
         response = permission_denied(anonymous, PermissionDenied())
     assert response.status_code == 403
-    assert f"<h1>{title}</h1>" in response.content.decode()
+    assert f"<h1>{title}</h1>" in markup(response)
 
 
 def test_an_expired_form_is_told_in_plain_words(anonymous):

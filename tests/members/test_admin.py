@@ -486,13 +486,13 @@ def test_a_record_asks_as_many_queries_for_many_roles_as_for_one(desk, django_as
     address = page(f"{name}_change", getattr(first, name).pk)
     desk.get(address)
     with CaptureQueriesContext(connection) as one:
-        shown = desk.get(address).content.decode()
+        shown = markup(desk.get(address))
     assert (f"{person}</option>" if name == "member" else f"{member}</option>") in shown
     for _ in range(9):
         other = {"user": factories.person()} if name == "member" else {"member": factories.member()}
         Representative.objects.create(**{"member": member, "user": person, "role": "editor", **other})
     with django_assert_num_queries(len(one)):
-        shown = desk.get(address).content.decode()
+        shown = markup(desk.get(address))
     assert shown.count(" selected>") > 10
 
 

@@ -90,15 +90,15 @@ def test_a_new_name_waits_and_becomes_the_members_with_its_old_address_kept(clie
         {"name": "Alfa Nova", "kind": "institution"},
     )
     assert Member.objects.get().name == "Alfa"
-    assert "Alfa → Alfa Nova" in signed(client, people[0]).get("/mano-organizacija/alfa/").content.decode()
+    assert "Alfa → Alfa Nova" in markup(signed(client, people[0]).get("/mano-organizacija/alfa/"))
     asked = OutgoingMail.objects.get()
     assert (asked.to, asked.subject) == (coordinator.email, "Prašoma pakeisti nario duomenis: „Alfa“")
     assert "> dabar: Alfa\n> prašoma pakeisti į: Alfa Nova" in asked.text
-    start = signed(client, coordinator).get(reverse("admin:index")).content.decode()
+    start = markup(signed(client, coordinator).get(reverse("admin:index")))
     assert f'href="{desk(member)}"' in start
 
     OutgoingMail.objects.all().delete()
-    page = answer(client, coordinator, member, answer="Sveikiname").content.decode()
+    page = markup(answer(client, coordinator, member, answer="Sveikiname"))
     assert "Nario duomenys pakeisti" in page
     changed = Member.objects.get()
     assert (changed.name, changed.kind, changed.slug) == ("Alfa Nova", "institution", "alfa-nova")
@@ -107,20 +107,20 @@ def test_a_new_name_waits_and_becomes_the_members_with_its_old_address_kept(clie
     assert all("Sveikiname" in mail.text for mail in OutgoingMail.objects.all())
     assert all("> buvo: Alfa\n> dabar: Alfa Nova" in mail.text for mail in OutgoingMail.objects.all())
     assert signed(client, people[0]).get(RECORD).status_code == 200  # The URL with the old slug still works.
-    log = signed(client, coordinator).get(f"{reverse('admin:log')}?of=members.member:{member.pk}").content.decode()
+    log = markup(signed(client, coordinator).get(f"{reverse('admin:log')}?of=members.member:{member.pk}"))
     assert "Pavadinimas, Rūšis: pritarta – Sveikiname" in log
 
 
 def test_a_refusal_needs_a_word_and_changes_nothing(client, member, people, coordinator):
     ask(client, people[0], name="Alfa Nova")
     OutgoingMail.objects.all().delete()
-    assert "Parašykite, kodėl nepritariate" in answer(client, coordinator, member, refuse="1").content.decode()
+    assert "Parašykite, kodėl nepritariate" in markup(answer(client, coordinator, member, refuse="1"))
     answer(client, coordinator, member, refuse="1", answer="Tai prekės ženklas.")
     assert (Member.objects.get().name, RecordChange.objects.get().outcome) == ("Alfa", "refused")
     mail = OutgoingMail.objects.get()
     assert (mail.to, "Tai prekės ženklas." in mail.text) == ("ona@example.org", True)
     assert "> lieka: Alfa\n> nepritarta: Alfa Nova" in mail.text
-    history = signed(client, people[0]).get("/mano-organizacija/alfa/istorija/").content.decode()
+    history = markup(signed(client, people[0]).get("/mano-organizacija/alfa/istorija/"))
     assert "Pavadinimas: nepritarta – Tai prekės ženklas." in history
 
 

@@ -138,7 +138,7 @@ def test_a_long_record_is_shown_page_by_page_newest_first(applicant):
             for number in range(1, 61)
         ]
     )
-    first, last = (browser.get("/paskyra/sessions/", {"page": page}).content.decode() for page in (1, 3))
+    first, last = (markup(browser.get("/paskyra/sessions/", {"page": page})) for page in (1, 3))
     assert first.index("192.0.2.1<") < first.index("192.0.2.24<")
     assert ("192.0.2.60<" in first, "192.0.2.60<" in last) == (False, True)
 

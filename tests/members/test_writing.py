@@ -15,6 +15,7 @@ from members.directory import writing
 from members.models import Member, ReceivedMessage, Representative, Tag, User
 from tests import factories
 from tests.mail.sink import mail_server
+from tests.markup import markup
 from tests.members.test_entrance import code_for
 
 pytestmark = pytest.mark.django_db
@@ -66,7 +67,7 @@ def test_a_message_goes_to_those_who_keep_the_page_in_their_languages_and_answer
     client, member, writer
 ):
     page = signed(client, writer).post(WRITE, typed(), follow=True)
-    assert (page.redirect_chain, "Žinutė išsiųsta" in page.content.decode()) == ([("/nariai/alfa/", 302)], True)
+    assert (page.redirect_chain, "Žinutė išsiųsta" in markup(page)) == ([("/nariai/alfa/", 302)], True)
     sent = mails()
     copy = sent.pop("ona@example.org")
     assert (copy.full_subject, "> Ar turite lęšių?" in copy.text) == ("Jūsų žinutės kopija: Lęšiai", True)
@@ -283,6 +284,6 @@ def test_how_many_came_is_seen_by_its_people_and_in_the_reports(client, member, 
     owner = User.objects.get(email="owner@example.org")
     for days in (0, 0, 400):
         ReceivedMessage.objects.create(pk=uuid4(), member=member, day=timezone.localdate() - timedelta(days=days))
-    assert "gavo 2 žinutes" in signed(client, owner).get("/mano-organizacija/alfa/").content.decode()
-    report = signed(client, coordinator).get(reverse("admin:report-year")).content.decode()
+    assert "gavo 2 žinutes" in markup(signed(client, owner).get("/mano-organizacija/alfa/"))
+    report = markup(signed(client, coordinator).get(reverse("admin:report-year")))
     assert re.search(r"Žinutės per portalą.*?>2<", report, re.DOTALL)

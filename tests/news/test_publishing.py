@@ -252,7 +252,7 @@ def test_a_script_neither_hides_an_event_that_people_expect_nor_schedules_one_to
 
 def test_enter_presses_schedule_which_needs_a_time(desk):
     page = f"{PUBLISH}?post={post().pk}"
-    buttons = html.fromstring(desk.get(page).text).xpath("//form[.//input[@name='at']]//button")
+    buttons = html.fromstring(markup(desk.get(page))).xpath("//form[.//input[@name='at']]//button")
     assert [button.text for button in buttons] == ["Suplanuoti", "Paskelbti dabar", "Atsiųsti man bandomąjį laišką"]
     schedule = {buttons[0].get("name"): ""}
     assert list(desk.post(page, {**schedule, "at": ""}).context["step"].errors) == ["at"]

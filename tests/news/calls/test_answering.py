@@ -93,7 +93,7 @@ def test_members_read_only_the_answers_whose_writers_were_told_so(client, applic
     beta.post(FORM, filled_in(warned, "text"))
 
     def reads(reader: Client, page: str = PAGE) -> list[str]:
-        text = reader.get(page, follow=True).text
+        text = markup(reader.get(page, follow=True))
         return [words for words in ("Slaptas", "Bendras<", "Laimėjome") if words in text]
 
     assert reads(logged_in("gama")) == ["Bendras<", "Laimėjome"]

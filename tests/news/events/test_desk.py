@@ -126,8 +126,8 @@ def test_an_extra_place_goes_out_of_turn(desk, event):
 def test_the_coordinator_learns_whom_no_email_reaches(desk, event):
     desk.post(step(event, "add-person/"), {"name": "Petras"})
     pages = [edit(desk, event, venue="Alytus"), desk.get(step(event, "cancel/"))]
-    assert ["praneškite patys: Petras." in page.text for page in pages] == [True, True]
-    assert "Žilvinas, Ona – ona@example.org" in pages[1].text
+    assert ["praneškite patys: Petras." in markup(page) for page in pages] == [True, True]
+    assert "Žilvinas, Ona – ona@example.org" in markup(pages[1])
 
 
 def test_a_guest_is_found_corrected_and_erased_without_a_trace(desk, event):

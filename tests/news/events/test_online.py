@@ -5,6 +5,7 @@ import pytest
 from news.events import registering
 from news.models import Post, Registration
 from tests import factories
+from tests.markup import markup
 from tests.news.events.moments import at
 from tests.news.events.people import edit, entry, mails, register
 
@@ -28,7 +29,7 @@ LINK = "https://meet.example.org/a"
 )
 def test_the_page_and_the_api_say_where_it_is(desk, client, venue, link, where, is_online):
     edit(desk, factories.event(), venue=venue, online_url=link)
-    assert f"<br>{where}</p>" in client.get("/naujienos/mokymai/").text
+    assert f"<br>{where}</p>" in markup(client.get("/naujienos/mokymai/"))
     assert client.get("/api/v1/events").json()["results"][0]["is_online"] == is_online
 
 
