@@ -68,7 +68,10 @@ def post_fields(post: Post) -> dict[str, Any]:
 def list_posts(
     request: HttpRequest, response: HttpResponse, lang: Language | None = None, page: int = Query(1, ge=1, le=100_000)
 ) -> dict:
-    """Twelve posts a page in `lang`, else as Accept-Language says; a page past the end is empty."""
+    """List the posts, twelve to a page. A page past the end is empty.
+
+    The language is that of `lang`, or else that of the Accept-Language header.
+    """
     with answer_language(request, response, lang):
         posts = Post.objects.published().in_news().select_related("member")
         result_page = page_of(request, posts, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))
@@ -133,7 +136,10 @@ def event_fields(post: Post) -> dict[str, Any]:
 def list_events(
     request: HttpRequest, response: HttpResponse, lang: Language | None = None, page: int = Query(1, ge=1, le=100_000)
 ) -> dict:
-    """Twelve events a page in `lang`, else as Accept-Language says; a page past the end is empty."""
+    """List the events, twelve to a page. A page past the end is empty.
+
+    The language is that of `lang`, or else that of the Accept-Language header.
+    """
     with answer_language(request, response, lang):
         events = Post.objects.published().agenda()
         result_page = page_of(request, events, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))

@@ -8,7 +8,7 @@ from datetime import timedelta
 from django.core import signing
 from django.utils import timezone
 
-from cluster_portal.base.requests.rate_limits import count_and_allow
+from cluster_portal.base.requests.rate_limits import DAY, HOUR, count_and_allow
 from cluster_portal.base.text.cleaning import mailbox
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, OutgoingMailQuerySet, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
@@ -20,8 +20,6 @@ SUBSCRIPTION_TOPIC = "subscription"
 REGISTRATION_TOPIC = "registration"
 
 # These durations are in seconds.
-HOUR = 3600
-DAY = 24 * HOUR
 LINK_VALID = 7 * DAY
 
 # The portal sends at most HOURLY confirmation emails in an hour, so that it cannot be used to send spam.

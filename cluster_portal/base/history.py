@@ -10,13 +10,14 @@ from django.contrib.auth import get_user_model
 from cluster_portal.base.forms.changes import Change, changes, values
 
 if TYPE_CHECKING:
+    from cluster_portal.base.history_types import HistoryRow
     from members.models import User
 
 HISTORY_SHOWN = 50
 # The label of the first history row of a record that already existed when tracking began.
 KNOWN = "known"
 # Changes that are tracked in another table, as {timestamp: (history row, change)}.
-ExtraChanges = dict[datetime, tuple[Any, Change]]
+ExtraChanges = dict[datetime, tuple["HistoryRow", Change]]
 
 
 @dataclass(frozen=True)
@@ -69,7 +70,7 @@ def kept_fields(model: Any) -> list[str]:
     return [field.name for field in model._meta.concrete_fields if field.name in tracked and field.editable]
 
 
-def user_key(row: Any) -> int | None:
+def user_key(row: "HistoryRow") -> int | None:
     """Return the primary key of the user who caused a history row, or None for a task, a command or psql."""
     if not row.pgh_context:
         return None

@@ -165,7 +165,10 @@ def json_file(members: QuerySet[Member]) -> bytes:
     "/members", response=MembersOut, summary="The members, by page", operation_id="members_directory_api_members"
 )
 def members(request: HttpRequest, response: HttpResponse, filters: Query[MemberFilters]) -> dict:
-    """The members that the parameters ask for; a page past the end is empty, a value unknown to the directory 422."""
+    """List the members that match the parameters.
+
+    A page past the end is empty. A filter value that the directory does not know is answered with status 422.
+    """
     with answer_language(request, response, filters.lang):
         wanted = DirectoryQuery(**{**filters.dict(exclude={"page", "lang"}), "sort": filters.sort or ""})
         if wanted.errors:
@@ -180,7 +183,7 @@ def members(request: HttpRequest, response: HttpResponse, filters: Query[MemberF
 def member(
     request: HttpRequest, response: HttpResponse, slug: str, lang: Language | None = None
 ) -> dict[str, Any] | HttpResponse:
-    """The member with this slug; 404 where the directory has none."""
+    """Return the member with this slug, or status 404 if the directory has none."""
     public = Member.objects.public()
     found = public.filter(slug=clean_line(slug)).first()
     if found is None:

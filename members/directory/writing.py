@@ -27,7 +27,7 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed
 from cluster_portal.base.requests.middleware import LogInMiddleware
-from cluster_portal.base.requests.rate_limits import client, count_and_allow, hashed
+from cluster_portal.base.requests.rate_limits import DAY, client, count_and_allow, hashed
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.search import searched
 from cluster_portal.mail.models import BadAddress
@@ -38,7 +38,6 @@ from members.models import Member, ReceivedMessage, Representative, User
 from members.people.represented import listed_address
 from members.permissions import acting_for
 
-DAY = 24 * 3600
 # The daily number of messages from one author. Someone who is looking for a partner writes to several members.
 BY_PERSON = 10
 # The daily number of messages from newcomers at one IP address, which an office or a mobile network may share.

@@ -16,11 +16,11 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.requests.rate_limits import client, count_and_allow
+from cluster_portal.base.requests.rate_limits import DAY, HOUR, client, count_and_allow
 from cluster_portal.base.text.cleaning import clean_line, mailbox
 from cluster_portal.desk.admin import parse_pk
 from members.people.represented import represented_by
-from news.confirmations import DAY, allow_confirmation_request, confirmation_mails
+from news.confirmations import allow_confirmation_request, confirmation_mails
 from news.events import emails, registering
 from news.events.namesakes import is_same_name
 from news.events.outsiders import addresses_of_outsiders
@@ -217,7 +217,7 @@ def take_registration(
     request: HttpRequest, post: Post, person: Respondent, names: list[str], organisation: str = ""
 ) -> None:
     """Register the named people and add messages about the result. Raise RegistrationRefused if that is not allowed."""
-    if not count_and_allow("registrations", person.email, HOURLY, seconds=3600):
+    if not count_and_allow("registrations", person.email, HOURLY, HOUR):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     theirs = post.registrations.active().filter(email=person.email)
     earlier = list(theirs.values_list("pk", flat=True))
