@@ -13,7 +13,10 @@ CACHE_SIZE = 4096
 
 
 def address(name: str, *args: Any) -> str:
-    """Return the URL path of the named view in the current language, using a per-process cache."""
+    """Return the URL path of the named view in the current language, like `reverse` but cached.
+
+    `args` stay in the process's memory, so never pass user input or a secret token.
+    """
     return address_in(get_language(), name, *args)
 
 

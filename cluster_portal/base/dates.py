@@ -23,7 +23,10 @@ def short_date(value: date | None) -> str:
 
 
 def localize_stored_date(text: str) -> str:
-    """Return the text with its leading ISO date, or its trailing ISO time, formatted for the current language."""
+    """Reformat the ISO date in a text like "2021-03-05: …" or "… (2021-03-05 14:05)" for the current language.
+
+    Any other text is returned unchanged.
+    """
     found = _STORED_DATE.search(text)
     if found is None:
         return text

@@ -89,7 +89,7 @@ def missing(environ: Mapping[str, str]) -> list[str]:
 
 
 def wrong(environ: Mapping[str, str]) -> dict[str, str]:
-    """Return a description of the expected format for each variable whose value is invalid.
+    """Map the name of each environment variable that has an invalid value to a description of the expected format.
 
     The value itself is left out, because it may contain a password.
     """

@@ -71,7 +71,7 @@ def kept_fields(model: Any) -> list[str]:
 
 
 def user_key(row: "HistoryRow") -> int | None:
-    """Return the primary key of the user who caused a history row, or None for a task, a command or psql."""
+    """Return the primary key of the user who caused a history row, or None if no logged-in user did."""
     if not row.pgh_context:
         return None
     return row.pgh_context.metadata.get("user")

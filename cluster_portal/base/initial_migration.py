@@ -17,7 +17,7 @@ class InitialMigration(migrations.Migration):
     def apply(
         self, project_state: ProjectState, schema_editor: BaseDatabaseSchemaEditor, collect_sql: bool = False
     ) -> ProjectState:
-        """Run all operations against the final model state, which is faster than rebuilding it for each one."""
+        """Apply the migration, computing the models' final state once instead of after each operation, for speed."""
         if collect_sql:
             # `sqlmigrate` prints the statements of each operation separately.
             return super().apply(project_state, schema_editor, collect_sql)

@@ -9,6 +9,7 @@ class CacheEntry(models.Model):
     expires = models.DateTimeField(db_index=True)
 
     def __str__(self) -> str:
+        """Return the cache key."""
         return self.cache_key
 
 
@@ -20,6 +21,7 @@ class Limit(models.Model):
     ends = models.DateTimeField(db_index=True)
 
     def __str__(self) -> str:
+        """Return the number of counted events and the end of the time window."""
         return f"{self.count} until {self.ends}"
 
 
@@ -33,6 +35,7 @@ class UnsentForm(models.Model):
     kept_at = models.DateTimeField(auto_now_add=True, db_index=True)
 
     def __str__(self) -> str:
+        """Return the URL path to which the form was posted."""
         return self.path
 
 
@@ -44,6 +47,7 @@ class ChosenFile(models.Model):
     kept_at = models.DateTimeField(db_index=True)
 
     def __str__(self) -> str:
+        """Return "chosen at" and the time when the upload was stored."""
         return f"chosen at {self.kept_at}"
 
 
@@ -54,4 +58,5 @@ class RestoredCopy(models.Model):
     is_drill = models.BooleanField()
 
     def __str__(self) -> str:
+        """Return "from the backup of" and the time of that backup."""
         return f"from the backup of {self.backed_up_at}"

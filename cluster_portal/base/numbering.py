@@ -8,10 +8,10 @@ from cluster_portal.base.database import lock_table
 
 
 def next_number(model: type[Model], field: str = "number", **scope: Any) -> int:
-    """Lock the model's table and return the next number for a new row among those that match `scope`.
+    """Lock the model's table and return the highest value of `field` plus one, or 1 for the first row.
 
-    The lock lasts until the transaction ends, so nobody else gets the same number. After a rollback the number is used
-    again.
+    `scope` has filter arguments that select the rows to consider. The lock lasts until the transaction ends, so nobody
+    else gets the same number. After a rollback the number is used again.
     """
     lock_table(model)
     return number_after_the_last(model, field, **scope)

@@ -19,11 +19,11 @@ SUFFIX_LENGTH = 10
 
 
 def free_slug(model: type[Model], text: str, fallback: str, used: set[str] | None = None) -> str:
-    """Return a slug for `text` that no row uses and whose URL is not another page's: "alfa", then "alfa-2".
+    """Return an unused slug for `text`, adding a number if necessary: "alfa", then "alfa-2".
 
-    `fallback` is used if the text gives an empty slug. A caller that saves the row must call `lock_table` first. To
-    generate many slugs without a query for each, pass the slugs of all rows as `used`. The new slug is added to that
-    set.
+    A slug that would give the record the URL of another page is skipped too. `fallback` is used if the text gives an
+    empty slug. A caller that saves the row must call `lock_table` first. To generate many slugs without a query for
+    each, pass the slugs of all rows as `used`. The new slug is added to that set.
     """
     length = own_field(model, "slug").max_length or 0
     base = slugify(text)[: length - SUFFIX_LENGTH].strip("-_") or fallback

@@ -32,7 +32,10 @@ def own_field(model: models.Model | type[models.Model], name: str) -> models.Fie
 
 
 def values(record: models.Model, names: Iterable[str]) -> dict[str, Any]:
-    """Return a snapshot of the named fields for later comparison, with related objects as primary keys."""
+    """Return the record's current values by field name, for later comparison.
+
+    Related objects are given as primary keys, and files as their names.
+    """
     return {name: _snapshot_value(record, name) for name in names}
 
 
@@ -103,7 +106,7 @@ class Change:
 
     @property
     def language(self) -> str:
-        """Return the language code of a field whose name ends in `_lt` or `_en`, or "" for other fields."""
+        """Return "lt" or "en" if the changed field's name ends in `_lt` or `_en`, or else ""."""
         for code in ("lt", "en"):
             if self.field.name.endswith(f"_{code}"):
                 return code
@@ -116,7 +119,7 @@ class Change:
 
     @property
     def difference(self) -> tuple[str, str]:
-        """Return the field's old and new text, without most of the beginning that they have in common.
+        """Return the changed field's old and new text, replacing most of a long common beginning with "…".
 
         Lists truncate long texts, which would otherwise hide the change.
         """
@@ -130,7 +133,10 @@ class Change:
 
     @property
     def sides(self) -> dict[str, list[Passage]]:
-        """Return a word-by-word diff under the keys "old" and "new". Long unchanged passages are shortened."""
+        """Compare the field's old and new text word by word, and return {"old": passages, "new": passages}.
+
+        Each passage is a run of words, with a flag for whether it differs. Long unchanged passages are shortened.
+        """
         old = re.findall(r"\S+\s*", f"{self.old} ")
         new = re.findall(r"\S+\s*", f"{self.new} ")
         sides: dict[str, list[Passage]] = {"old": [], "new": []}
@@ -166,7 +172,7 @@ def shortened(text: str) -> str:
 def changes(model: type[models.Model], before: dict[str, Any], after: dict[str, Any]) -> list[Change]:
     """Return a `Change` for each field whose value differs between the dictionaries `before` and `after`.
 
-    Empty values, such as None and "", count as equal.
+    All falsy values, such as None, "" and 0, count as equal.
     """
     return [
         Change(own_field(model, name), old, after[name])

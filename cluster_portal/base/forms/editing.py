@@ -54,7 +54,10 @@ class SeenForm(Prompts, forms.Form):
         return str(self.stale)
 
     def clean(self) -> dict[str, Any]:
-        """Reject the form if its data changed after the page was rendered. Submitting it again is then accepted."""
+        """Reject the form if someone changed the displayed data after the page was rendered.
+
+        The hidden field `seen` is then updated, so that a second submit is accepted.
+        """
         cleaned = super().clean() or {}
         cleaned.pop("seen", None)
         current_state = self.initial["seen"]
@@ -118,17 +121,20 @@ class OpenedForm(Prompts, forms.ModelForm):
         return digests({name: comparable(sent)})[name] == self.fingerprints()[name]
 
     def seen_once_saved(self, stored: dict[str, Any]) -> str:
-        """Return the updated value of the hidden field `seen` for a page that stays open after the form was saved.
+        """Return the new value for the hidden field `seen`, for a page that stays open after saving.
 
-        That field has a hash of each displayed value, to detect concurrent edits. `stored` has the record's values
-        after saving. Only the saved fields get new hashes, because the page still displays the old values of fields
-        that others changed.
+        That field detects concurrent edits: it is JSON with a hash of each displayed value. The saved fields get new
+        hashes from `stored`, the record's values after saving. The other fields keep their hashes, because the page
+        still displays their old values.
         """
         saved = digests({name: stored[name] for name in self.names if name in self.cleaned_data})
         return json.dumps({**self.fingerprints(), **saved})
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
-        """Treat the values in `stored` as seen by the user, so that the next submit may overwrite them."""
+        """Update the hidden field that detects concurrent edits, so that the next submit is not rejected as stale.
+
+        `stored` has the record's current values by field name.
+        """
         self.data = _copy_with(self.data, self.add_prefix("seen"), json.dumps(digests(stored)))
 
     def stored_in_words(self, name: str) -> str:
@@ -151,7 +157,10 @@ class EditForm(OpenedForm):
         return [name for name in super().changed_data if name not in changed_by_others or self.is_edited(name)]
 
     def is_edited(self, name: str) -> bool:
-        """Return whether the submitted value differs from the displayed one. Files and invalid values always do."""
+        """Return whether the user submitted another value for the field than the page displayed.
+
+        File fields and invalid values always count as edited.
+        """
         field = self.fields[name]
         if isinstance(field, forms.FileField):
             return True
@@ -196,7 +205,7 @@ class EditForm(OpenedForm):
         return last_editor(self.instance)
 
     def quote_stored(self, name: str) -> str:
-        """Return the stored value of a field in quotation marks, truncated to fit into an error message."""
+        """Return a field's stored value in quotation marks and truncated, or the word "empty", for an error message."""
         text = self.stored_in_words(name)
         if not text:
             return gettext("empty")

@@ -44,7 +44,7 @@ class Prompts(forms.BaseForm):
             allow_overlong_input(field)
 
     def non_field_errors(self) -> ErrorList:
-        """Include the errors of hidden fields, which the templates would not show otherwise."""
+        """Return the form's non-field errors plus those of its hidden fields, which templates would not show."""
         errors = super().non_field_errors().copy()
         for field in self.hidden_fields():
             errors.extend(field.errors.data)

@@ -76,10 +76,10 @@ def an_hour_ago() -> datetime:
 
 
 def typed(request: HttpRequest, path: str = "") -> QueryDict | None:
-    """Return the form input that was stored when this page's POST was rejected for an expired session, or None.
+    """Return the input that the user posted to this page after their session had expired, to refill the form.
 
-    `path` selects another page than the current one. The stored input is deleted when its form is submitted again, or
-    if it belongs to another user.
+    Return None if none is stored. Pass `path` to get the input of another page. If this request submits the form again,
+    or the input belongs to another user, the input is deleted and None is returned.
     """
     key = request.COOKIES.get(COOKIE)
     if not key:

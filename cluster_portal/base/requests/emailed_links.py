@@ -69,8 +69,9 @@ def only_for(person: AbstractBaseUser, request: HttpRequest, typed: str = "") ->
 def by_emailed_link(view: View) -> View:
     """Decorate a view that is opened by an emailed link, so that its token moves from the URL into a cookie.
 
-    The view receives the real token, or "" if the cookie is missing or has expired. A POST may also have the token in
-    its URL, because email clients unsubscribe that way, without cookies (RFC 8058).
+    The view needs no log-in and is never cached. It receives the real token, or "" if the cookie is missing or has
+    expired. A POST may also have the token in its URL, because email clients unsubscribe that way, without cookies (RFC
+    8058).
     """
 
     @login_not_required
@@ -99,16 +100,16 @@ def by_emailed_link(view: View) -> View:
 
 
 def lead_on(request: HttpRequest, view_name: str, token: str) -> HttpResponseBase:
-    """Redirect to the emailed-link view `view_name`, storing a new secret token for it in cookies.
+    """Redirect to the view `view_name` as if the user had opened an emailed link with the new secret `token`.
 
-    Use it after an action has used up the previous token. The new one must be for the same kind of link as the current
-    page.
+    The token is stored in cookies, and the URL has only its hash. Use this after an action has used up the previous
+    token. The new one must be for the same kind of link as the current page.
     """
     return redirect_with_cookie(reverse(view_name, kwargs={"token": reference(token)}), request, token)
 
 
 def redirect_with_cookie(url: str, request: HttpRequest, token: str) -> HttpResponseBase:
-    """Return a redirect to `url` that also stores the link's token in cookies."""
+    """Return a redirect to `url` that also stores the secret token of an emailed link in cookies."""
     response = HttpResponseRedirect(url)
     set_token_cookies(response, request, token)
     return response

@@ -32,7 +32,7 @@ class TokenFilter(logging.Filter):
 
 
 def masked_event(event: Any, _hint: Any = None) -> Any:
-    """Return a Sentry event with the tokens masked in all of its strings. This is the `before_send` hook."""
+    """Return a Sentry event with the secret tokens of emailed links masked. This is the `before_send` hook."""
     if isinstance(event, str):
         return masked(event)
     if isinstance(event, dict):

@@ -24,5 +24,5 @@ class Messages(FallbackStorage):
     storage_classes = (MessagesCookie, SessionStorage)
 
     def add(self, level: int, message: Any, extra_tags: str | None = "") -> None:
-        """Queue the message with any doubled quotation marks collapsed."""
+        """Queue a message for the user, after replacing each doubled quotation mark in it with a single one."""
         super().add(level, single_marks(message), extra_tags)

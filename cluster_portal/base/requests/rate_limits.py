@@ -37,7 +37,7 @@ def count_and_allow(name: str, key: str, amount: int, seconds: int) -> bool:
 
 
 def forget(name: str, key: str) -> None:
-    """Reset the counter of the rate limit `name` for `key`, once its events have proved legitimate."""
+    """Reset the count of events for `key`, such as an IP address or a user, under the rate limit `name`."""
     Limit.objects.filter(key=hashed(name, key)).delete()
 
 

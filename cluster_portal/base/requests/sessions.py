@@ -38,7 +38,7 @@ LAST_USE_UPDATE_SECONDS = 600
 
 @receiver(user_logged_in)
 def start_session(request: HttpRequest, **_context: Any) -> None:
-    """Record the time of the log-in in the session, and set the expiry that the user chose."""
+    """Record the time of the log-in in the session, and make it end with the browser if the user chose that."""
     request.session["began"] = request.session["used"] = time.time()
     if request.session.pop(ENDS_WITH_BROWSER, False):
         request.session.set_expiry(0)
@@ -55,7 +55,10 @@ class SessionEndMiddleware(MiddlewareMixin):
     """
 
     def process_view(self, request: HttpRequest, view: Callable[..., HttpResponseBase], *_arguments: Any) -> None:
-        """Log the user out if the session is too old or, for staff, has been idle for too long."""
+        """Log the user out if the session is too old or, for staff, has been idle for too long.
+
+        Otherwise update a staff session's time of last use. Views that need no log-in are not checked.
+        """
         if not getattr(view, "login_required", True) or not request.user.is_authenticated:
             return
         now = time.time()
@@ -70,7 +73,10 @@ class SessionEndMiddleware(MiddlewareMixin):
             session["used"] = now
 
     def process_response(self, request: HttpRequest, response: HttpResponseBase) -> HttpResponseBase:
-        """Give an anonymous session its short expiry, or respond with 429 if the client has created too many."""
+        """Make an anonymous visitor's session expire an hour after it was last changed.
+
+        Respond with 429 instead if the session is new and the client's IP address has created too many.
+        """
         session = request.session
         if not session.modified or session.is_empty() or auth.SESSION_KEY in session:
             return response
@@ -86,7 +92,10 @@ class SessionEndMiddleware(MiddlewareMixin):
 
 @transaction.atomic
 def end_sessions(user: AbstractBaseUser, keep: str = "") -> None:
-    """Delete the user's sessions, including log-ins that still wait for a code, except the session key `keep`."""
+    """Log the user out everywhere by deleting their sessions, except the one with the session key `keep`.
+
+    Unfinished log-ins that still wait for a code are deleted too.
+    """
     for session in Session.objects.exclude(session_key=keep).iterator():
         data = session.get_decoded()
         pending_login = data.get(LOGIN_SESSION_KEY) or {}

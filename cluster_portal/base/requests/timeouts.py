@@ -40,7 +40,7 @@ class Timeouts:
         self.given_up_until = 0.0
 
     def __call__(self, connection: Any) -> None:
-        """Wait until the connection's current operation completes.
+        """Wait until the psycopg2 connection's current operation completes, and cancel it after `self.seconds`.
 
         Raises OperationalError if the server does not respond. psycopg2 then closes the connection.
         """

@@ -22,7 +22,7 @@ def unbroken_days(text: str) -> SafeString:
 
 @register.filter(expects_localtime=True)
 def iso_time(moment: date | None) -> str:
-    """Format a date or datetime for a `datetime` attribute.
+    """Return a date or datetime in ISO format for the HTML attribute `datetime`, or "" for None.
 
     Django's `date:"c"` writes six decimal places, but HTML allows only three.
     """

@@ -31,7 +31,10 @@ def field_order(name: str) -> tuple[str, str]:
 
 
 def text_language(instance: object, name: str) -> str:
-    """Return the language ("lt" or "en") of the text that `instance.<name>` gives, for the `lang` attribute."""
+    """Return the language ("lt" or "en") in which the bilingual attribute `name` of the instance is displayed.
+
+    That is the current language, unless only the other language has a text.
+    """
     preferred, fallback = field_order(name)
     shown_field = preferred
     if not getattr(instance, preferred) and getattr(instance, fallback):

@@ -111,7 +111,7 @@ def is_visible(text: str) -> bool:
 
 
 def clean_address(address: str) -> str:
-    """Normalise the domain of an email address with `clean_domain`, so that each mailbox has one spelling.
+    """Return the email address without invisible characters, and with its domain in lower-case Unicode.
 
     The local part keeps its case. Text that is not an email address is only cleaned, and left for validators to reject.
     """
@@ -131,7 +131,7 @@ def mailbox(address: str) -> str:
 
 
 def clean_website(address: str) -> str:
-    """Return the URL on one clean line, with its domain normalised by `clean_domain`."""
+    """Return the URL without invisible characters or surrounding spaces, and with its domain in lower-case Unicode."""
     address = clean_line(address)
     with suppress(ValueError):
         if domain := urlsplit(address).netloc:
@@ -157,7 +157,7 @@ def clean_domain(domain: str) -> str:
 
 
 def ascii_address(address: str) -> str:
-    """Return a cleaned email address with its domain in Punycode, as Django sends it to mail servers."""
+    """Return the email address with its domain in Punycode, as Django sends it to mail servers."""
     local, at, domain = address.rpartition("@")
     return f"{local}{at}{punycode(domain)}"
 
@@ -184,7 +184,10 @@ class CleanTextMiddleware(MiddlewareMixin):
                 request.POST = self.cleaned(request.POST, clean_text)
 
     def cleaned(self, fields: QueryDict, clean: Callable[[str], str]) -> Any:
-        """Return an immutable copy of the parameters with every value cleaned."""
+        """Return an immutable copy of the GET or POST parameters with each value normalised by the function `clean`.
+
+        Passwords are left as typed, and email addresses are normalised by `clean_address` instead.
+        """
         result = QueryDict(mutable=True, encoding=fields.encoding)
         for name, values in fields.lists():
             result.setlist(name, [self.clean_value(name, value, clean) for value in values])
@@ -192,7 +195,10 @@ class CleanTextMiddleware(MiddlewareMixin):
         return result
 
     def clean_value(self, name: str, value: str, clean: Callable[[str], str]) -> str:
-        """Clean one parameter: a password not at all, an email address with `clean_address`, others with `clean`."""
+        """Return the value of the request parameter `name`, normalised by the function `clean`.
+
+        A password is returned unchanged, and an email address is normalised by `clean_address` instead.
+        """
         if self.PASSWORD.search(name):
             return value
         if self.ADDRESS.match(name):
@@ -226,7 +232,7 @@ class CleanField(PlainInMigrations):
         return value
 
     def pre_save(self, model_instance: models.Model, add: bool) -> Any:
-        """Clean the value and also set it on the instance, so that the instance matches what is saved."""
+        """Normalise the text before it is saved, and set the result on the instance too, so that the two match."""
         value = super().pre_save(model_instance, add)
         if isinstance(value, str):
             value = self.to_python(value)

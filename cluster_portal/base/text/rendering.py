@@ -50,8 +50,9 @@ def as_markdown(text: str) -> str:
 
 
 def with_markdown_break(match: re.Match[str]) -> str:
-    """Return the matched line with a Markdown paragraph break if it seems complete, or else with a hard line break.
+    """Return the matched line followed by a Markdown paragraph break or by a hard line break.
 
+    It gets a paragraph break if it ends a sentence or is a list item, and the next line does not begin in lower case.
     Text pasted from Word has one paragraph on each line. People also type lines that belong together, such as a postal
     address.
     """
@@ -70,7 +71,10 @@ def is_wrapped(text: str) -> bool:
 
 
 def sentence_continues(line: str, next_character: str) -> bool:
-    """Return whether the line seems to be wrapped within a sentence. A short line was ended on purpose."""
+    """Guess whether the line's sentence continues on the next line, which begins with `next_character`.
+
+    A short line is assumed to have been ended on purpose.
+    """
     if next_character.islower():
         return len(line) > 40 and line[-1] not in ":;"
     return len(line) > 60 and not SENTENCE_END.search(line)
@@ -160,7 +164,7 @@ def as_html(text: str, markdown: MarkdownIt = PLAIN) -> SafeString:
 
 
 def beginning(html: str) -> str:
-    """Return the first 200 characters of the HTML as plain text, for the description of a shared page."""
+    """Strip the HTML's tags and return its first 200 characters, as the description in a link preview."""
     text = " ".join(unescape(strip_tags(html)).split())
     return Truncator(text).chars(200)
 
@@ -179,5 +183,8 @@ def as_text(text: str) -> str:
 
 
 def message(text: str) -> SafeString:
-    """Render a message from a possibly unknown sender as HTML that shows the host of each link."""
+    """Render a user-written message as safe HTML, adding the real host in brackets after each link's text.
+
+    The sender may be unknown, so the reader must see where a link leads.
+    """
     return as_html(text, MESSAGE)

@@ -75,11 +75,11 @@ _OFFICE_REFUSALS = {
 
 
 def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
-    """Validate an upload by its content and return it ready to be stored. Pictures are re-encoded.
+    """Validate an upload by its size and content, and return it ready to be stored. Pictures are re-encoded.
 
-    PDFs, pictures and digitally signed containers are accepted, and office documents only with `takes_office`.
-    Membership applications do not accept those, because what is voted on must not be editable. Raises ValidationError
-    with a message for the user.
+    PDFs, pictures and digitally signed containers (ASiC-E, ADOC) are accepted. Office documents are accepted only with
+    `takes_office`, because a membership application that is voted on must not be editable. Raises ValidationError with
+    a message for the user.
     """
     name = upload.name or ""
     if not upload.size:
@@ -144,7 +144,7 @@ def _refusal(name: str, status: int, takes_office: bool) -> ValidationError:
 def checked_files(files: Mapping[str, Any]) -> dict[str, Any]:
     """Validate each uploaded attachment, and map its field name to the resulting CheckedFile or ValidationError.
 
-    This is slow, so call it before taking any lock.
+    Office documents are rejected. This is slow, so call it before taking any lock.
     """
     results: dict[str, CheckedFile | ValidationError] = {}
     for name, upload in files.items():
@@ -161,7 +161,7 @@ class CheckedFileField(forms.FileField):
     widget: forms.FileInput = KeepsFiles(attrs=ACCEPT)
 
     def clean(self, data: Any, initial: Any = None) -> Any:
-        """Return an upload that was validated in advance, or raise `data` if it is that validation's error.
+        """Return `data`, the result of validating the upload earlier, or raise it if it is a ValidationError.
 
         The widget remembers an accepted file, so that it is not lost if the form is shown again.
         """

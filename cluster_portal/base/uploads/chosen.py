@@ -50,11 +50,14 @@ class KeepsFiles(forms.FileInput):
             self._accepted += (accepted,)
 
     def preview(self, content: bytes) -> str:
-        """Return the URL of a thumbnail to show beside the file's name, or "" if there is none."""
+        """Return "" for no thumbnail. A subclass may return the URL of one to show beside the file's name."""
         return ""
 
     def get_context(self, name: str, value: object, attrs: dict[str, Any] | None) -> dict[str, Any]:
-        """Store the accepted files temporarily and list them, so that a redisplayed form keeps its uploads."""
+        """Store the accepted uploads temporarily, so that they are not lost when the form is shown again.
+
+        The context gets `widget.kept`, a list with each file's name, token and thumbnail URL.
+        """
         context = super().get_context(name, value, attrs)
         context["widget"]["kept"] = [
             {"name": file.name, "token": f"{_store(file.content)}/{file.name}", "preview": self.preview(file.content)}
@@ -64,7 +67,10 @@ class KeepsFiles(forms.FileInput):
 
 
 def _store(content: bytes) -> str:
-    """Store a file's content and return its key. The key cannot be guessed, and equal content is stored once."""
+    """Store an upload's content temporarily in the database, and return an unguessable key for it.
+
+    Equal content is stored once. The oldest uploads are deleted if too many are stored.
+    """
     key = salted_hmac("chosen file", sha256(content).digest(), algorithm="sha256").hexdigest()
     ChosenFile.objects.update_or_create(key=key, defaults={"content": content, "kept_at": timezone.now()})
     oldest = ChosenFile.objects.order_by("-kept_at").values("pk")[_STORED_MAX:]
@@ -88,10 +94,10 @@ class ChosenFilesMiddleware(MiddlewareMixin):
 
 
 def _restore(request: HttpRequest, field: str) -> None:
-    """Add the stored files of one form field to `request.FILES`, except those that the user left out.
+    """Put the files uploaded to this form field in an earlier submit back into `request.FILES`.
 
-    A new upload replaces a stored file of the same name. New uploads come last, so a single-file field gets the new
-    one.
+    Files that the user chose to leave out are skipped. A new upload replaces a stored file of the same name. New
+    uploads come last, so a single-file field gets the new one.
     """
     new = request.FILES.getlist(field)
     new_names = {upload.name for upload in new}

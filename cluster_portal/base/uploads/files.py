@@ -110,7 +110,10 @@ def drop_unless_committed(storage: Storage, name: str) -> None:
 
 
 def drop_file(storage: Storage, name: str) -> None:
-    """Delete a file that no row refers to. A failure is only logged, because the row's change is already final."""
+    """Delete a file from the storage, and log any failure instead of raising it.
+
+    The caller must be sure that no database row refers to the file.
+    """
     try:
         storage.delete(name)
     except Exception:  # Each storage backend raises its own exceptions.

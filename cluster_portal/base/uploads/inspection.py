@@ -89,7 +89,10 @@ def _compound_file(content: bytes) -> int:
 
 
 def _zip_file(file: ZipFile, size: int) -> Finding:
-    """Identify a ZIP file of `size` bytes as Open XML, OpenDocument, a signed container or a plain archive."""
+    """Identify a ZIP file of `size` bytes as an office document, a digitally signed container or a plain archive.
+
+    Return a status code and a list with the office document's extension or the signed documents' names, if any.
+    """
     # The lowest flag bit means that an archiver has encrypted the entry.
     if any(entry.flag_bits & 1 for entry in file.infolist()):
         return ARCHIVE, []
@@ -140,7 +143,11 @@ def _content_types_in_use(file: ZipFile) -> str:
 
 
 def _open_xml(file: ZipFile) -> Finding:
-    """Identify an Office Open XML document (DOCX, XLSX, PPTX and related formats) and check it for macros."""
+    """Check an Office Open XML document (DOCX, XLSX, PPTX), and return a status code and a list.
+
+    The result is `(OFFICE, [extension])` for an acceptable one. The list is empty if the document is of an unknown
+    type, has or allows macros, or unpacks to an excessive size.
+    """
     names = file.namelist()
     types = _content_types_in_use(file)
     if any(_OPEN_XML_MACRO.search(text) for text in [types, *names]):
@@ -154,7 +161,11 @@ def _open_xml(file: ZipFile) -> Finding:
 
 
 def _open_document(file: ZipFile, kind: str, manifest: str) -> Finding:
-    """Identify an OpenDocument file of the media type `kind`, and check it for macros and encryption."""
+    """Check an OpenDocument file of the media type `kind`, and return a status code and a list.
+
+    The result is `(OFFICE, [extension])` for an acceptable one. The list is empty if the document is of an unknown
+    type, has macros, is encrypted or unpacks to an excessive size.
+    """
     if any(_OPEN_DOCUMENT_MACRO.search(name) for name in file.namelist()):
         return MACROS, []
     if "encryption-data" in manifest:

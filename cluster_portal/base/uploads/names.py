@@ -25,7 +25,10 @@ _EXTENSION = re.compile(r"\.([a-z][a-z0-9]{0,4})$", re.IGNORECASE)
 
 
 def with_extension(name: str, extensions: Sequence[str]) -> str:
-    """Return the cleaned file name with one of `extensions`: its current one if that is listed, otherwise the first."""
+    """Return the cleaned and truncated file name, making sure that it ends in one of `extensions`.
+
+    If its extension is missing or not listed, it gets the first one of the list instead.
+    """
     extension = extensions[0]
     stem = clean_line(name)
     if typed := _EXTENSION.search(stem):

@@ -63,7 +63,8 @@ def redrawn(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> 
     The arguments choose the result:
 
     - Without `side`, the picture keeps its format, and is scaled down if it would exceed `bytes_max`.
-    - With `side`, it becomes a PNG that fits a square of that many pixels. SVG drawings are accepted too.
+    - With `side`, it becomes a PNG without empty margins that fits a square of that many pixels. SVG drawings are
+      accepted too. An almost white picture is rejected.
     - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square.
 
     Raises ValidationError with a message for the user if the content is not a picture, is damaged or is too large.
@@ -90,7 +91,7 @@ def redrawn(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> 
 
 
 def too_large(width: int, height: int, pixels_max: int) -> ValidationError:
-    """Return the error for a picture with too many pixels. It names the largest allowed size of the same shape."""
+    """Return the error for a picture with too many pixels. It tells the user to what size to scale it down."""
     shrink = sqrt(pixels_max / (width * height))
     return ValidationError(
         _(

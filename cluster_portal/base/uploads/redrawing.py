@@ -152,7 +152,8 @@ def read_picture(content: bytes, side: int = 0) -> tuple[Image.Image, str]:
 def opened(content: bytes, side: int) -> tuple[Image.Image, str]:
     """Open a picture, rotate it as its EXIF data says, and return it with its format.
 
-    Raises NotRedrawn if it has too many pixels.
+    A JPEG may be decoded at a reduced size, if it is very large or if the caller needs only `side` pixels (0 means the
+    full size). Raises NotRedrawn if the picture has too many pixels.
     """
     picture = Image.open(io.BytesIO(content), formats=FORMATS)
     width, height = picture.size

@@ -16,12 +16,12 @@ from cluster_portal.base.text.cleaning import CleanField, clean_line
 
 
 def clean_code(text: str) -> str:
-    """Normalise a code to upper case without spaces, dots and dashes: "110 053-842" becomes "110053842"."""
+    """Return a company or VAT code in upper case, without spaces, dots and dashes: "110 053-842" gives "110053842"."""
     return clean(clean_line(text), " .-").upper()
 
 
 def clean_vat_code(text: str) -> str:
-    """Normalise a VAT code like `clean_code`, and add the prefix "LT" if it consists of 9 or 12 digits."""
+    """Return a VAT code in upper case, without spaces, dots and dashes. A bare 9 or 12 digits get the prefix "LT"."""
     code = clean_code(text)
     if re.fullmatch("[0-9]{9}|[0-9]{12}", code):
         return f"LT{code}"
@@ -68,9 +68,10 @@ class CodeField(CleanField, models.CharField):
 
     @property
     def validators(self) -> Any:
-        """Return a copy of the field's validators, so that the length validator which CharField appends is discarded.
+        """Return the field's validators as a new list on each access.
 
-        Its error would repeat that of the field's own validators.
+        This discards the length validator that CharField appends to the list, whose error would repeat that of the
+        field's own validators.
         """
         return list(super().validators)
 

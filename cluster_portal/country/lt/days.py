@@ -52,9 +52,10 @@ def months_come_first(texts: Iterable[str]) -> bool | None:
 
 
 def possible_days(text: str) -> list[date]:
-    """Return the dates that the text can mean, or an empty list if it is not a complete date.
+    """Parse a freely written date, and return every date that it can mean, or [] if it is not a complete date.
 
-    An ambiguous text gives the day-first reading first: 03/04/2020 gives 3 April, then 4 March.
+    The day-first reading comes first: 03/04/2020 gives 3 April, then 4 March. Five digits are read as a spreadsheet's
+    serial date.
     """
     if len(text) > 100:
         return []

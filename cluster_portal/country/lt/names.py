@@ -142,9 +142,9 @@ def quoted_name(name: str, legal_name: str, is_company: bool) -> str:
 
 
 def short_and_legal(name: str) -> tuple[str, str]:
-    """Split an organisation's name into its short name and its legal name: UAB "Alfa" gives Alfa and UAB „Alfa“.
+    """Return an organisation's short name and legal name: UAB "Alfa" gives the pair Alfa and UAB „Alfa“.
 
-    The short name has no legal form or quotation marks. If there is nothing to remove, the legal name is "".
+    The short name has no legal form or quotation marks. If the name cannot be shortened, the pair is the name and "".
     """
     legal = re.sub(r'"(.*?)"', r"„\1“", name)
     short = without_legal_form(legal)

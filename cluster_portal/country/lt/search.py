@@ -73,7 +73,10 @@ SUFFIX = re.compile(f"(?<=.{{3}})({'|'.join(SUFFIXES)})$")
 
 
 def searched(text: str) -> tuple[str, str]:
-    """Clean and truncate a search query. Return it with a warning for the user if it was too long, or else with ""."""
+    """Clean and truncate a search query, and return the pair (query, warning for the user).
+
+    The warning is "" unless the query was too long.
+    """
     text = clean_line(text)
     excess = len(text) - QUERY_LENGTH
     if excess <= 0:
@@ -109,9 +112,10 @@ def root(word: str) -> str:
 
 
 def root_query(root: str) -> str:
-    """Return the text of a PostgreSQL tsquery that matches the words with this root.
+    """Return the text of a PostgreSQL tsquery that matches the words which begin with this word root.
 
-    A short root matches only its known forms, because too many unrelated words begin with it.
+    A root of up to three letters matches only itself and its forms with SUFFIXES, because too many unrelated words
+    begin with it.
     """
     if len(root) > 3:
         return f"'{root}':*"
@@ -237,7 +241,10 @@ class SearchQuerySet(models.QuerySet):
         return self._ranked(words, phrase)
 
     def _ranked(self, words: Expression, phrase: Expression) -> Self:
-        """Return the rows that have all the words. The phrase is compared with their titles to rank them."""
+        """Return the rows that contain all the search `words` (an SQL text[] expression), best match first.
+
+        `phrase` is the same words as one text. Rows whose title contains it rank higher.
+        """
         query = Func(words, function="member_query", output_field=SearchQueryField())
         rank = Func(
             F("search_vector"),
@@ -251,7 +258,7 @@ class SearchQuerySet(models.QuerySet):
         return self.filter(Found(F("search_vector"), query)).order_by(rank.desc(), *ordering)
 
     def nearest(self, roots: list[str]) -> Self:
-        """Return the rows that contain a word with any of these word roots, those that match the most roots first.
+        """Return the rows that contain a word with any of these word roots. Rows that match more roots come first.
 
         In a tie, later roots count more, because the last word of a Lithuanian phrase is usually its main noun.
         """

@@ -37,12 +37,14 @@ def sort_key(text: str) -> str:
 
 
 def sort_key_field(source: str, passed_over: Collection[str] = ()) -> models.GeneratedField:
-    """Return a generated column that sorts the field `source` by the Lithuanian alphabet under the "C" collation.
+    """Return a generated column with a key for sorting the field `source` by the Lithuanian alphabet.
 
-    It reproduces ICU's lt-x-icu order, which the embedded PostgreSQL server lacks. Base letters are compared first, and
-    letters of other alphabets sort like their unaccented forms. Diacritics only break ties: the key ends with the
-    lower-case text, after a separator that sorts before every letter. A leading word that is in `passed_over`, such as
-    a legal form, also only breaks ties.
+    `passed_over` lists leading words to ignore, such as legal forms.
+
+    The key reproduces ICU's lt-x-icu order under the "C" collation, because the embedded PostgreSQL server lacks ICU.
+    Base letters are compared first, and letters of other alphabets sort like their unaccented forms. Diacritics and
+    ignored words only break ties: the key ends with the lower-case text, after a separator that sorts before every
+    letter.
     """
     text: Func = Lower(F(source))
     if passed_over:
