@@ -91,7 +91,11 @@ class SteadyScheduler(PersistentScheduler):
     """
 
     def tick(self, *args: Any, **kwargs: Any) -> float:
-        """Record a heartbeat, correct last-run times that are in the future, and start the tasks that are due."""
+        """Start the scheduled tasks that are due, and record that the scheduler is alive for the health checks.
+
+        If the system clock was set back, last-run times that lie in the future are first reset to the current time.
+        Return the seconds until the next tick.
+        """
         # Models cannot be imported yet when this module is loaded.
         from cluster_portal.operations import heartbeats
 

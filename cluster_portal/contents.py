@@ -282,7 +282,11 @@ def register_public_pages() -> None:
 
 
 def register_account_hooks() -> None:
-    """Register where each role lands after logging in, and the hooks for a changed email address or lost access."""
+    """Register the page that each role sees after logging in, and what happens when an account changes.
+
+    Subscriptions, event registrations and answers to calls follow a changed email address. A person who loses access
+    also loses places at events and queued members-only emails.
+    """
     members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
         "is_coordinator": "admin:index",
         "is_voter": "ballots:list",
@@ -316,9 +320,10 @@ def register_personal_data() -> None:
 
 
 def register_operations() -> None:
-    """Register the other apps' tables of the TOML set-up file, their health checks and their metrics.
+    """Register what other apps add to running the portal: health checks, metrics and set-up data.
 
-    Also register the overdue work that `manage.py resume` lists after a restore.
+    The set-up data is the sections of the TOML file from which a cluster's initial records are loaded. Also register
+    the overdue work that `manage.py resume` lists after a restore.
     """
     cluster_file.TABLES |= {
         table.name: table

@@ -56,7 +56,7 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
     manifest_name = f"{settings.BASE_DIR.name}.json"
 
     def delete(self, name: str) -> None:
-        """Do nothing, because another release may still be serving the file."""
+        """Keep the static file instead of deleting it, because another release may still be serving it."""
 
     def get_available_name(self, name: str, max_length: int | None = None) -> str:
         """Return the name unchanged, so that an existing file is overwritten instead of getting a renamed twin."""

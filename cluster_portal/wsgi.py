@@ -22,7 +22,11 @@ import_module(settings.ROOT_URLCONF)
 
 
 def application(environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
-    """Pass a request to Django, and add an X-Request-ID header to the response."""
+    """Pass a request to Django, and add an X-Request-ID header to the response.
+
+    First remove the charset from the request's Content-Type, and set REMOTE_ADDR to the client's IP address instead of
+    a proxy's.
+    """
     remove_charset(environ)
     request_id = begin_request(environ.get("HTTP_X_REQUEST_ID"))
     use_client_ip(environ)

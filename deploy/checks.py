@@ -47,7 +47,10 @@ def check_system(without_systemd: bool) -> None:
 
 
 def check_names(host: str, coordinator: str) -> None:
-    """Validate the host name and the coordinator's email address. A missing DNS record is only a warning."""
+    """Raise Refusal if the host name or the `coordinator` email address is malformed.
+
+    If DNS does not know the host, only print a warning.
+    """
     if not HOST_NAME.fullmatch(host):
         raise Refusal(f"“{host}” is no host name: write it as in klasteris.example.org.")
     if not EMAIL_ADDRESS.fullmatch(coordinator):
@@ -74,7 +77,10 @@ def check_environment(host: str) -> None:
 
 
 def check_ports(*ports: int) -> None:
-    """Check that each port is free, or used by a program that an earlier installation started."""
+    """Raise Refusal if one of the TCP ports is in use by a program other than nginx, systemd or gunicorn.
+
+    Those three may have been started by an earlier installation.
+    """
     for port in ports:
         program = listener(port)
         if program not in ("", "nginx", "systemd", "gunicorn"):
@@ -105,7 +111,7 @@ def listener(port: int) -> str:
 
 
 def check_redis(port: int) -> None:
-    """Check that Redis accepts writes, if it is already running on this machine."""
+    """Raise Refusal if a Redis is running on this local port and does not accept a test write."""
     try:
         with socket.create_connection(("127.0.0.1", port), timeout=5) as redis:
             redis.sendall(b"SET portal-installation 1 EX 1\r\n")
@@ -119,7 +125,10 @@ def check_redis(port: int) -> None:
 
 
 def check_cluster(file: Path) -> None:
-    """Check that the cluster file is readable TOML. The portal validates its contents when it loads the file."""
+    """Raise Refusal unless the file with the cluster's initial data is readable TOML.
+
+    The portal validates the contents later, when it loads the file.
+    """
     try:
         tomllib.loads(file.read_text("utf-8-sig"))
     except UnicodeDecodeError as error:
@@ -130,7 +139,10 @@ def check_cluster(file: Path) -> None:
 
 
 def mail_settings(file: Path) -> dict[str, str]:
-    """Read the installer's SMTP file, test the log-in, and return EMAIL_URL and DEFAULT_FROM_EMAIL."""
+    """Read the SMTP details from `file`, and return the variables EMAIL_URL and DEFAULT_FROM_EMAIL as a dict.
+
+    Log in to the mail server to test the details. Raise Refusal if they are incomplete or do not work.
+    """
     try:
         given = read_environment(file)
     except OSError as error:
@@ -152,9 +164,10 @@ def mail_settings(file: Path) -> dict[str, str]:
 
 
 def log_in(host: str, port: int, user: str, password: str, file: Path) -> str:
-    """Log in to the mail server as the portal will, and return the scheme to use in EMAIL_URL.
+    """Test logging in to the mail server, and return the scheme for EMAIL_URL: "smtp", "smtp+tls" or "smtp+ssl".
 
-    `file` is the SMTP file. It is only named in error messages.
+    Raise Refusal if that fails, or if the password would travel unencrypted to another machine. `file` is where the
+    SMTP details came from. It is only named in error messages.
     """
     context = ssl.create_default_context()
     is_tls = port == IMPLICIT_TLS_PORT

@@ -25,7 +25,11 @@ def main() -> None:
 
 
 def dispatch(arguments: list[str]) -> None:
-    """Run the subcommand that the arguments name. Raise Refusal if it fails."""
+    """Run a `portal` subcommand: help, run, upgrade, rollback, reload, or any Django management command.
+
+    `run` and management commands replace this process, and run as one of the portal's system users. Raise Refusal if
+    the subcommand cannot start, or if an upgrade, rollback or reload fails.
+    """
     match arguments:
         case [] | ["help" | "-h" | "--help"]:
             print(overview())

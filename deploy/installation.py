@@ -65,7 +65,11 @@ def main() -> None:
 
 
 def install(options: Namespace) -> None:
-    """Run all checks and then, if they pass, all installation steps."""
+    """Check this server and the options, and then install the portal with PostgreSQL, Redis and nginx.
+
+    What already exists is kept. Raise Refusal if a check or a step fails. At the end, print the coordinator's log-in
+    link and exit.
+    """
     must_be_root("deploy/install …")
     os.umask(0o022)
     checks.check_system(options.no_systemd)
@@ -175,7 +179,10 @@ def write_environment(host: str, mail: dict[str, str]) -> None:
 
 
 def fill_database(cluster: Path | None) -> None:
-    """Run the migrations, collect the static files and load the cluster's data. Existing data is kept."""
+    """Run the migrations, collect the static files and load the initial data from the TOML file `cluster`.
+
+    Without a file, the built-in initial data is loaded if the database has no cluster yet. Existing data is kept.
+    """
     say("Preparing the database …")
     run("portal", "migrate", "--verbosity", "0")
     run("portal", "collectstatic", "--no-input", "--verbosity", "0")
@@ -189,10 +196,10 @@ def fill_database(cluster: Path | None) -> None:
 
 
 def put_behind_nginx(host: str, coordinator: str, self_signed: bool) -> None:
-    """Set up the nginx site and its TLS certificate.
+    """Set up the nginx site and its TLS certificate, which comes from Let's Encrypt unless `self_signed` is true.
 
-    The site starts with a self-signed certificate, because Let's Encrypt can verify the host name only once nginx is
-    running.
+    `coordinator` is the contact email address for Let's Encrypt. The site always starts with a self-signed certificate,
+    because Let's Encrypt can verify the host name only once nginx is running.
     """
     chain = CERTIFICATE / "fullchain.pem"
     key = CERTIFICATE / "privkey.pem"
@@ -236,7 +243,10 @@ def request_certificate(host: str, coordinator: str, chain: Path, key: Path) -> 
 
 
 def finish(options: Namespace) -> None:
-    """Print the portal's health and the coordinator's one-time log-in link, and exit."""
+    """End the installation: create the coordinator's account, print a one-time log-in link for it, and exit.
+
+    First print the results of the health checks or, without systemd, the commands that start the portal.
+    """
     if options.no_systemd:
         say(f"Start these processes, and keep them running:\n{start_lines()}")
         say("Let “portal backup” run each night. “portal doctor” says how the portal is, once it runs.")

@@ -45,11 +45,13 @@ def install_units() -> None:
 
 
 def restart(check_web: Callable[[], None] = lambda: None) -> None:
-    """Restart the services with the current release and environment file, and end any pause.
+    """Restart the portal's services with the current release and environment file, even if `pause` stopped them.
 
     No request is lost: systemd owns the listening socket, and an interim web server answers on it while the main one
     restarts. `check_web` is called once the main one is back, and may raise to abort. The worker and beat restart last,
     so a release that fails earlier has sent no email and closed no ballot.
+
+    Without systemd, only print the commands that the administrator must run.
     """
     # This fails, and names the variable, if the environment file has an invalid value.
     run(CURRENT / "deploy/portal", "check")

@@ -44,7 +44,7 @@ def commit_of(version: str) -> str:
 
 
 def is_older(commit: str, release: Path) -> bool:
-    """Return whether the commit is an ancestor of the release's commit, and not that commit itself."""
+    """Return whether `commit` comes before the commit that the `release` folder was built from, in git's history."""
     release_commit = release.name.rpartition("-")[2]
     if commit.startswith(release_commit):
         return False
@@ -53,7 +53,7 @@ def is_older(commit: str, release: Path) -> bool:
 
 
 def make_release(commit: str) -> Path:
-    """Build the release of a commit, unless it already exists, and return its folder.
+    """Build a release folder with the code and virtualenv for a git commit, unless it exists, and return its path.
 
     It is built under a temporary name, so an interruption never leaves an incomplete release.
     """
@@ -75,7 +75,10 @@ def make_release(commit: str) -> Path:
 
 
 def give_environment(release: Path) -> None:
-    """Link the release to a virtualenv for the installed Python version, which a Debian upgrade changes."""
+    """Point the release's `.venv` link at a virtualenv with its dependencies, building that first if necessary.
+
+    The virtualenv is for the installed Python version, so a Debian upgrade leads to a new one.
+    """
     link(release / ".venv", make_environment(release / "deploy"))
 
 
@@ -99,7 +102,7 @@ def make_environment(deploy: Path) -> Path:
 
 
 def remove_others(*kept: Path) -> None:
-    """Free disk space by deleting all releases except the given ones, and the virtualenvs that those do not use."""
+    """Delete all release folders except those in `kept`, and every virtualenv that no kept release uses."""
     for folder in set(RELEASES.iterdir()) - set(kept):
         remove(folder)
     environments_in_use = {(release / ".venv").resolve() for release in kept}

@@ -128,9 +128,10 @@ def check_health() -> None:
 
 
 def make_backup(old: Path, new: Path) -> str:
-    """Make the backup that precedes an upgrade, and return its path.
+    """Make the backup that precedes an upgrade from the `old` release folder to the `new` one, and return its path.
 
-    If the old code cannot run on the migrated database, the portal is paused first, so that the backup misses nothing.
+    If the old code cannot run on the migrated database, the portal is stopped first, so that the backup misses nothing.
+    It then stays stopped, and a repeated upgrade reuses that backup.
     """
     backup = read_plan(UNFINISHED).backup
     if backup:
@@ -186,7 +187,8 @@ def smoke_test(release: Path) -> None:
 def rollback(yes: bool, identity: str) -> None:
     """Return to the release that was active before the last upgrade, even if that upgrade did not finish.
 
-    `yes` allows restoring a backup if the release needs one. `identity` is the path of the private key for an encrypted
+    If that release cannot run on the migrated database, the backup from before the upgrade is restored and newer data
+    is lost. Raise Refusal in that case unless `yes` is true. `identity` is the path of the private key for an encrypted
     backup, or "".
     """
     current = CURRENT.resolve()
@@ -219,7 +221,10 @@ def rollback(yes: bool, identity: str) -> None:
 
 
 def go_back(release: Path, backup: str, *options: str) -> None:
-    """Activate an earlier release. If `backup` is given, first restore it, passing `options` to `portal restore`."""
+    """Make an earlier release the current one, and restart the services.
+
+    If `backup` is a path, first stop the portal and restore that backup, passing `options` to `portal restore`.
+    """
     write_plan(release, backup)
     if backup:
         processes.pause()

@@ -13,7 +13,7 @@ from cluster_portal.local_services.postgres import socket_dir
 
 
 def reset(data_dir: Path) -> None:
-    """Delete the local data except for the backups.
+    """Delete the local portal's database, uploads and everything else in `data_dir`, except for the backups.
 
     Raise LocalServiceError if the data is in use, or if the folder does not look like the portal's data folder.
     """
@@ -37,7 +37,10 @@ def reset(data_dir: Path) -> None:
 
 
 def main(arguments: list[str]) -> None:
-    """Run the command that the arguments name. A failure exits with a short message and status 1."""
+    """Run the local portal's `check`, `run` or `reset` command, whichever the command-line arguments name.
+
+    A failure exits with a short message and status 1.
+    """
     parser = ArgumentParser(epilog="“%(prog)s help” lists all other commands while the portal runs.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
     commands.add_parser("check")  # Only the Makefile uses `check`, so it has no help text.

@@ -64,7 +64,7 @@ class BackingServices:
             raise
 
     def stop(self) -> None:
-        """Stop the servers in reverse order and unlock the data folder."""
+        """Stop the local PostgreSQL and Valkey servers that `start` started, and unlock the data folder."""
         while self.children:
             stop([self.children.pop()], seconds=2)
         if self._lock:

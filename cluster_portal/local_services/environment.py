@@ -24,10 +24,10 @@ def read_dotenv() -> None:
 
 
 def environment_of(services: BackingServices, port: int) -> dict[str, str]:
-    """Return the environment variables for a local portal that uses these services.
+    """Return the environment variables for a local portal that uses this database and Redis and serves on `port`.
 
-    By default it is a demo that runs with production settings. Variables that the caller has set override these
-    defaults.
+    By default the portal is a demo with production settings. SECRET_KEY, ALLOWED_HOSTS, SITE_URL and DEMO keep their
+    values if this process has them set. The default secret key is generated once and saved in the data folder.
     """
     secret_key = read_state(services.data_dir).get("secret_key") or secrets.token_urlsafe(48)
     keep_state(services.data_dir, secret_key=secret_key)

@@ -34,7 +34,10 @@ def read_state(data_dir: Path) -> dict[str, Any]:
 
 
 def keep_state(data_dir: Path, **changes: Any) -> None:
-    """Merge the changes into the saved state. The file is replaced atomically, and only its owner can read it."""
+    """Update the given keys in `state.json`, where the local portal saves its secrets and settings between runs.
+
+    The file is replaced atomically, and only its owner can read it.
+    """
     new = data_dir / "state.json.new"
     new.touch(0o600)
     new.write_text(json.dumps(read_state(data_dir) | changes))

@@ -36,10 +36,10 @@ def check(data_dir: Path, port: int) -> None:
 
 
 def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
-    """Run the portal until it receives a signal to stop.
+    """Run the whole portal locally (database, Redis, web server and Celery) until a signal stops it.
 
-    If a cluster file is given, it is loaded into the database. Raise LocalServiceError if the portal cannot start or
-    one of its processes dies.
+    `cluster` is a TOML file with initial data to load into the database. Raise LocalServiceError if the portal cannot
+    start or one of its processes dies.
     """
     check(data_dir, port)
     if calling_make():
@@ -80,9 +80,10 @@ def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
 def start(
     services: BackingServices, port: int, env: dict[str, str], children: list[Child], cluster: Path | None
 ) -> None:
-    """Prepare the database, then start the web server, beat and the worker.
+    """Migrate and seed the database, then start the web server, Celery's beat and a Celery worker.
 
-    Each process is appended to `children` as soon as it starts, so that the caller can stop it after a failure.
+    `cluster` is a TOML file with initial data. Each process is appended to `children` as soon as it starts, so that the
+    caller can stop it after a failure.
     """
 
     def start_python(name: str, arguments: str, *more: str, orphan: signal.Signals = signal.SIGKILL) -> None:

@@ -31,13 +31,19 @@ def database_url(data_dir: Path, role: str = DATABASE) -> str:
 
 
 def socket_dir(data_dir: Path) -> Path:
-    """Return the socket folder for this data folder. It is in /tmp because a socket path is limited to 108 bytes."""
+    """Return the folder for the Unix socket of the PostgreSQL server whose data is in `data_dir`.
+
+    The folder is in /tmp, because a socket path is limited to 108 bytes.
+    """
     name = hashlib.sha256(os.fsencode(data_dir.resolve())).hexdigest()[:12]
     return Path(f"/tmp/{DATABASE.replace('_', '-')}-{os.geteuid()}-{name}")
 
 
 def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
-    """Start the server, creating its database first if necessary. Poll `is_ready` before connecting."""
+    """Start a local PostgreSQL server and return its process. Its database is created first if necessary.
+
+    Poll `is_ready` before connecting. `durable=False` turns off syncing to disk, which is faster but can lose data.
+    """
     postgres = str(server_program("postgres"))
     folder = data_dir / "postgres"
     sockets = socket_dir(data_dir)
@@ -97,7 +103,9 @@ def wait_for_lock(lock: IO[str], folder: Path) -> None:
 def make_database(folder: Path, postgres: str, owner: tuple[int, int] | None, run: Callable[..., Child]) -> None:
     """Run initdb and create the portal's database in `folder`.
 
-    The work is done under a temporary name, so an interruption leaves no incomplete data folder.
+    `postgres` is the path of the server program. `owner` is the user ID and group ID that get the folder, and `run`
+    starts a child process. The work is done under a temporary name, so an interruption leaves no incomplete data
+    folder.
     """
     temporary = folder.with_name("postgres.new")
     shutil.rmtree(temporary, ignore_errors=True)
@@ -113,7 +121,7 @@ def make_database(folder: Path, postgres: str, owner: tuple[int, int] | None, ru
 
 
 def refuse_other_major(folder: Path, postgres: str) -> None:
-    """Raise LocalServiceError if the data was created by another major version of PostgreSQL."""
+    """Raise LocalServiceError if the data in `folder` is for another major version than the program `postgres`."""
     version = folder / "PG_VERSION"
     made_by = "another program"
     if version.exists():

@@ -29,7 +29,10 @@ OWN_PACKAGES = ("applications", "cluster_portal", "members", "news")
 
 
 def prepare(cluster: Path | None = None) -> None:
-    """Migrate and seed the database and collect the static files. Raise LocalServiceError on failure."""
+    """Migrate and seed the database, save the demo's log-ins to a file, and collect the static files.
+
+    `cluster` is a TOML file with the initial data. Raise LocalServiceError on failure.
+    """
     django.setup()
     # The portal's own role does not exist until the first migration has run.
     with as_owner():
@@ -79,11 +82,11 @@ def refuse_other_version() -> None:
 
 
 def seed(cluster: Path | None = None) -> str:
-    """Fill the database with the cluster's initial data and, in a demo, sample data. Return the demo's log-ins as text.
+    """Load the cluster's initial data and, in a demo, sample data. Return the demo's log-in details, or "".
 
-    `cluster` is the path of a TOML file with the initial data. It must load, or LocalServiceError is raised. It is
-    copied to the data folder for later runs. Without one, a database that already contains another cluster is left
-    unchanged.
+    `cluster` is a TOML file with the initial data. It is copied to the data folder, and later runs use that copy. Raise
+    LocalServiceError if the given file cannot be loaded. Any other refusal, such as for a database that already
+    contains another cluster, is only printed.
     """
     saved_file = settings.DATA_DIR / "cluster.toml"
     if cluster:

@@ -60,10 +60,11 @@ class Child:
         stdin: str = "",
         **options: Any,
     ) -> None:
-        """Start the process.
+        """Start `command` as a child process, and write its output to `<name>.log` in the folder `logs`.
 
         `stop_with` is the signal that asks it to stop. `orphan` is the signal that it receives if this process dies.
-        `owner` is the user ID and group ID to run it as. `options` are passed to `subprocess.Popen`.
+        `owner` is the user ID and group ID to run it as. `stdin` is the text for its standard input. `options` are
+        passed to `subprocess.Popen`.
         """
         self.name = name
         self.stop_with = stop_with
@@ -110,7 +111,7 @@ class Child:
 
 
 def stop(children: Iterable[Child], seconds: float) -> None:
-    """Signal all the children to stop, and kill their process groups when they exit or after `seconds`."""
+    """Ask the child processes to stop, and wait up to `seconds` for them. Then kill them and their subprocesses."""
     children = list(children)
     deadline = time.monotonic() + seconds
     for child in children:

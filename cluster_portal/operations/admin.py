@@ -24,7 +24,7 @@ class BackupAdmin(StaffReads):
     change_list_template = "admin/operations/backups.html"
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Show the list, adding the latest backup to the context so that the page can warn if it is overdue."""
+        """Show the list of backups. The template gets the latest one as `last`, and warns if it is too old."""
         last = Backup.objects.order_by("made_at").last()
         return super().changelist_view(request, {"last": last, **(extra_context or {})})
 

@@ -23,9 +23,10 @@ _next: dict[str, float] = {}
 
 
 def beat(process: str) -> None:
-    """Record that the named process is running, using the database's clock.
+    """Store the current time as the heartbeat of Celery's "beat" or "worker" process, for the health checks.
 
-    This may be called at any rate. It writes at most once every INTERVAL_SECONDS.
+    The time comes from the database's clock. This may be called at any rate, and writes at most once every
+    INTERVAL_SECONDS. A database error is logged, not raised.
     """
     if monotonic() < _next.get(process, 0):
         return
@@ -41,6 +42,6 @@ def beat(process: str) -> None:
 
 
 def ages() -> dict[str, timedelta]:
-    """Return the time since each process's last heartbeat, or `timedelta.max` if it has never sent one."""
+    """Map "beat" and "worker" to the time since that process's last heartbeat, or to `timedelta.max` if none."""
     never = dict.fromkeys(PROCESSES, timedelta.max)
     return never | dict(Heartbeat.objects.annotate(age=Now() - F("seen_at")).values_list("process", "age"))

@@ -65,7 +65,10 @@ FORGET_ADDRESS: list[Callable[[str], int]] = []
 
 
 def periods() -> dict[str, int]:
-    """Return the retention period in days for each rule: the coordinator's choice, or else the default."""
+    """Map each retention rule's name to the number of days for which its personal data is stored.
+
+    That is the number that the coordinator has chosen, or else the rule's default.
+    """
     chosen = dict(RetentionPeriod.objects.values_list("name", "days"))
     return {name: chosen.get(name, rule.days) for name, rule in RULES.items()}
 

@@ -46,7 +46,10 @@ class PeriodForm(EditForm):
         self.prompt_fields()
 
     def add_prefix(self, field_name: str) -> str:
-        """Prefix field names with the rule's name, because the forms of all rules share one page."""
+        """Return a field's HTML name: the retention rule's name for `days`, and "<rule>-<field>" for any other.
+
+        The names must differ by rule, because the forms of all rules share one page.
+        """
         if field_name == "days":
             return self.rule.name
         return f"{self.rule.name}-{field_name}"
@@ -65,7 +68,7 @@ def may_see(request: HttpRequest) -> bool:
 
 
 def retention_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
-    """Show and save the retention periods.
+    """Show the admin page for setting how long each kind of personal data is stored, and save its forms.
 
     A POST with the `_try` button saves nothing. It shows how many records the entered periods would erase.
     """

@@ -22,7 +22,10 @@ CHECKLIST = [
 
 
 def overdue_backup(user: AbstractBaseUser) -> QuerySet[Backup]:
-    """Return a queryset with the latest backup if a newer one is overdue, or else an empty one."""
+    """Return a queryset of only the latest backup if that is older than `Backup.LATE`, or else an empty queryset.
+
+    The admin's start page shows it as a warning. `user` is not used.
+    """
     newer = Backup.objects.filter(made_at__gt=OuterRef("made_at"))
     return Backup.objects.filter(~Exists(newer), made_at__lt=timezone.now() - Backup.LATE)
 

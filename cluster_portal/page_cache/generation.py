@@ -108,7 +108,7 @@ class Generation:
 
 
 def read() -> Value:
-    """Query the generation: a value that changes whenever anything on a public page changes."""
+    """Query the database for a tuple (the generation) that changes whenever anything on a public page changes."""
     columns = ", ".join([ALL_MARKS, *SCHEDULED_CHANGES])
     with connection.cursor() as cursor:
         # Views use the application's clock too, so a page rendered afterwards shows at least the posts due by now.

@@ -148,7 +148,12 @@ def accepted_encoding(header: str) -> str:
 
 
 def is_cacheable_response(request: HttpRequest, response: HttpResponse) -> bool:
-    """Return whether the response is a complete `@public_page` with nothing in it that is specific to the visitor."""
+    """Return whether the page cache may store this response and serve it to other visitors.
+
+    It must be a non-streaming 200 response of a `@public_page` view, to a request with only the query parameters that
+    the view declares and no search query. It must have no cookie, CSRF token or CSP nonce, and its Cache-Control must
+    allow sharing.
+    """
     view = getattr(request.resolver_match, "func", None)
     parameters = getattr(view, "public_parameters", None)
     return (

@@ -22,7 +22,10 @@ class PublicAPI(NinjaAPI):
 
     @property
     def urls(self) -> tuple:
-        """Return the API's URL patterns, with every view open to anonymous users, cacheable and answering HEAD."""
+        """Return (URL patterns, app name, namespace) for the API.
+
+        Each view is changed so that it needs no log-in, uses the page cache and also answers HEAD requests.
+        """
         patterns, app_name, namespace = super().urls
         for pattern in patterns:
             view = allow_head(required(pattern.callback))

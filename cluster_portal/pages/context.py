@@ -45,7 +45,10 @@ def _language_links(request: HttpRequest) -> list[tuple[str, str, str, bool]]:
 
 
 def events_are_for_members() -> Subquery:
-    """Return a boolean subquery: are all live events and calls for members only? It is NULL if there are none."""
+    """Return a boolean subquery for whether all live events and calls for partners are for members only.
+
+    Its value is NULL if there are no such posts.
+    """
     posts = Post.objects.live().events_and_calls()
     return Subquery(posts.order_by("members_only").values("members_only")[:1])
 

@@ -54,7 +54,7 @@ def home(request: HttpRequest) -> HttpResponse:
 @login_not_required
 @public_page()
 def about(request: HttpRequest) -> HttpResponse:
-    """Show the page about the cluster: its purpose, founders, areas of activity and decision rule."""
+    """Show the page about the cluster: its purpose, founders, areas of activity and how applications are voted on."""
     founders = list(Member.objects.founders())
     coordinator = next((founder for founder in founders if founder.is_coordinator), None)
     return render(
@@ -85,9 +85,10 @@ def how_to_join(request: HttpRequest) -> HttpResponse:
 
 
 def decision_rule_context(entitled: int) -> dict:
-    """Return template variables with the rule for voting on applications and the number of votes for a quorum.
+    """Return the template variables that explain how the founders vote on membership applications.
 
-    `entitled` is the number of founders who may vote.
+    They are `rule` (the voting rule), `entitled` (the number of founders who may vote) and `needed` (how many of them
+    make a quorum).
     """
     rule = DecisionRule.objects.first() or DecisionRule()
     return {"rule": rule, "entitled": entitled, "needed": votes_needed(entitled, rule.quorum)}

@@ -66,8 +66,9 @@ def pdf(title: str, tables: list[Filled]) -> bytes:
 def record(title: str, about: str, hint: str, sections: list[dict[str, Any]]) -> bytes:
     """Render stored data, such as a copy of an application or a person's data, as a PDF file.
 
-    Each section is `{"title": …, "parts": [part, …]}`. Each part is `{"title": …, "rows": [[value, …], …], "left": …}`,
-    where `left` is a note about omitted data. Each value is `{"label": …, "text": …, "long": …}`.
+    `about` and `hint` are texts printed under the title. Each section is `{"title": …, "parts": [part, …]}`. Each part
+    is `{"title": …, "rows": [[value, …], …], "left": …}`, where `left` is a note about omitted data. Each value is
+    `{"label": …, "text": …, "long": …}`.
     """
     return of_cluster("record.typ", {"title": title, "about": about, "hint": hint, "sections": sections})
 
@@ -102,19 +103,25 @@ def typeset(layout: Path, words: dict[str, Any], moment: datetime, **others: Any
 
 
 def look() -> dict[str, str]:
-    """Return the cluster's logo (as SVG) and primary colour, for the Typst layouts."""
+    """Return the cluster's branding for PDF templates: its logo's SVG as `mark`, and its main colour as `primary`."""
     cluster = identity()
     return {"mark": cluster.mark_file(), "primary": cluster.primary_colour}
 
 
 @cache
 def fonts() -> typst.Fonts:
-    """Return the bundled fonts and Typst's built-in ones. System fonts are excluded so that all machines agree."""
+    """Return the fonts for PDF files: the bundled ones and Typst's built-in ones.
+
+    System fonts are excluded, so that a PDF looks the same on every machine.
+    """
     return typst.Fonts(include_system_fonts=False, font_paths=[FONTS])
 
 
 def workbook(tables: list[Filled]) -> bytes:
-    """Render a report as an Excel workbook with one sheet per table. Row labels link to their records."""
+    """Render a report as an Excel file with one sheet per table.
+
+    A row's label links to the admin list of the records that the row counts, if there is one.
+    """
     # Importing openpyxl would add a tenth to the portal's start-up time, and few requests need it.
     from openpyxl import Workbook
     from openpyxl.styles import Font

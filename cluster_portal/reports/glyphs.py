@@ -28,7 +28,10 @@ LONGEST_WORD = 30
 
 
 def printable(value: Any) -> Any:
-    """Return a string, or nested dicts and lists of strings, with only characters that the PDF fonts can draw."""
+    """Return a copy of a string in which the characters that the PDF fonts cannot draw are replaced or removed.
+
+    Dicts and lists are processed recursively. Any other value is returned unchanged.
+    """
     if isinstance(value, dict):
         return {key: printable(inner) for key, inner in value.items()}
     if isinstance(value, list):
@@ -59,7 +62,7 @@ def replace_unsupported(text: str) -> str:
 
 @lru_cache(maxsize=1000)
 def shown(character: str) -> str:
-    """Return what a PDF shows for a character: itself, MARK if no font has it, or "" if it is invisible."""
+    """Return what a PDF shows for a character: itself, "□" if no font has it, or "" if it is invisible."""
     category = unicodedata.category(character)
     is_variation_selector = "\N{VARIATION SELECTOR-1}" <= character <= "\N{VARIATION SELECTOR-16}"
     # The Unicode categories are Cc for control characters, Cf for format characters and Cn for unassigned code points.

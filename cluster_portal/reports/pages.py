@@ -40,7 +40,7 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
 
 
 def build_report(request: HttpRequest, name: str, year: str) -> tuple[int, str, list[Filled]]:
-    """Return the year, the title and the filled tables of the named report.
+    """Compute the report `name` ("year" or "readiness"), and return its year, its title and its tables with rows.
 
     The current year is used unless `year` has four digits. Raise Http404 for a year outside the available range, and
     PermissionDenied if the user may not see reports.

@@ -77,9 +77,10 @@ READINESS: list[ReportTable] = []
 
 
 def listed(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, str]:
-    """Count the records that match `lookups`, and return the count with the URL of the desk's list that shows them.
+    """Count the records that match `lookups`, and return (count, URL of the admin list that shows those records).
 
-    If `records` is already filtered, pass the equivalent query parameters as `filters`. They are appended to the URL.
+    If `records` is already filtered, pass the equivalent query string, starting with "&", as `filters`. It is appended
+    to the URL.
     """
     changelist_url = reverse(f"admin:{records.model._meta.label_lower.replace('.', '_')}_changelist")
     query = {}
@@ -92,7 +93,10 @@ def listed(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, s
 
 
 def fill(tables: list[ReportTable], year: int) -> list[Filled]:
-    """Compute the tables' rows for a year. Rows of only zeros are left out, and so are tables without rows."""
+    """Compute a report's tables for a year, and return each table's definition together with its rows.
+
+    Rows of only zeros are left out, and so are tables without rows.
+    """
     filled = []
     for table in tables:
         rows = [row for row in table.rows(year) if any(value != 0 for value in row.values)]

@@ -29,7 +29,7 @@ def known_migrations() -> set[str]:
 
 
 def applied_migrations() -> list[str]:
-    """Return the migrations that the database has applied and that this version's code also has.
+    """Return the migrations that the database has applied and that this version's code also has, as "app.name".
 
     After a rollback, the database may also have migrations of a newer version. They are left out, because this code
     works with them and must be allowed to restore the backup.

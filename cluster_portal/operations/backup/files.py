@@ -25,11 +25,14 @@ class Uploads:
     """
 
     def __init__(self, storages: Mapping[str, Storage]) -> None:
-        """Combine storages by folder name ("media" or "private"), which is the first segment of a file's path."""
+        """Give access to the uploaded files of several storages through one object.
+
+        `storages` maps a folder name, "media" or "private", to its storage. Each file's path starts with that name.
+        """
         self.storages = storages
 
     def locate(self, path: str) -> tuple[Storage, str]:
-        """Return the storage that a path belongs to, and the file's name within that storage."""
+        """Split a path such as "media/logos/a.png" into its storage and the name within it, "logos/a.png"."""
         folder, _slash, name = path.partition("/")
         return self.storages[folder], name
 
@@ -48,7 +51,10 @@ class Uploads:
         return storage.exists(name)
 
     def put(self, path: str, content: bytes) -> None:
-        """Write a file and verify it by reading it back. Do nothing if it already has this content."""
+        """Write an uploaded file, replacing any at this path. Do nothing if it already has this content.
+
+        Raise CommandError if the file cannot be read back unchanged.
+        """
         if self.read(path) == content:
             return
         # A file that is there is damaged, or is left over from an interrupted run.
@@ -79,9 +85,10 @@ class Uploads:
 
 
 def file_fields() -> Iterator[tuple[type[models.Model], models.FileField, str]]:
-    """Yield (model, field, "media" or "private") for every file field whose files are deleted with their rows.
+    """Yield (model, field, folder) for each model field that stores an uploaded file.
 
-    History tables also contain file names, but are left out because those files may have been deleted.
+    `folder` is "media" for the public storage, or else "private". Only fields whose files are deleted with their rows
+    count. History tables are therefore left out, since the files that they name may be gone.
     """
     for model in apps.get_models():
         for field in model._meta.concrete_fields:

@@ -136,7 +136,11 @@ def write_archive(target: IO[bytes], temporary_folder: Path) -> set[str]:
 
 
 def add_database(archive: ArchiveWriter, snapshot: str, temporary_folder: Path) -> None:
-    """Add a dump of the exported PostgreSQL snapshot to the archive, and end the archive with its manifest."""
+    """Add a pg_dump of the database to the backup, and then the manifest, the last file, which describes it.
+
+    `snapshot` is the ID from `pg_export_snapshot()`. Call this in the transaction that exported it, so that the
+    manifest's row counts match the dump.
+    """
     # The dump goes into a temporary file first, because tar needs a part's size before its content.
     with TemporaryFile(dir=temporary_folder) as dump:
         command, environment = database.postgres_command("pg_dump", "--format=custom", f"--snapshot={snapshot}")
@@ -156,8 +160,8 @@ def add_database(archive: ArchiveWriter, snapshot: str, temporary_folder: Path) 
 def superseded(folder: Path, now: datetime) -> list[Path]:
     """Return the backup files in the folder that are old enough to be deleted.
 
-    The newest backup of each of the last DAYS days and WEEKS weeks stays. So do all backups of the last 24 hours,
-    because a failed upgrade may have to go back to one of them.
+    The newest backup of each of the last DAYS days and WEEKS weeks that have a backup stays. So do all backups of the
+    last 24 hours, because a failed upgrade may have to go back to one of them.
     """
     paths_by_time: dict[datetime, Path] = {}
     for path in folder.iterdir():

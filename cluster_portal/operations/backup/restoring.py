@@ -94,7 +94,11 @@ def restore(
 
 
 def check_backup_fits(manifest: Manifest, replace: bool) -> None:
-    """Raise CommandError if the backup is from a newer version, or would overwrite a portal without `replace`."""
+    """Raise CommandError if the backup that `manifest` describes must not be restored here.
+
+    That is so if it comes from a newer version of the portal or of PostgreSQL. It is also so if the database already
+    contains a portal and `replace` is false.
+    """
     if unknown := set(manifest.migrations) - database.known_migrations():
         raise CommandError(
             f"The backup is of a newer version, {manifest.version}, and this is {__version__}: install that one first"
@@ -120,15 +124,16 @@ def check_backup_fits(manifest: Manifest, replace: bool) -> None:
 
 
 def has_users() -> bool:
-    """Return whether the database has any user account. It may be so new that it has no tables."""
+    """Return whether the database has any user account. Return False if the user table does not exist yet."""
     user_model = get_user_model()
     return user_model._meta.db_table in connection.introspection.table_names() and user_model.objects.exists()
 
 
 def check_database_privileges() -> None:
-    """Raise CommandError if the role may not create a database, or may not disconnect the users of the current one.
+    """Raise CommandError unless the database role may create a database and end the connections to this one.
 
-    PostgreSQL's errors would not say how to fix this, and the second would appear only at the very end of the restore.
+    A restore needs both privileges. PostgreSQL's own errors would not say how to fix this, and the one about
+    connections would appear only at the very end of the restore.
     """
     with connection.cursor() as cursor:
         cursor.execute("SELECT rolname, rolcreatedb OR rolsuper FROM pg_roles WHERE rolname = current_user")
@@ -152,7 +157,10 @@ def check_database_privileges() -> None:
 
 
 def create_beside(name: str) -> None:
-    """Create an empty database with the same encoding, collation and other options as the current one."""
+    """Create an empty database with the same encoding, collation and other options as the current one.
+
+    An existing database called `name` is dropped first.
+    """
     command, environment = database.postgres_command("pg_dump", "--create", "--schema-only", "--exclude-schema=*")
     with running(command, stdout=PIPE, env=environment) as pg_dump:
         script = required(pg_dump.stdout).read().decode()
@@ -172,7 +180,10 @@ def drop_database(name: str) -> None:
 
 
 def load(archive: IO[bytes], manifest: Manifest) -> None:
-    """Load the archive's dump into the current, empty database, and verify its row counts against the manifest."""
+    """Load the backup's database dump into the current, empty database.
+
+    Raise CommandError if a table's row count then differs from the one recorded in the backup's `manifest`.
+    """
     command, environment = database.postgres_command("pg_restore", "--no-owner", "--no-acl", "--exit-on-error")
     for part, content in parts(archive):
         if part.name == DUMP:
@@ -187,7 +198,10 @@ def load(archive: IO[bytes], manifest: Manifest) -> None:
 
 
 def restore_files(path: Path, identity: str, wanted: set[str]) -> None:
-    """Copy the `wanted` uploads from the archive at `path` into the portal's storages."""
+    """Copy the uploaded files whose paths are in `wanted` from the backup at `path` into the portal's storages.
+
+    `identity` is the path of the private key for an encrypted backup.
+    """
     if not wanted:
         return
     files = uploads()
@@ -227,7 +241,7 @@ def swap_databases(*, current_name: str, new_name: str, replaced_name: str, befo
 
 
 def drop_replaced() -> None:
-    """Drop the databases that a restore replaced more than KEEP_REPLACED_FOR ago."""
+    """Drop the old databases that restores have set aside, once they have been stored for KEEP_REPLACED_FOR."""
     current_name = connection.settings_dict["NAME"]
     # The names end with a timestamp, so they sort by age.
     cutoff_name = f"{current_name}_replaced_{timezone.now() - KEEP_REPLACED_FOR:%Y%m%d_%H%M%S}"

@@ -22,9 +22,10 @@ class HeldMail:
     """The queued emails of a paused portal, in three groups that are treated differently when it resumes."""
 
     def __init__(self, copy: RestoredCopy) -> None:
-        """Sort the queued emails of a restored portal into three querysets.
+        """Split the emails that are queued in a restored, paused portal into three querysets.
 
-        They are the expired log-in codes and links, the emails queued before the backup, and those queued after it.
+        `expired` has the log-in codes and links that nobody waits for any more. The others are in `before_backup` or
+        `after_backup`, by when they were queued. `copy` records the time of the backup.
         """
         queued = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED)
         self.expired = queued.filter(urgent=True, created_at__lt=timezone.now() - URGENT_EMAIL_LIFETIME)

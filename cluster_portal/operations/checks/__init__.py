@@ -52,9 +52,10 @@ WATCHED: list[Check] = [
 
 
 def findings(checks: Iterable[Check]) -> Iterator[Finding]:
-    """Run the checks and yield their findings. An exception in one becomes a fault and does not stop the others.
+    """Run the health checks and yield their results. An exception in one becomes a fault, and the others go on.
 
-    Before the first check that needs the database, an extra finding says whether the database is reachable.
+    Before the first check that needs the database, an extra result says whether the database is reachable. If it is
+    not, the checks that need it are skipped.
     """
     database_finding = None
     for check in checks:

@@ -48,9 +48,10 @@ def guards() -> Finding:
 
 
 def record() -> Finding:
-    """Check that the recorded history, minutes and rules still match their daily checksums (seals).
+    """Check that nobody has altered the change history, the minutes of votes or the voting rules.
 
-    A mismatch is a fault. Having no seal from the last two days is a warning.
+    They are compared with their stored daily checksums (seals). A mismatch is a fault. Having no seal from the last two
+    days is a warning.
     """
     last = Seal.objects.last()
     if broken := seals.broken():

@@ -71,7 +71,7 @@ def mail_server() -> Finding:
 
 
 def bucket() -> Finding:
-    """Check that a test file can be written to the storage bucket, read back and deleted."""
+    """Check that a test file can be written to the storage bucket, read back and deleted. Pass if none is used."""
     if not settings.STORAGE_URL:
         return fine("none: uploads are in DATA_DIR")
     # The import is slow, so only installations that use a bucket pay for it.
@@ -95,7 +95,10 @@ def bucket() -> Finding:
 
 
 def certificate() -> Finding:
-    """Check that the TLS certificate of SITE_URL is trusted and does not expire within two weeks."""
+    """Check that the TLS certificate of SITE_URL is trusted and does not expire within two weeks.
+
+    The check passes if SITE_URL does not use HTTPS.
+    """
     site = urlsplit(settings.SITE_URL)
     if site.scheme != "https":
         return fine("none: SITE_URL is not https://")

@@ -19,7 +19,10 @@ EMAIL_DELAY_FAULT = timedelta(hours=1)
 
 
 def restored() -> Finding:
-    """Warn if the portal was restored from a backup and has not been resumed, so that no task runs."""
+    """Warn if the portal is still paused after a restore from a backup, so that it runs no tasks.
+
+    A practice restore (a drill) stays paused for ever, and passes.
+    """
     copy = restored_copy()
     if copy and not copy.is_drill:
         found = (
@@ -69,7 +72,10 @@ def check_heartbeat(process: str) -> Finding:
 
 @by_the_clock
 def mail() -> Finding:
-    """Check that no due email has been waiting for long, and report the mail server's reason if there is one."""
+    """Check that outgoing emails are being sent: a delay of ten minutes is a warning, and of an hour a fault.
+
+    A mail server that is currently not accepting emails is at least a warning, and its reply is reported.
+    """
     age = queue_age()
     stoppage = Stoppage.objects.first()
     if age > EMAIL_DELAY_FAULT:

@@ -30,7 +30,7 @@ class Command(BaseCommand):
 
         # The output names each check after its function.
         def seal() -> Finding:
-            """Check the seal value that was given with --seal."""
+            """Check that the checksum of the history that was given with --seal is still in the database."""
             return find_seal(options["seal"])
 
         checks = [*CHECKS, *OF_DATABASE]

@@ -81,7 +81,7 @@ def prompt_for_bucket_url() -> str:
 
 
 def copy_file(name: str, source: Uploads, target: Uploads) -> bool:
-    """Copy a file from `source` to `target`, and return False if it exists in neither.
+    """Copy an uploaded file from `source` to `target` if `source` has it. Return whether `target` then has it.
 
     A file that was uploaded after STORAGE_URL changed exists only in the target, which is fine.
     """
@@ -93,7 +93,7 @@ def copy_file(name: str, source: Uploads, target: Uploads) -> bool:
 
 
 def uploads_at(url: str) -> Uploads:
-    """Return the public and private uploads in the bucket at `url`, or on the local disk if `url` is empty."""
+    """Return an object for accessing the uploaded files in the bucket at `url`, or on disk if `url` is empty."""
     return Uploads(
         {
             folder: storages.create_storage(file_storage(url, Path(settings.DATA_DIR, folder)))

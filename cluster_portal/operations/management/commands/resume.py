@@ -26,7 +26,8 @@ class Command(ServerCommand):
     def handle(self, *args: Any, yes: bool, discard_mail: bool, **options: Any) -> None:
         """List the emails and work waiting in a restored portal, ask for confirmation, and let its tasks run again.
 
-        `yes` skips the confirmation. `discard_mail` discards the emails that were queued before the backup.
+        `yes` skips the confirmation. `discard_mail` discards the emails that were queued before the backup. Raise
+        CommandError if the user declines, or if the restore was only for practice (--drill).
         """
         copy = restored_copy()
         if copy is None:
