@@ -28,7 +28,7 @@ LAYOUT = Path(settings.BASE_DIR, "templates", "members", "certificate.typ")
 
 
 def issue(member: Member, by: User) -> Certificate:
-    """Issue a certificate with the member's current name, and revoke its previous one.
+    """Create and return a membership certificate with the member's current name, and revoke its previous one.
 
     The caller must check that the member may have a certificate.
     """
@@ -103,7 +103,11 @@ def certificate(request: HttpRequest, code: str) -> HttpResponse:
 @require_safe
 @asks_staff
 def certificate_pdf(request: HttpRequest, code: str) -> HttpResponseBase:
-    """Serve the PDF to staff who work on members and, while the certificate is valid, to the member's editors."""
+    """Serve the PDF of the membership certificate whose token is `code`.
+
+    Staff who manage members always get it. People who may edit the member's page get it only while the certificate is
+    valid. Other users get a 404.
+    """
     found = get_object_or_404(Certificate.objects.select_related("member"), token=code)
     is_editor = organisations_of(request.user).filter(pk=found.member_id).exists()
     if not (works_on(request.user, DeskArea.MEMBERS) or (found.is_valid and is_editor)):

@@ -50,7 +50,10 @@ class MembersTable(Table):
         return member
 
     def save(self, record: Member, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
-        """Give the member a number and a slug, save it, and link it to its areas."""
+        """Save a member from the cluster's TOML file with a new number and slug, and set its areas of activity.
+
+        `entry` is the member's TOML entry. `loaded` maps "table.key" to the primary key of each entry saved so far.
+        """
         record.number = next_number(Member)
         record.slug = Member.free_slug(record.name)
         super().save(record, key, entry, loaded)
@@ -77,7 +80,7 @@ class FoundersTable(MembersTable):
         return founder
 
     def save(self, record: Member, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
-        """Save the founder. Its joining date defaults to the date on which the cluster was formed."""
+        """Save a founding member from the cluster's TOML file. Its joining date defaults to the cluster's start."""
         record.joined_on = record.joined_on or Identity.objects.values_list("formed_on", flat=True).first()
         super().save(record, key, entry, loaded)
 

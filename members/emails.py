@@ -38,8 +38,8 @@ def notify(
 ) -> None:
     """Queue the email with the template `members/emails/<kind>` for each of the users.
 
-    `about` is the organisation that it concerns, or None if it concerns their account. Repeated calls are not
-    deduplicated.
+    `about` is the organisation that the email concerns, or None if it concerns their account. `context` goes to the
+    template. Staff cannot read the body of a `confidential` email. Calling this twice sends the email twice.
     """
     queue_notification(
         f"members/emails/{kind}",
@@ -51,7 +51,7 @@ def notify(
 
 
 def member_edited(member: Member, by: User, edits: list[Change]) -> None:
-    """Email the old and new values of an edited member to the staff who work on members, except the editor."""
+    """Email the staff who manage members the old and new values of an edited member. The editor `by` is left out."""
     notify("member_edited", staff(DeskArea.MEMBERS).exclude(pk=by.pk), member, by=by, edits=edits)
 
 
@@ -71,7 +71,10 @@ def record_change_decided(change: RecordChange) -> None:
 
 
 def confirmation_asked(asked: YearlyConfirmation, owner: User, path: str) -> None:
-    """Ask or remind a main representative to confirm the member's data, on the page at `path`."""
+    """Email a main representative (`owner`) the yearly request to confirm the member's data, or a reminder of it.
+
+    The email links to the URL path `path`.
+    """
     if asked.times_asked == 1:
         kind = "confirmation_asked"
     else:
@@ -97,10 +100,10 @@ def departure(announced: Departure) -> None:
 
 
 def voters_changed(founder: Member, changes: list[Any]) -> None:
-    """Email a founder's new voters that they were appointed, and announce the change to everyone else concerned.
+    """Email a founding member's new voters that they were appointed, and announce the change to others.
 
-    Those are the founder's representatives, its removed voters and the other founders' voters. `changes` are the
-    history rows (`VoterEvent`) of one transaction.
+    A voter is a person who votes on the founder's behalf. The announcement goes to the founder's representatives, its
+    removed voters and the other founders' voters. `changes` are the history rows (`VoterEvent`) of one transaction.
     """
     for change in changes:
         if change.pgh_label == "appointed" and change.user.is_active:
@@ -118,9 +121,11 @@ def founder_status_changed(founder: Member, by: User | None) -> None:
 
 
 def _announce_voter_changes(founder: Member, by: User | None, changes: list[Any]) -> None:
-    """Email the founder's representatives, its removed voters and all other founders' voters about a change.
+    """Announce by email that a founding member's voters, or its right to vote, have changed.
 
-    New voters are left out, because they get a separate email.
+    The email goes to its representatives, its removed voters and all other founders' voters. New voters are left out,
+    because they get a separate email. `changes` are the history rows of the voters, and are empty if only the founder's
+    status changed.
     """
     voters = Q(member__in=Member.objects.founders(), role=Representative.Role.VOTER)
     roles = Representative.objects.filter(Q(member=founder) | voters)
@@ -157,7 +162,7 @@ def account_made(user: User) -> None:
 
 
 def colleague(person: User, by: User) -> None:
-    """Email a new staff member their invitation to the desk, and notify the other staff of who added them."""
+    """Email `person` their invitation to work as staff, and notify the other staff that `by` added them."""
     notify("desk_invitation", [person], person=person, by=by)
     notify("colleague", staff().exclude(pk=person.pk), person=person, by=by)
 
@@ -191,11 +196,11 @@ def erased(number: int, address: str, language: str) -> None:
 def message(
     member: Member, to: list[Recipient], by: User, sender: Member | None, subject: str, text: str, key: str
 ) -> None:
-    """Forward a message that `by` wrote to a member, and send the writer a copy.
+    """Email a member the message that the user `by` wrote to it through the portal, and send `by` a copy.
 
-    It goes to the recipients `to`, or to the staff if there are none. `sender` is the member on whose behalf it was
-    written, if any. Replies go to the writer. The copy has no topic, so that its row in the outbox does not reveal the
-    member. `key` prevents sending the same message twice.
+    The message goes to the recipients `to`, or to the staff if there are none. `sender` is the member on whose behalf
+    it was written, if any. Replies go to the writer. `key` prevents sending the same message twice. The copy's row in
+    the outbox is not linked to the member, so that it does not reveal who was written to.
     """
     queue_mails(
         key=f"message:{key}",
@@ -297,7 +302,7 @@ def access_declined(request: AccessRequest) -> None:
 
 
 def people_acting_for(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:
-    """Return the member's active representatives in two groups: those who may edit it, and those who only vote."""
+    """Return two querysets of the member's active representatives: those who may edit it, and those who only vote."""
     people = User.objects.filter(is_active=True).order_by("email")
     roles = member.representatives.all()
     editors = people.filter(pk__in=roles.exclude(role=Representative.Role.VOTER).values("user"))
@@ -306,5 +311,5 @@ def people_acting_for(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:
 
 
 def to_people(people: Iterable[User]) -> list[Recipient]:
-    """Return a `Recipient` for each user."""
+    """Return an email `Recipient` (email address, language and name) for each user."""
     return [Recipient(user.email, user.language, str(user)) for user in people]

@@ -30,7 +30,10 @@ def kind(template: str, title: str | Promise, *placeholders: Placeholder, **fiel
 
 
 def changes_placeholder(old_label: str | Promise, new_label: str | Promise) -> Placeholder:
-    """Return the placeholder {changes}, which lists each edited field of a member with its old and new value."""
+    """Return the email placeholder {changes}, which lists a member's edited fields with their old and new values.
+
+    `old_label` and `new_label`, such as "was:" and "is now:", are put before the values.
+    """
 
     def describe_edits(context: Context) -> str:
         """Return the text that lists each edited field with its shortened old and new value."""
@@ -90,7 +93,7 @@ def _example_of_a_new_voter() -> str:
 
 
 def role_changes(context: Context) -> str:
-    """List each affected person with their new roles, and say who made the change."""
+    """Return email text that lists each affected person with their new roles, and says who made the change."""
     lines = []
     for person, roles in context["changes"]:
         description = ", ".join(map(str, roles)) or _("no longer has access")
@@ -122,9 +125,10 @@ def page_path(context: Context) -> str:
 
 
 def my_organisation_path(context: Context) -> str:
-    """Return the path of the page on which the recipient manages the member, or an empty string if they cannot.
+    """Return the URL path that an email about a member links to, which depends on the kind of recipient.
 
-    Representatives get the member's editing page. Staff get the desk's page for ending the membership.
+    Staff (`context["at_desk"]`) get the admin page for ending the membership. Recipients who may not edit the member
+    (`context["is_closed"]`) get an empty string. Everybody else gets the member's editing page.
     """
     member = context["member"]
     if context.get("at_desk"):

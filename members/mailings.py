@@ -37,8 +37,9 @@ def departed_members(mailing: Mailing) -> QuerySet[Member]:
 def people_of(member: Member, roles: list[str], listed: Mapping[int, str] | None = None) -> list[Recipient]:
     """Return the member's representatives who have one of the `roles`, as recipients, main representatives first.
 
-    With empty `roles`, return all representatives, followed by the email address in the member's record that also has
-    access. To save queries in a loop, pass those addresses by member primary key as `listed` (see `listed_addresses`).
+    With empty `roles`, return all representatives. The member's contact or public email address is then added last, if
+    it gives access to members-only content. To save queries in a loop, pass the result of `listed_addresses` as
+    `listed`, which maps members' primary keys to those email addresses.
     """
     order = Representative.Role.values
     rows = sorted(member.representatives.all(), key=lambda row: (order.index(row.role), row.pk))
@@ -68,7 +69,10 @@ def reach(mailing: Mailing) -> Reach:
     """
 
     def lacks_text(person: Recipient) -> str:
-        """Return the reason to skip a person whose language the mailing lacks, or an empty string."""
+        """Return why this person is skipped, or "" if they are not.
+
+        They are skipped if the mailing has no text in their language and is set to send such people nothing.
+        """
         if person.language not in mailing.languages and mailing.untranslated == Mailing.Untranslated.NOTHING:
             return _("There is no text in their language:")
         return ""
@@ -85,7 +89,7 @@ def reach(mailing: Mailing) -> Reach:
 
 
 def _in_languages_of(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
-    """Return the recipients, each with a language that the mailing is written in: their own if possible."""
+    """Return the recipients, switching anybody whose language the mailing lacks to the mailing's first language."""
     recipients = []
     for person in people:
         if person.language not in mailing.languages:
@@ -160,7 +164,11 @@ def send(mailing: Mailing, by: User, shown: str | None = None) -> int:
 
 
 def send_to(mailing: Mailing, by: User, people: list[Recipient], key: str = "") -> None:
-    """Queue the mailing for these people and mark it as sent. The caller provides the transaction."""
+    """Queue the mailing for exactly these people, without checking whether it may be sent, and mark it as sent.
+
+    Nobody gets two emails with the same `key`, which defaults to one key for the whole mailing. The caller provides the
+    transaction.
+    """
     _queue(mailing, _in_languages_of(mailing, people), key=key)
     mailing.sent_at = timezone.now()
     mailing.sent_by = by

@@ -24,7 +24,7 @@ def signed_in(request: HttpRequest) -> User:
 
 
 def founder_of(user: User | AnonymousUser) -> Member | None:
-    """Return the active founder on whose behalf the user votes, or None."""
+    """Return the active founding member for which the user votes on membership applications, or None."""
     if not user.is_authenticated:
         return None
     votes = Representative.objects.filter(user=user, role=Representative.Role.VOTER)
@@ -53,7 +53,7 @@ def acting_for(user: User) -> QuerySet[Member]:
 
 
 def editing(user: User) -> QuerySet[Representative]:
-    """Return the user's roles that allow editing a member's page: main representative and editor."""
+    """Return the user's `Representative` rows whose role allows editing a member: main representative or editor."""
     return Representative.objects.filter(user=user, role__in=[Representative.Role.OWNER, Representative.Role.EDITOR])
 
 
@@ -75,7 +75,7 @@ def is_owner(user: User, member: Member) -> bool:
 
 
 def owning(user: User) -> QuerySet[Representative]:
-    """Return the user's roles as a main representative."""
+    """Return the `Representative` rows that make the user the main representative of a member."""
     return editing(user).filter(role=Representative.Role.OWNER)
 
 
@@ -107,7 +107,7 @@ class Roles:
 
     @cached_property
     def is_coordinator(self) -> bool:
-        """Return whether the user has access to the desk."""
+        """Return whether the user is staff with access to the desk, which is the portal's admin site."""
         return is_coordinator(self.user)
 
     @cached_property

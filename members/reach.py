@@ -65,7 +65,11 @@ def reach_among(
         return ""
 
     def choose(candidates: Sequence[Recipient]) -> tuple[list[Recipient], str]:
-        """Return one member's recipients, and the reason if the email will not reach the member."""
+        """Choose among one member's possible recipients, and return (recipients, problem).
+
+        `problem` says why the email will probably not reach the member, and is empty if it will. There can be both
+        recipients and a problem, if their email addresses have been rejecting emails.
+        """
         if not candidates:
             return [], _("They have nobody to write to:")
         chosen = [person for person in candidates if not reason_to_skip(person)]

@@ -25,8 +25,9 @@ def delete_old_log_ins(period: timedelta) -> int:
 def old_invitations_and_requests(period: timedelta) -> list[QuerySet[Any]]:
     """Return the invitations and access requests that ended more than `period` ago, as one queryset per model.
 
-    Some accepted invitations are themselves what grants the access (`IS_THE_RIGHT`). Those end only when they are
-    revoked.
+    A request ends when it is answered. An invitation ends when it is accepted or revoked, and an unanswered one counts
+    from when it was sent. In models with `IS_THE_RIGHT`, an accepted invitation is itself what grants access, so it
+    ends only when it is revoked.
     """
     cutoff = timezone.now() - period
     querysets = []

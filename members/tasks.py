@@ -24,7 +24,10 @@ UNKNOWN_LOG_INS_KEPT = timedelta(days=7)
 
 @shared_task
 def tell_of_voters() -> int:
-    """Send the emails about changes of founders' voters that have not been announced yet."""
+    """Queue the emails that announce founding members' newly appointed or removed voters.
+
+    Return the number of announcements. Changes to one founder in one transaction count as one.
+    """
     return voters.tell_of_changes()
 
 
@@ -74,8 +77,8 @@ def forget_log_ins() -> None:
 def forget_account_changes() -> None:
     """Delete old records of account changes, because they contain people's previous email addresses.
 
-    A change of email address is kept while a member's record still has the old address. The portal needs it to know
-    whose address that is, and so to keep a removed person out.
+    The record of a changed email address is not deleted while a member still lists the old address. The portal needs it
+    to recognise whose address that was, so that a removed person cannot regain access through it.
     """
     old = AccountChange.objects.filter(changed_at__lt=timezone.now() - AccountChange.KEPT)
     members_with_address = Member.objects.filter(
@@ -98,9 +101,10 @@ def forget_uploads() -> None:
 
 @shared_task
 def take_up_uploads() -> int:
-    """Delete old uploaded member lists, validate or import those that wait for a worker, and return how many waited.
+    """Process the uploaded member lists that version 1.0.0 queued for a worker, and return how many there were.
 
-    Only version 1.0.0 leaves uploads to a worker and queues this task, so it is not scheduled.
+    Each is validated or imported, after expired uploads have been deleted. Later versions import within the request, so
+    this task is not scheduled.
     """
     forget_uploads()
     return left_waiting.take_up()

@@ -58,7 +58,10 @@ class ErasePerson(Step[User]):
         return Preview(erasure.effects(self.record))
 
     def take(self, by: User) -> str:
-        """Erase the person's data and return the message to show, which is an error if the data are still needed."""
+        """Erase the person's data and return the success message.
+
+        If the data are still needed, erase nothing and return the reason, which is then shown as an error.
+        """
         try:
             erasure.anonymise(self.record, by)
         except erasure.StillNeeded as refusal:
@@ -67,7 +70,10 @@ class ErasePerson(Step[User]):
         return gettext("The personal data have been erased.")
 
     def extra_context(self) -> dict[str, Any]:
-        """Add a line about the person's erasure request to the confirmation page, if they have made one."""
+        """Return context for the confirmation page: `also` has a line about the person's erasure request.
+
+        The result is empty if they have no open request.
+        """
         if self.erasure_request is None:
             return {}
         return {"also": [erasure.asked_for(self.erasure_request)]}

@@ -145,7 +145,7 @@ class MemberAdmin(CertificateSteps):
         return redirect("admin:members_mailing_change", new_mailing(members, signed_in(request)).pk)
 
     def lock(self, object_id: str | None) -> None:
-        """Lock the whole member table, then the table of roles.
+        """Lock the tables of members and representatives before a change. `object_id` is ignored.
 
         A row lock is not enough, because company codes, slugs and the coordinator are unique across all members. The
         locks also stop a member from withdrawing a request while staff answer it.
@@ -189,7 +189,7 @@ class MemberAdmin(CertificateSteps):
         return self.show(request, "admin/members/member/add.html", self.add_title, form=form)
 
     def view_on_site(self, member: Member) -> str | None:
-        """Return the URL of the member's public page, which only active members have."""
+        """Return the URL of the member's public page, or None if the member is not active and so has no page."""
         if member.status != Member.Status.ACTIVE:
             return None
         return member.get_absolute_url()
@@ -259,13 +259,18 @@ class MemberAdmin(CertificateSteps):
         ]
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Show the member list, with the members whose contact person can be invited to represent them."""
+        """Show the admin's member list, and add context for inviting contact persons.
+
+        The context covers members that have no main representative and no open invitation. `with_address` has the next
+        batch whose contact person can be invited, and `without_address` has those whose contact person cannot.
+        """
         return super().changelist_view(request, {**to_invite(), **(extra_context or {})})
 
     def invite_view(self, request: HttpRequest) -> HttpResponse:
-        """Invite the contact persons of members that have no main representative.
+        """On POST, email invitations to the contact persons of members that have no main representative.
 
-        The POST parameter `member` limits this to one member. A GET, which can follow a log-in, only redirects.
+        The POST parameter `member` limits this to one member. Then redirect to that member's page or to the member
+        list. A GET, which can follow a log-in, only redirects.
         """
         member_pk = parse_pk(Member, request.POST.get("member", ""))
         if request.method == "POST":
@@ -348,7 +353,7 @@ class MemberAdmin(CertificateSteps):
             show_consequences(request, consequences)
 
     def history_of(self, record: Member) -> list[HistoryEntry]:
-        """Return the entries for the history section of the member's page."""
+        """Return the member's past edits, newest first, for the history section of its admin page."""
         return revisions(record)
 
     def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
@@ -371,7 +376,8 @@ class MemberAdmin(CertificateSteps):
     def merge_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Let the user choose a duplicate of this member, then confirm and perform the merge of the two records.
 
-        The query parameter `other` is the primary key of the duplicate, which will be merged into this member.
+        The query parameter `other` is the primary key of the duplicate, which will be merged into this member. If only
+        the opposite merge is possible, a GET redirects to that one.
         """
         if request.method == "POST":
             self.lock(str(pk))
@@ -388,7 +394,11 @@ class MemberAdmin(CertificateSteps):
         return self.step_view(request, pk, merging.Merge)
 
     def _show_merge_candidates(self, request: HttpRequest, member: Member) -> HttpResponse:
-        """Render the page that lists possible duplicates of the member: search results, or else similar names."""
+        """Render the page for choosing a duplicate to merge into the member.
+
+        It lists the results of the search in the query parameter `q`. Without a search, it lists members with a similar
+        name.
+        """
         search_term = request.GET.get("q", "")
         others = Member.objects.unmerged().exclude(pk=member.pk).select_related("municipality")
         if search_term:

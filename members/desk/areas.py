@@ -40,9 +40,10 @@ class RemoveArea(Step[Area]):
     is_final = True
 
     def obstacles(self) -> list[str]:
-        """Return a message that counts the records which still use the area, or an empty list if it can be deleted.
+        """Return an empty list if the area of activity can be deleted, or else a list with one error message.
 
-        On POST this locks the many-to-many tables, to wait for transactions that are assigning the area.
+        The message counts the records that still use the area. On POST this locks the many-to-many tables, to wait for
+        transactions that are assigning the area.
         """
         uses = []
         for relation in Area._meta.related_objects:
@@ -116,7 +117,7 @@ class AreaAdmin(DeskAdmin):
         return works_on(request.user, DeskArea.MEMBERS)
 
     def save_model(self, request: HttpRequest, obj: Area, form: forms.ModelForm, change: bool) -> None:
-        """Save the area. A new one gets a slug and the last position, under the table lock that `lock` took."""
+        """Save the area of activity. A new one gets a slug from its Lithuanian name, and is placed last."""
         if not change:
             obj.slug = free_slug(Area, obj.name_lt, Area.SLUG)
             obj.position = number_after_the_last(Area, "position")

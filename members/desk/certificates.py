@@ -80,14 +80,14 @@ class RevokeCertificate(Step[Member]):
         )
 
     def take(self, by: User) -> str:
-        """Revoke the certificate, and return the message for the user."""
+        """Revoke the certificate and return the success message, or a warning if it was already revoked."""
         if not revoke(self.certificate, by):
             self.message_level = messages.WARNING
             return gettext("The certificate was revoked already.")
         return gettext("Certificate no. %(number)s is revoked.") % {"number": self.certificate}
 
     def extra_context(self) -> dict[str, Any]:
-        """Show the certificate below the member's name on the confirmation page."""
+        """Return context with the certificate in `also`, which the confirmation page shows below the member's name."""
         return {"also": [self.certificate]}
 
 

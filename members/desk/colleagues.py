@@ -63,9 +63,10 @@ class DeskColleagueForm(Prompts, forms.Form):
         self.person: User | None = None  # Stays None if the email address has no account yet.
 
     def clean_email(self) -> str:
-        """Normalise the email address, and lock its account, if there is one, and store it in `self.person`.
+        """Return the normalised email address, and refuse it if the user may not give its account staff access.
 
-        Refuse a closed account, a superuser's account and the account of the user who submits the form.
+        A closed account, a superuser's account and the submitting user's own account are refused. If the email address
+        has an account, that account is locked and stored in `self.person`.
         """
         address = clean_address(self.cleaned_data["email"]).lower()
         self.person = people_with(address).select_for_update().first()
@@ -107,15 +108,16 @@ class DeskColleagueForm(Prompts, forms.Form):
 
 
 def may_change_access(by: User, person: User) -> bool:
-    """Return whether `by` may change the person's staff access: not their own, and not a superuser's.
+    """Return whether the user `by` may change this person's staff access.
 
-    The caller must check that `by` is a lead coordinator.
+    Nobody may change their own access or a superuser's. The caller must also check `is_lead(by)`, which says whether
+    `by` may manage staff at all.
     """
     return not person.is_superuser and person != by
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
-    """Return the URL pattern of the desk's "Colleagues" page."""
+    """Return a list with one URL pattern, for the admin page that lists, invites and removes staff."""
 
     def page(request: HttpRequest) -> HttpResponse:
         """List the staff, and let a lead coordinator invite a colleague or end a colleague's staff access."""
@@ -147,7 +149,10 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
 
 
 def end_desk_access(request: HttpRequest, by: User) -> HttpResponse:
-    """End the desk access of the person whose primary key is in the POST parameter `end`."""
+    """Remove staff status from the user whose primary key is in `POST["end"]`, and redirect to the staff list.
+
+    Raise Http404 if that user is not staff, is a superuser or is `by`, the logged-in user.
+    """
     pk = request.POST["end"]
     if not pk.isdecimal():
         raise Http404

@@ -55,10 +55,10 @@ SHARED_DOMAINS = frozenset(
 def resembling(
     records: QuerySet[Record], organisation: Organisation, besides: Q | None = None
 ) -> list[tuple[Record, list[str]]]:
-    """Return the records (members or applications) that may be the same organisation, best match first.
+    """Return the `records` (members or applications) that may be duplicates of `organisation`.
 
-    Each record comes with a list of translated reasons, such as "the same VAT code". Records that match the condition
-    `besides` are returned even if there is no such reason.
+    The result has at most MAX_RESULTS (record, reasons) pairs, best match first. The reasons are translated phrases
+    such as "the same VAT code". Records that match the condition `besides` are returned even without a reason.
     """
     always_included = set()
     if besides:
@@ -71,7 +71,7 @@ def resembling(
             matches.append((record, reasons))
 
     def rank(match: tuple[Record, list[str]]) -> tuple[bool, int]:
-        """Sort records with the same company code first, then those with the most reasons."""
+        """Return a sort key that puts records with the same company code first, then those with the most reasons."""
         record, reasons = match
         return record.company_code != organisation.company_code, -len(reasons)
 
@@ -96,9 +96,10 @@ def near_codes(code: str) -> set[str]:
 
 
 def similarities(one: Organisation, other: Organisation) -> list[str]:
-    """Return translated phrases that say how the two organisations resemble each other.
+    """Return translated phrases that say how two organisations resemble each other, such as "the same name".
 
-    Names that are similar but not equal are only noticed if `other` is annotated with `likeness`.
+    Names that are similar but not equal are only noticed if `other` has the annotation `likeness`, the trigram
+    similarity of the two names.
     """
     reasons = []
     if one.company_code and one.company_code == other.company_code:

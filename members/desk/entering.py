@@ -51,10 +51,10 @@ class EntryForm(Prompts, forms.ModelForm):
     field_order = ("name", "kind", "company_code", "municipality", "decision", "decided_on", "joined_on")
 
     def check_for_duplicates(self) -> bool:
-        """Return True if the new member may be saved. If it resembles existing members, add an error and return False.
+        """Return True if the new member may be saved, or add an error and return False if it may be a duplicate.
 
-        The error lists those members, each with a hidden input. Submitting the form again thus confirms that the new
-        organisation is none of them. The form must be valid.
+        The error lists the similar members and adds a hidden input for each. When the user submits the form again,
+        those inputs confirm that the organisation is none of them, and the check passes. The form must be valid.
         """
         organisation: Member = self.instance
         organisation.key_name = " ".join(key_words([organisation.name])[organisation.name])
@@ -77,7 +77,7 @@ class EntryForm(Prompts, forms.ModelForm):
         return False
 
     def enter(self, by: User) -> Member:
-        """Create the member, record the decision that admitted it, and invite its contact person."""
+        """Create and return the member, record the decision that admitted it, and invite its contact person."""
         member: Member = self.save(commit=False)
         decided_on = self.cleaned_data["decided_on"]
         member.joined_on = member.joined_on or decided_on

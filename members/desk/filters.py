@@ -63,12 +63,12 @@ class TagFilter(TextFilter):
     """A filter by any name of a tag. As in the directory, a text that names no tag matches nothing."""
 
     def __init__(self, *args: Any) -> None:
-        """Set up the list filter with the title that the public directory uses for the same parameter."""
+        """Set up the filter by tag, with the title that the same filter has in the public member directory."""
         self.title = TITLES[self.parameter_name]
         super().__init__(*args)
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
-        """Return the members that offer, or look for, the tag with this name."""
+        """Filter to the members that offer or look for (depending on the subclass) the tag named `text`."""
         names = [tag.name_lt for tag in Tag.meant_by([text]).values()]
         if not names:
             return records.none()

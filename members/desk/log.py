@@ -57,17 +57,18 @@ def with_message(message: "StrOrPromise", **placeholders: Callable[[Any], object
 def action_trail(
     action: str, table: type[Model], about: dict[type[Model], str], describe: Describer, only: Q | None = None
 ) -> Trail:
-    """Define audit log entries for the rows of `table`, whose time and user are `<action>_at` and `<action>_by`.
+    """Return a `Trail`, the definition of how the audit log shows one action on the rows of `table`.
 
-    `about` maps each model that a row concerns to the foreign key that points to it. `describe` turns a row into text.
-    Rows whose `<action>_at` is empty are left out, as are those that do not match `only`.
+    For the action "revoked", for example, the time is read from the field `revoked_at` and the user from `revoked_by`.
+    Rows without that time are left out, as are those that do not match `only`. `about` maps each model that a row
+    concerns to the foreign key that points to it. `describe` turns a row into text.
     """
     has_happened = ~Q(**{f"{action}_at": None})
     return Trail(table, about, describe, at=f"{action}_at", by=f"{action}_by", only=has_happened & (only or Q()))
 
 
 def describe_area_change(row: MemberAreaEvent, before: None) -> Words:
-    """Return the log text for an area of activity that was added to a member or removed from it."""
+    """Return (audit log sentence, []) for an area of activity that was added to a member or removed from it."""
     if row.pgh_label == "insert":
         message = _("Area of activity added: %(area)s")
     else:
@@ -76,8 +77,9 @@ def describe_area_change(row: MemberAreaEvent, before: None) -> Words:
 
 
 def describe_role_change(row: RepresentativeEvent, before: RepresentativeEvent | None) -> Words:
-    """Return the log text for a role that was given, changed or removed.
+    """Return (audit log text, changed fields) for a representative's role that was given, changed or removed.
 
+    Only a changed role has changed fields. They are found by comparing `row` with `before`, the previous history row.
     The text uses the person's current name, because history tables do not store people's names.
     """
     values = {"person": row.user, "role": row.get_role_display()}
@@ -90,7 +92,7 @@ def describe_role_change(row: RepresentativeEvent, before: RepresentativeEvent |
 
 
 def describe_log_in(log_in: LogIn, before: None) -> Words:
-    """Return the log text for a log-in: how the person authenticated, or why they were refused."""
+    """Return (audit log sentence, []) for a log-in. It says how the person logged in, or why they were refused."""
     if log_in.refusal:
         return _("Log-in refused: %(why)s") % {"why": log_in.get_refusal_display()}, []
     means = [log_in.get_means_display()]
@@ -100,17 +102,20 @@ def describe_log_in(log_in: LogIn, before: None) -> Words:
 
 
 def describe_membership_step(step: MembershipStep, before: None) -> Words:
-    """Return the log text for a membership step, with its reason if it has one."""
+    """Return (audit log sentence, []) for a change of membership, such as a suspension, including any reason."""
     return _join_non_empty(": ", str(step), step.reason), []
 
 
 def describe_decided_change(change: RecordChange, before: None) -> Words:
-    """Return the log text for the coordinator's decision on a requested change, with the reply if there is one."""
+    """Return (audit log sentence, []) for an accepted or refused request to change a member's data.
+
+    The sentence includes the staff's reply if there is one.
+    """
     return _join_non_empty(" – ", f"{change}: {change.get_outcome_display()}", change.answer), []
 
 
 def describe_transfer(transfer: Transfer, before: None) -> Words:
-    """Return the log text for an import or download: its kind, its number of rows and its details."""
+    """Return (audit log sentence, []) for an import or download, giving its kind, number of rows and details."""
     summary = f"{capfirst(transfer.get_what_display())}, {transfer.rows}"
     return _join_non_empty(": ", summary, transfer.details), []
 

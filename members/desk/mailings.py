@@ -35,7 +35,7 @@ MEMBERS_SHOWN = 20
 
 
 def members_context(members: models.QuerySet[Member]) -> dict[str, Any]:
-    """Return the template context with the first MEMBERS_SHOWN of the members, and the number of all of them."""
+    """Return template context: `members` has the first MEMBERS_SHOWN members, and `member_count` counts them all."""
     return {"members": members[:MEMBERS_SHOWN], "member_count": members.count()}
 
 
@@ -66,7 +66,7 @@ class MailingForm(EditForm):
         }
 
     def clean(self) -> dict[str, Any]:
-        """Require a subject and a text together, in at least one language, and refuse placeholders in them."""
+        """Require a subject and a text together, in at least one language, and refuse placeholders such as {name}."""
         super().clean()
         cleaned = self.cleaned_data
         for language in ("lt", "en"):
@@ -107,7 +107,7 @@ class MailingAdmin(DeskAdmin):
 
     @admin.display(description=_("draft"))
     def removal(self, mailing: Mailing) -> str:
-        """Return the list column with a link that deletes the draft. It is empty for a sent email."""
+        """Return a link to the page that deletes the draft, for a list column, or "" if the email has been sent."""
         if mailing.sent_at:
             return ""
         url = reverse("admin:members_mailing_delete", args=[mailing.pk])
@@ -122,7 +122,7 @@ class MailingAdmin(DeskAdmin):
         return super().has_change_permission(request, obj) and (obj is None or not obj.sent_at)
 
     def has_delete_permission(self, request: HttpRequest, obj: Mailing | None = None) -> bool:
-        """Allow deleting a single email while it is still a draft."""
+        """Allow deleting an email that is still a draft. Return False without `obj`, which disables bulk deletion."""
         return obj is not None and self.has_change_permission(request, obj)
 
     def get_urls(self) -> list[URLPattern]:
@@ -135,7 +135,10 @@ class MailingAdmin(DeskAdmin):
         ]
 
     def save_model(self, request: HttpRequest, obj: Mailing, form: forms.ModelForm, change: bool) -> None:
-        """Save the draft. A new one gets the user as its author, and goes to the members that the URL selects."""
+        """Save the draft email. For a new draft, also set the user as its author and choose the members it goes to.
+
+        Those members are selected by the member list's search and filters in the request's query string.
+        """
         if change:
             return super().save_model(request, obj, form, change)
         obj.author = signed_in(request)

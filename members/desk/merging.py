@@ -130,7 +130,10 @@ def describe_moved_rows(other: Member) -> list[str]:
 
 
 def certificates_to_revoke(kept: Member, other: Member) -> models.QuerySet[Certificate]:
-    """Return the other record's valid certificate if `kept` has one too, because a member may only have one."""
+    """Return the valid certificates of `other` that must be revoked when it is merged into `kept`.
+
+    A member may only have one valid certificate. The queryset is therefore empty unless `kept` has one too.
+    """
     valid = Certificate.objects.filter(revoked_at=None)
     if valid.filter(member=kept).exists():
         return valid.filter(member=other)
@@ -205,18 +208,24 @@ class Merge(Step):
         return bool(kept[name])
 
     def state(self) -> str:
-        """Return a fingerprint of both records, so that a concurrent change to either is detected."""
+        """Return a checksum of both members' field values, which is compared on submit to notice concurrent edits."""
         return json.dumps(digests(self.stored))
 
     def clean_joined_on(self) -> str:
-        """Refuse the other member's joining date if it is too late for the history of the member that remains."""
+        """Refuse choosing the duplicate's joining date if it is later than an event of the remaining membership.
+
+        Such an event is a suspension, for example. Return the choice, which is "kept" or "other".
+        """
         choice: str = self.cleaned_data["joined_on"]
         if choice == "other":
             refuse_joining_too_late(self.other.joined_on, self.record, self.record.joined_on)
         return choice
 
     def chosen_values(self) -> dict[str, Any]:
-        """Return the new values for the remaining record by field name. The form must be valid."""
+        """Return `{field name: value}` for the fields of the remaining member that the user chose to replace.
+
+        The form must be valid.
+        """
         return {name: self.options[name][choice] for name, choice in self.cleaned_data.items() if choice != "kept"}
 
     def _refuse_if_blocked(self) -> None:
@@ -252,9 +261,10 @@ class Merge(Step):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Merge the other member into this one with the chosen values, and return the success message.
+        """Merge the duplicate member into the remaining one with the chosen values, and return the success message.
 
-        The message also says what a replaced contact person has lost. Raise StepRefused if the merge is not possible.
+        The message also says if a replaced contact person has lost access. Raise StepRefused if the merge is not
+        possible.
         """
         self._refuse_if_blocked()
         consequences = merge(self.record, self.other, self.chosen_values(), by)
@@ -262,10 +272,13 @@ class Merge(Step):
 
 
 def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list[str]:
-    """Merge `other` into `kept` in one transaction. `kept` gets the `chosen` field values and all related rows.
+    """Merge the duplicate member `other` into `kept` in one transaction.
+
+    `kept` gets the `chosen` field values and the related rows of `other`, except those that conflict with its own.
+    `other` stays in the database with the status "merged". Return sentences that say what happened to a contact person
+    who was replaced.
 
     The caller must lock the tables of members and roles before loading the two records, and check `obstacles`.
-    Return sentences that say what happened to a contact person who was replaced.
     """
     previous_contacts = [(member.contact_email, member.contact_name) for member in (kept, other)]
     with transaction.atomic():
@@ -307,7 +320,10 @@ def _mark_as_merged(kept: Member, other: Member, now: datetime, *, gives_up_logo
 
 
 def _remove_conflicting_rows(kept: Member, other: Member, by: User, now: datetime) -> None:
-    """Delete or revoke the rows of `other` that must not move to `kept`, such as roles that `kept` already has."""
+    """Before a merge, delete or revoke the rows of the member `other` that must not move to the member `kept`.
+
+    Examples are open invitations, roles that `kept` already has, and a second valid certificate.
+    """
     same_role = kept.representatives.filter(user=OuterRef("user"), role=OuterRef("role"))
     other.representatives.filter(Exists(same_role)).delete()
 
@@ -326,7 +342,7 @@ def _remove_conflicting_rows(kept: Member, other: Member, by: User, now: datetim
 
 
 def _move_related_rows(kept: Member, other: Member) -> None:
-    """Point the foreign keys, notes, tasks and draft emails that refer to `other` at `kept`."""
+    """Reassign the related rows, notes, tasks and draft emails of the member `other` to the member `kept`."""
     for relation in relations_to_move():
         related_rows(relation, other).update(**{relation.field.name: kept})
     for model in (Note, Task):

@@ -100,7 +100,10 @@ class EnteredByMistake(Step):
 
 
 def _close_open_requests(member: Member, by: User) -> None:
-    """Revoke the member's open invitations, refuse its pending requests and delete its open yearly confirmation."""
+    """Revoke the member's open invitations, and refuse its pending requests for access, changes or leaving.
+
+    An unanswered yearly request to confirm the member's data is deleted.
+    """
     for invitation in member.memberinvitations.filter(accepted_at=None, revoked_at=None):
         revoke_invitation(invitation, by)
     member.memberaccessrequests.filter(answered_at=None).update(role="", answered_by=by, answered_at=timezone.now())

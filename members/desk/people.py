@@ -85,7 +85,7 @@ class UserAdmin(DeskAdmin):
 
     @admin.display(description=_("acts for"))
     def acts_for(self, person: User) -> str:
-        """Return the list column that names the members the person represents, each with the role."""
+        """Return the members that the person represents as text for a list column, like "Name (role), Name (role)"."""
         return ", ".join(f"{role.member} ({role.get_role_display()})" for role in person.representations.all())
 
     @admin.display(description=_("email address"), ordering="email")
@@ -94,7 +94,7 @@ class UserAdmin(DeskAdmin):
         return person.address or str(person)
 
     def label(self, record: User) -> str:
-        """Return the person's label in autocomplete fields. The email address distinguishes people of one name."""
+        """Return the person's label for autocomplete fields: "Name (email address)", or `str(record)` without both."""
         name = record.get_full_name()
         if name and record.address:
             return f"{name} ({record.address})"
@@ -112,7 +112,10 @@ class UserAdmin(DeskAdmin):
         return queryset.filter(pk__in=search_people(text).values("pk")), False
 
     def get_fieldsets(self, request: HttpRequest, obj: User | None = None) -> list[tuple[Any, Any]]:
-        """Show the name and email address first, and the rarely needed account fields in a collapsed section."""
+        """Return the name, email and language fields, plus a collapsed "Account" section for an existing user.
+
+        An erased account only shows its language, whether it is active, and when it was created.
+        """
         if obj and obj.is_erased:
             return [(None, {"fields": ["language", "is_active", "date_joined"]})]
         person = (None, {"fields": ["email", ("first_name", "last_name"), "language"]})
@@ -125,7 +128,7 @@ class UserAdmin(DeskAdmin):
 
     @admin.display(description=_("works on"))
     def desk_work(self, person: User) -> str:
-        """Return the desk areas that the person works on, and their last day if they have one."""
+        """Return text that lists the areas a staff member works on, such as "News", and any last day of access."""
         return person.desk_work
 
     def has_change_permission(self, request: HttpRequest, obj: User | None = None) -> bool:
@@ -135,10 +138,11 @@ class UserAdmin(DeskAdmin):
         return super().has_change_permission(request, obj)
 
     def get_readonly_fields(self, request: HttpRequest, obj: User | None = None) -> list[str]:
-        """Make the account's dates and work areas read-only, and also what this user must not change.
+        """Return the account fields that the logged-in user may not edit, or an empty list for a new account.
 
-        `is_active` is read-only on the user's own account, and on other staff accounts unless the user is a superuser.
-        The email address is read-only if only its owner may change it.
+        The dates and work areas are always read-only. So is `is_active` on the user's own account, and on other staff
+        accounts unless the user is a superuser. `email` is read-only if the person has logged in, has a verified email
+        address, is staff or is a voter.
         """
         if obj is None:
             return []
@@ -163,10 +167,11 @@ class UserAdmin(DeskAdmin):
             emails.account_made(obj)
 
     def save_related(self, request: HttpRequest, form: Any, formsets: Any, change: bool) -> None:
-        """Save the roles. If the account is closed, end its access to members and delete its voter role.
+        """Save the person's roles in members, and show warnings about anybody who lost access.
 
-        Deleting the role notifies the founders, like any change of voters. It also stops the vote from coming back
-        unnoticed if the account is reopened.
+        If the account is inactive, also end its access to members and delete its role as a founder's voter. Deleting
+        that role notifies the founders, like any change of voters. It also stops the vote from coming back unnoticed if
+        the account is reopened.
         """
         super().save_related(request, form, formsets, change)
         for formset in formsets:
@@ -178,7 +183,10 @@ class UserAdmin(DeskAdmin):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the person's edit page, with the flags that decide which account actions its template offers."""
+        """Show the person's edit page, adding template flags for the account actions that the user may take.
+
+        The actions are erasing the person's data, downloading them, and those reserved for superusers.
+        """
         context = {
             "anonymise_offered": True,
             "gives_data": works_on(request.user, *DeskArea.values),

@@ -85,7 +85,11 @@ class ChangeAnswer(Step):
         )
 
     def take(self, by: User) -> "StrOrPromise":
-        """Accept or refuse the change, and email the answer to the member's representatives."""
+        """Accept or refuse the requested change to the member's data, and return the success message.
+
+        Accepting saves the new values. Either way, the answer is emailed to the requester and the member's main
+        representatives.
+        """
         change = required(self.change)
         if self.accepts:
             self.changed_member.save()
@@ -107,7 +111,8 @@ class ChangeAnswer(Step):
 def member_with_change(change: RecordChange) -> Member:
     """Return a fresh instance of the member with the requested values applied but not saved.
 
-    Raise ValidationError if a value is invalid, or if another member has the name or company code.
+    A new name also gives it a new slug. Raise ValidationError if a value is invalid, or if another member has the name
+    or company code.
     """
     member = Member.objects.get(pk=change.member_id)
     for name, value in change.after.items():

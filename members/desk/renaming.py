@@ -39,12 +39,12 @@ class Rename(Step):
         self.initial.update(self.current_names)
 
     def state(self) -> str:
-        """Return a fingerprint of the names, so that a concurrent rename is detected."""
+        """Return a checksum of the member's name and legal name, compared on submit to notice a concurrent rename."""
         return json.dumps(digests(self.current_names))
 
     @property
     def named(self) -> list[Group]:
-        """Return the records, such as news posts, whose title contains the member's current name."""
+        """Return the records whose title contains the member's current name, grouped by kind, such as news posts."""
         return search(self.current_names["name"], TITLED)
 
     def clean_name(self) -> str:
@@ -78,7 +78,10 @@ class Rename(Step):
 
 
 def add_old_name_link(message: str, old_name: str, member: Member) -> str:
-    """Return the message, with a link to a search for `old_name` if some records still have it in their title."""
+    """Return the success `message` of a rename, adding a search link if some titles still contain `old_name`.
+
+    The titles are those of records such as news posts.
+    """
     if old_name == member.name or not search(old_name, TITLED):
         return message
     link = format_html('<a href="{}">{}</a>', reverse("admin:search", query={"q": old_name}), old_name)

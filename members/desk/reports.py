@@ -57,7 +57,7 @@ def who_left(year: int) -> list[ReportRow]:
 
 
 def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[ReportRow]:
-    """Return one row for each member, sorted by date and linked to the member's desk page."""
+    """Return one report row for each (member, date) pair, sorted by date and linked to the member's admin page."""
     rows = []
     for member, day in sorted(members_and_dates, key=itemgetter(1)):
         url = reverse("admin:members_member_change", args=[member.pk])
@@ -66,7 +66,7 @@ def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[Repor
 
 
 def figures(year: int) -> list[ReportRow]:
-    """Return the yearly report's rows with the number of members and of messages sent to them through the portal.
+    """Return two rows for the yearly report: the number of members, and of messages sent to them via the portal.
 
     Members are counted on 31 December, or today if the year is not over. Messages are counted over the whole year.
     """

@@ -20,7 +20,7 @@ from members.permissions import signed_in
 
 @admin.display(description=_("may vote from"), ordering="votes_from")
 def may_vote_from(representative: Representative) -> str:
-    """Return the time from which a newly appointed voter may vote, or an empty string if there is no wait."""
+    """Return, as text, the time from which a founder's newly appointed voter may vote, or "" if there is no wait."""
     until = representative.waits_until
     if until is None:
         return ""

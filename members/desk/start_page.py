@@ -40,7 +40,10 @@ def undeliverable_addresses() -> QuerySet[BadAddress]:
 
 
 def leaving_members(condition: Q) -> QuerySet[Member]:
-    """Return the members that have announced their departure, where that departure matches the condition."""
+    """Return the members with a pending notice to leave the cluster, filtered by `condition`.
+
+    `condition` may refer to that notice through `departures__…` lookups.
+    """
     return Member.objects.filter(condition, departures__outcome="waiting")
 
 

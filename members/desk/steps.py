@@ -45,9 +45,10 @@ class MemberStep(Step):
     tells = forms.BooleanField(label=gettext_lazy("Email its representatives"), required=False, initial=True)
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
-        """Create the form for a change of membership, prefilled with today's date or the member's notice to leave.
+        """Create the form for a change of membership, such as a suspension, dated today by default.
 
-        The checkbox for emailing the member's representatives is removed if there is no email to send.
+        When ending the membership of a member that has given notice to leave, the date and reason come from that
+        notice. The checkbox for emailing the member's representatives is removed if there is no email to send.
         """
         # The departure that the member has announced. Only the step that ends a membership uses it.
         self.announced = pending_departure(record, self.kind)
@@ -66,7 +67,7 @@ class MemberStep(Step):
 
     @property
     def ends_access(self) -> bool:
-        """Return whether this action suspends or ends the membership, so that the member's people lose access."""
+        """Return whether this action takes access away from the member's people. This base class returns False."""
         return False
 
     @classmethod
@@ -83,9 +84,10 @@ class MemberStep(Step):
         raise NotImplementedError
 
     def state(self) -> str:
-        """Return when the member's notice to leave was confirmed or else given, as ISO text, or "" without a notice.
+        """Return the time at which the member's notice to leave last changed, as ISO text, or "" without a notice.
 
-        The form compares this value on submit, to notice a change that was made while the page was open.
+        That is when staff confirmed the notice or, if they have not, when it was given. The form compares this value on
+        submit, to notice a change that was made while the page was open.
         """
         if not self.announced:
             return ""
@@ -140,7 +142,10 @@ class MemberStep(Step):
         return Preview(sentences, letters=self.letters)
 
     def email(self) -> list[Letter]:
-        """Render, without sending, the emails that the representatives would get with the values entered so far."""
+        """Render, without sending, the emails about this change of membership for the member's representatives.
+
+        They use the form's current date and reason. The list is empty unless the change affects the member's status.
+        """
         if self.kind not in MembershipStep.OF_STATUS:
             return []
         try:
@@ -195,7 +200,7 @@ class Founding(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """Return the preview's sentences about becoming a founder."""
+        """Return the sentences that tell the user, before confirming, what making the member a founder will do."""
         return [
             _(
                 "The member has one vote on every application that is put to the vote from now on, and counts for the"
@@ -290,7 +295,7 @@ class Appointment(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """Return the preview's sentences about the change of coordinator."""
+        """Return the sentences that tell the user, before confirming, what making the member coordinator will do."""
         sentences = [_("The pages and the open data name it as the coordinator, who answers for personal data.")]
         for current in Member.objects.filter(is_coordinator=True):
             sentences.append(_("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": current})
@@ -306,7 +311,7 @@ class Appointment(MemberStep):
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
-        """Make the member the coordinator in place of the current one."""
+        """Make this member the cluster's coordinating organisation, and take that status from the current one."""
         for current in Member.objects.filter(is_coordinator=True):
             current.is_coordinator = False
             current.save()
@@ -339,7 +344,7 @@ class StatusStep(MemberStep):
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
-        """Return the preview's sentences about the change of status."""
+        """Return the sentences that tell the user what suspending, ending or restoring this membership will do."""
         if cls.status == Status.ACTIVE:
             sentences = cls._effects_of_activation(member)
         else:
@@ -353,7 +358,7 @@ class StatusStep(MemberStep):
 
     @classmethod
     def _effects_of_activation(cls, member: Member) -> list[str]:
-        """Return the preview's sentences for making a suspended or former member active again."""
+        """Return the sentences that tell the user what reactivating a suspended or former member will do."""
         sentences = [_("The page is shown again in the directory and the open data.")]
         if member.status == Status.SUSPENDED:
             # The representatives of a suspended member can already edit its page.
@@ -374,7 +379,7 @@ class StatusStep(MemberStep):
 
     @classmethod
     def _effects_of_deactivation(cls, member: Member) -> list[str]:
-        """Return the preview's sentences for suspending or ending a membership."""
+        """Return the sentences that tell the user what suspending or ending this membership will do."""
         sentences = [_("The page disappears from the directory, the search and the open data; nothing is deleted.")]
         if cls.status == Status.SUSPENDED:
             sentences.append(_("Its representatives may still edit the page, but get no announcements."))
@@ -391,7 +396,10 @@ class StatusStep(MemberStep):
 
     @classmethod
     def make(cls, member: Member, day: date) -> None:
-        """Set the new status. A former member also gets a new joining date, unless it returns on the day it left."""
+        """Save the member with this action's status, which is active, suspended or former.
+
+        A former member that is readmitted gets `day` as its new joining date, unless that is the day on which it left.
+        """
         if member.status == Status.FORMER and not member.steps.filter(kind=Kind.END, day=day).exists():
             member.joined_on = day
         member.status = cls.status
@@ -443,7 +451,10 @@ def legal_steps(member: Member) -> list[tuple[str, type[MemberStep]]]:
 
 
 def pending_departure(member: Member, kind: str) -> Departure | None:
-    """Return the departure that the member has announced, or None if there is none or `kind` is not "end"."""
+    """Return the member's pending notice to leave, or None if it has none.
+
+    `kind` is the change of membership being made. The result is None for every kind but "end".
+    """
     if kind != Kind.END:
         return None
     return Departure.waiting_of(member)

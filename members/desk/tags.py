@@ -99,7 +99,7 @@ class TagAdmin(DeskAdmin):
         return tag.number or 0
 
     def save_model(self, request: HttpRequest, obj: Tag, form: forms.ModelForm, change: bool) -> None:
-        """Save the tag through `rename`, which also updates the members that use it."""
+        """Save the tag's Lithuanian and English names, and update the members that use the tag."""
         obj.rename(obj.name_lt, obj.name_en)
 
     def get_changelist_formset(self, request: HttpRequest, **kwargs: Any) -> type[forms.BaseModelFormSet]:

@@ -54,7 +54,7 @@ class UploadForm(Prompts, forms.Form):
     )
 
     def clean_file(self) -> UploadedFile:
-        """Check the file's size, then parse it into `self.table` and check its number of rows."""
+        """Parse the uploaded member list into `self.table`, and refuse a file that is unreadable or too large."""
         upload = self.cleaned_data["file"]
         if upload.size > BYTES_MAX:
             raise ValidationError(
@@ -148,7 +148,8 @@ class TransferAdmin(StaffReads):
     def receive_file(self, request: HttpRequest, previous: Upload | None) -> HttpResponse:
         """Store the uploaded member list as the user's `Upload`, and redirect to the import page.
 
-        If all its columns are recognised, the changes that it would make are worked out at once for review.
+        `previous` is the user's existing upload, if any, which the new one replaces. If all columns are recognised, the
+        changes that the import would make are worked out at once for review. An invalid file shows the form again.
         """
         form = UploadForm(request.POST, request.FILES)
         if not form.is_valid():
@@ -190,7 +191,10 @@ class TransferAdmin(StaffReads):
         return redirect("admin:members_transfer_import")
 
     def confirm_import(self, request: HttpRequest, upload: Upload) -> None:
-        """Import the file, or show a warning if its changes differ from those that the user reviewed."""
+        """Import the uploaded member list that the user has reviewed and confirmed.
+
+        If the changes are no longer those that the user reviewed, import nothing and show a warning.
+        """
         page_is_current = request.POST.get("import") == upload.changed_at.isoformat()
         imported = False
         if page_is_current and can_import(upload):
@@ -199,7 +203,10 @@ class TransferAdmin(StaffReads):
             messages.warning(request, gettext("These details have changed since you looked. Review the changes again."))
 
     def render_stage(self, request: HttpRequest, upload: Upload | None, form: forms.Form | None = None) -> HttpResponse:
-        """Render the import page for the upload's current stage. Pass `form` to show a form with its errors."""
+        """Render the member import page at its current stage: choose a file, match columns, review or see the result.
+
+        Pass `form` to show a submitted form with its errors.
+        """
         template = "admin/members/transfer/import.html"
         title = _("Import members")
         if upload is None:
@@ -237,15 +244,16 @@ def upload_context(upload: Upload) -> dict[str, Any]:
 
 
 def can_import(upload: Upload) -> bool:
-    """Return whether the upload's changes have been worked out for review, and there is at least one."""
+    """Return whether the uploaded member list has reached the review stage and would add or change a member."""
     return upload.state == Upload.State.CHECKED and bool(upload.outcome.get("changes"))
 
 
 def check(upload: Upload) -> Importer:
-    """Work out what importing the upload would change, and save that in `upload.outcome` for review.
+    """Work out what importing the uploaded member list would change, and return the `Importer` that can save it.
 
-    The texts are stored in the active language. Possible duplicates are listed first, then the updated members, then
-    the other new members.
+    No member is changed. The result is saved in `upload.outcome` for review, with its texts in the active language, and
+    the upload is marked as checked. Possible duplicates are listed first, then the updated members, then the other new
+    members.
     """
     failed_cells = upload.outcome.get("failed_cells", [])
     importer = Importer(upload.titles, upload.columns, upload.rows, failed_cells)

@@ -104,9 +104,10 @@ def translated_member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
 
 
 def people_rows(members: QuerySet[Member], *, translated: bool) -> Iterator[list[Any]]:
-    """Yield a header row and then one row for each person and member they represent, listing the person's roles.
+    """Yield the rows of a download of the members' representatives, starting with a header row.
 
-    Closed accounts are left out. If `translated` is false, the rows contain field names and codes instead of labels.
+    A person gets one row for each member that they represent, which lists their roles in it. Closed accounts are left
+    out. If `translated` is false, the rows contain field names and codes instead of labels.
     """
     fields = [
         Representative._meta.get_field("member"),

@@ -172,7 +172,11 @@ class Importer:
             self.by_code[member.company_code] = member
 
     def matching_members(self, values: dict[str, Any]) -> list[Member]:
-        """Return the member with the row's company code, or else the members with its name."""
+        """Return the existing or already imported members that a row's `values` may refer to.
+
+        If a member has the row's company code, the list contains only that member. Otherwise it contains the members
+        with the row's name, ignoring case. A namesake is skipped if it and the row have different company codes.
+        """
         code = values.get("company_code", "")
         if code in self.by_code:
             return [self.by_code[code]]
@@ -207,7 +211,7 @@ class Importer:
             self.refuse_taken_names()
 
     def possible_duplicates(self) -> dict[Line, str]:
-        """Map the line of each new member that may be a duplicate to the name of the member it resembles.
+        """Return `{line in the file: name of a similar member}` for each new member that may be a duplicate.
 
         Current, legal and former names are compared, ignoring legal form, quotation marks, diacritics and word order.
         Two members that both have a company code are never reported.
@@ -295,9 +299,9 @@ def set_fields(member: Member, values: dict[str, Any]) -> None:
 def changed_fields(
     member: Member, old_values: dict[str, Any], new_areas: list[Area] | None, *, is_new: bool
 ) -> dict[str, tuple[Any, Any]]:
-    """Return (old value, new value) for each of the member's fields that differs from `old_values`.
+    """Return `{field name: (old value, new value)}` for the member's fields that differ from `old_values`.
 
-    The areas are included if `new_areas` is given and differs from the stored ones.
+    The key "areas" is included if `new_areas` is given and differs from the member's stored areas of activity.
     """
     changes = {}
     for column, old in old_values.items():
@@ -311,7 +315,10 @@ def changed_fields(
 
 
 def joining_date_errors(member: Member, old_values: dict[str, Any]) -> dict[str, str]:
-    """Return an error for `joined_on` if it was changed to a date that is too late for the member's history."""
+    """Return `{"joined_on": message}` if the member's changed joining date is too late, and otherwise `{}`.
+
+    The date is too late if it is after a recorded event of that membership, such as a suspension.
+    """
     if "joined_on" not in old_values or member.joined_on == old_values["joined_on"]:
         return {}
     try:

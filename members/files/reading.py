@@ -122,7 +122,10 @@ class SheetTable:
 
     @property
     def known_keys(self) -> set[ColumnKey]:
-        """Return the keys of the columns that correspond to a member field."""
+        """Return a (field name, number) pair for each column whose title stands for a member field.
+
+        The number counts the earlier columns for the same field.
+        """
         return {(name, number) for name, number in self.keys if name in COLUMNS}
 
     @cached_property
@@ -134,10 +137,10 @@ class SheetTable:
         return {cells[index].casefold() for _line, cells in self.rows if len(cells) > index}
 
     def continues(self, main: "SheetTable") -> bool:
-        """Return whether this table's columns fit the main table, so that it may be a further part of the same list.
+        """Return whether this table's columns are compatible with those of `main`, so that both may be one list.
 
-        They fit if they are the same. They also fit if both tables have a name column, the known columns of one
-        include those of the other, and every column of this table has a title.
+        They are compatible if they are the same. Otherwise both tables need a name column, every column of this table
+        needs a title, and one table must have all the member fields that the other has.
         """
         if set(self.keys) == set(main.keys):
             return True
@@ -184,10 +187,11 @@ def read_table(content: bytes, by_line: bool = False) -> MemberTable:
 
 
 def choose_tables(tables: list[SheetTable]) -> list[SheetTable]:
-    """Return the tables that together make up the current list of members.
+    """Return those of a file's tables that together make up the current list of members.
 
-    The table with the most known columns decides which columns the list has. Of the tables that fit it, the one with
-    the latest year in its sheet's name is the main one. The others are included unless they repeat its members.
+    Sheets with names such as "Former members" are ignored, unless there are no others. The table with the most
+    recognised column titles sets the expected columns. Among the tables with compatible columns, the main one has the
+    latest year in its sheet's name. The other compatible tables are included unless they mostly repeat its members.
     """
     # Ignore sheets with names such as "Former members", unless there are no others.
     current = [table for table in tables if not NON_MEMBERS.search(table.sheet)] or tables
@@ -270,10 +274,10 @@ def tables_in(sheet: str, rows: list[Row]) -> Iterator[SheetTable]:
 
 
 def split_at_next_header(rows: list[Row], titles: list[str], last_header_row: list[str]) -> tuple[list[Row], list[Row]]:
-    """Return the current table's data rows, and the remaining rows from the next table's header on.
+    """Split `rows` where the next table's header starts, and return (this table's data rows, remaining rows).
 
-    Printed lists repeat their header on each page or in another language, and some number their columns. Such rows
-    are dropped.
+    `titles` and `last_header_row` describe this table's header. Rows that repeat that header, also in another language,
+    are dropped, as are rows that only number the columns. Printed lists often have such rows.
     """
     columns = columns_named_by(titles)
     column_numbers = [str(number) for number in range(1, len(titles) + 1)]
@@ -304,9 +308,10 @@ def first_column_is_numbering(rows: list[Row]) -> bool:
 
 
 def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
-    """Find the header, and return the column titles, the cells of the header's last row, and the rows below it.
+    """Find a table's header, and return (column titles, cells of the header's last row, rows below the header).
 
-    People put a heading, a date or an author above the header. They may also spread it over two rows or omit it.
+    People put a heading, a date or an author above the header, or spread it over two rows. If there is no header, the
+    titles are guessed from the data, the second item is empty and all rows are returned.
     """
     top_rows = [cells for _line, cells in rows[:HEADER_SEARCH_ROWS]]
     # Each candidate is a starting index and one or two rows. Single rows come first, so they are preferred.
@@ -337,14 +342,20 @@ def split_header(rows: list[Row]) -> tuple[list[str], list[str], list[Row]]:
 
 
 def looks_like_data(cells: list[str]) -> bool:
-    """Return whether the row contains a legal form, an email address, a company code or a phone number."""
+    """Return whether a row looks like a member's data rather than a header.
+
+    It does if it contains a legal form such as "UAB", an email address, a company code or a phone number.
+    """
     if LEGAL_FORM.search(" ".join(cells)):
         return True
     return any(pattern.fullmatch(cell) for pattern in DATA_PATTERNS for cell in cells)
 
 
 def guess_titles(rows: list[list[str]]) -> list[str]:
-    """Guess the titles of a table without a header from the values in its columns. Each title is used at most once."""
+    """Guess a title such as "company_code" from the values in each column of a table that has no header.
+
+    Each title is used at most once. A column that is not recognised gets an empty title.
+    """
     titles: list[str] = []
     for column in zip_longest(*rows, fillvalue=""):
         values = [cell for cell in column if cell]
@@ -395,7 +406,7 @@ def workbook_sheets(content: bytes) -> dict[str, list[Row] | None]:
 
 
 def clean_rows(rows: Iterable[Row]) -> list[Row]:
-    """Clean every cell, and drop the rows that are empty afterwards."""
+    """Normalise the text of every cell, and return the (line, cells) rows that are not empty afterwards."""
     cleaned = []
     for line, raw_cells in rows:
         cells = [clean_cell(cell) for cell in raw_cells]
@@ -434,7 +445,10 @@ def likely_encodings(content: bytes) -> list[str]:
 
 
 def decode_csv(content: bytes) -> tuple[str, str]:
-    """Decode a CSV file. Return its text, and its encoding if that is only a guess (otherwise an empty string)."""
+    """Decode a CSV file, and return (text, guessed encoding). The encoding is "" for UTF-8 and UTF-16 files.
+
+    Raise ValidationError if the content cannot be decoded or is not CSV text.
+    """
     text = None
     for encoding in likely_encodings(content):
         with suppress(UnicodeDecodeError):
@@ -465,11 +479,11 @@ def guess_separator(text: str) -> str:
 
 
 def csv_rows(text: str, by_line: bool) -> list[Row]:
-    """Parse CSV text into its non-empty rows.
+    """Parse CSV text, and return its non-empty rows as (number, cleaned cells) pairs.
 
     Rows are numbered as in a spreadsheet or, if `by_line` is true, by the text line on which they start. The two differ
     if a cell contains line breaks. Empty rows and trailing cells are dropped at once, because spreadsheet programs may
-    write a million of them.
+    write a million of them. Raise ValidationError if the text is malformed, or has too many rows or columns.
     """
     separator_line = SEPARATOR_LINE.match(text)
     if separator_line:

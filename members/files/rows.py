@@ -89,10 +89,11 @@ def split_member_rows(
     rows: list[tuple[Line, list[str]]],
     is_known: Callable[[Texts], bool],
 ) -> tuple[list[tuple[Line, Texts]], list[tuple[Line, str]]]:
-    """Separate the rows about members from headings, totals, notes and organisations that have left.
+    """Separate an imported list's rows about members from headings, totals, notes and organisations that left.
 
-    Return the member rows with their cells by field name, and the other rows with their main text. `is_known` says
-    whether a row matches an existing member.
+    Return two lists: the member rows as (line, {field name: cell}), and the other rows as (line, identifying text).
+    `columns` names the member field of each column. `is_known` says whether a row matches an existing member. Such a
+    row counts as a member even if it says that the organisation has left.
     """
     rows_by_field = []
     for _line, whole_row in rows:
@@ -144,7 +145,10 @@ def split_member_rows(
 
 
 def main_text_of(name: str, texts: list[str]) -> str:
-    """Return the text that identifies a row: its name, or else its first text with a letter, or else its first text."""
+    """Return the text that identifies a row of an imported list, given its name cell and its non-empty cells.
+
+    That is `name` if there is one. Otherwise it is the first of `texts` that contains a letter, or just the first.
+    """
     if name:
         return name[:TEXT_LENGTH_MAX]
     for text in texts:
@@ -170,7 +174,10 @@ def is_organisation(cells: Texts) -> bool:
 
 
 def is_total_or_signature(main_text: str, texts: list[str]) -> bool:
-    """Return whether a row with these non-empty cells is a total, a note, a date or a signature."""
+    """Return whether a row of an imported member list is a total, a note, a date or a signature.
+
+    `texts` are the row's non-empty cells. `main_text` is its name cell, or else its first cell with text.
+    """
     if SUM.match(main_text) or NOTE.match(main_text) or any(MEMBER_COUNT.fullmatch(text) for text in texts):
         return True
     other_texts = [text for text in texts if not (TOTAL.match(text) or SUM.fullmatch(text.rstrip(": ")))]
@@ -208,10 +215,10 @@ def filled_count(cells: Texts) -> int:
 
 
 def usual_filled_count(rows: list[Texts], certain: list[bool]) -> int:
-    """Return the typical number of filled cells in a member's row: three quarters of them have at least that many.
+    """Return how many cells a member's row usually has filled in, which is the lower quartile of the rows' counts.
 
-    `certain` marks the rows that are definitely organisations. If there are too few of those, all rows are used and the
-    result is at most 2.
+    Only the rows that `certain` marks as definitely organisations are counted. If there are too few of those, all rows
+    are used and the result is at most 2.
     """
     counts = sorted(filled_count(cells) for cells, is_certain in zip(rows, certain, strict=True) if is_certain)
     if len(counts) > max(1, len(rows) // 3):
@@ -317,7 +324,10 @@ class Cells:
         return re.sub(r"^[0-9]{1,3}[.)]( +|(?=(UAB|AB|MB|VšĮ|IĮ)\b))|(?<=[^* ]) ?\*{1,3}$", "", cell)
 
     def parse_kind(self, cell: str) -> str:
-        """Return the kind of member that the cell names. An empty cell means a company."""
+        """Return the `Kind` value for a cell such as "UAB" or "university". An empty cell means a company.
+
+        Raise ValidationError if the text names no kind of member.
+        """
         if not cell:
             return Kind.COMPANY.value
         if cell.casefold() not in self.kinds:
@@ -364,7 +374,10 @@ class Cells:
         return re.sub(r"\([^0-9()]+\)|^[^0-9+(]+(?=[0-9+(])", "", cell).strip()
 
     def parse_areas(self, cell: str) -> list[Area]:
-        """Return the areas of activity that the cell lists by name or slug."""
+        """Return the areas of activity that the cell lists by name or slug.
+
+        Raise ValidationError for an unknown area.
+        """
         parts = [part.strip() for part in re.split(r"[|;\n]", cell)]
         names = [part for part in parts if part]
         # Split at commas only as a fallback, because an area's name may contain one.
@@ -379,7 +392,10 @@ class Cells:
         return list(dict.fromkeys(self.area_names[name.casefold()] for name in names))
 
     def parse_integer(self, cell: str) -> int | None:
-        """Return the whole number in the cell, also from a text such as "~15" or "about 12 people (2 remote)"."""
+        """Return the whole number in the cell, also from a text such as "~15" or "about 12 people (2 remote)".
+
+        Return None for an empty cell, and raise ValidationError for other text.
+        """
         cell = re.sub(
             r"(?i)^([~≈]|apie|maždaug|about) *| *((darb|žm|vnt|asm|emp|people|staff)\w*\.?)? *(\(.*\))?$", "", cell
         )
@@ -398,7 +414,10 @@ class Cells:
         return self.parse_integer(cell)
 
     def parse_date(self, cell: str) -> date | None:
-        """Return the date in the cell. An ambiguous date is an error unless the order of day and month is known."""
+        """Return the date in the cell, or None if it is empty. Raise ValidationError if it is not a date.
+
+        A date such as 03/04/2020 is refused too, unless `self.months_first` says whether the month comes first.
+        """
         if not cell:
             return None
         days = possible_days(cell)

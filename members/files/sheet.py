@@ -57,9 +57,10 @@ Position = tuple[int, int]  # The row and the column of a cell, counted from 0.
 def read_book(
     content: bytes, rows_max: int, columns_max: int, characters_max: int
 ) -> dict[str, list[tuple[int, list[str]]] | None]:
-    """Return the numbered rows of each sheet by sheet name. Hidden sheets map to None.
+    """Read a workbook, and return `{sheet name: [(row number, cell texts), …]}`. Hidden sheets map to None.
 
-    Exit the process with EXIT_TOO_MUCH_TEXT if the sheets contain more than `characters_max` characters.
+    A sheet is cut off just beyond `rows_max` and `columns_max`. Exit the process with EXIT_TOO_MUCH_TEXT if the sheets
+    contain more than `characters_max` characters.
     """
     # The web process imports this module only for its constants, so the library is loaded here.
     from python_calamine import SheetTypeEnum, SheetVisibleEnum, load_workbook
@@ -83,9 +84,10 @@ def read_book(
 
 
 def read_sheet(sheet: "CalamineSheet", errors: set[Position], rows_max: int, columns_max: int) -> dict[int, list[str]]:
-    """Return the sheet's non-empty rows by row number, with ERROR in the empty cells at the positions in `errors`.
+    """Return `{row number: cell texts}` for the sheet's non-empty rows.
 
-    A sheet that exceeds a limit is cut off one row or column beyond it, so that the caller can detect the excess.
+    `errors` has the (row, column) positions of failed formulas. An empty cell at such a position becomes "#N/A". A
+    sheet that exceeds a limit is cut off one row or column beyond it, so that the caller can detect the excess.
     """
     rows: dict[int, list[str]] = {}
     first_column = 0
@@ -144,9 +146,9 @@ def refuse_merged_cells_in_ods(content: bytes) -> None:
 
 
 def _with_errors_as_text(content: bytes) -> bytes:
-    """Return a copy of an XLSX or ODS workbook with the text ERROR in each cell whose formula failed.
+    """Return a copy of an XLSX or ODS workbook with the text "#N/A" in each cell whose formula failed.
 
-    Workbooks in other formats keep their cells unchanged.
+    The library would otherwise read those cells as empty. Workbooks in other formats keep their cells unchanged.
     """
     if not content.startswith(b"PK"):
         return content
@@ -166,7 +168,11 @@ def _with_errors_as_text(content: bytes) -> bytes:
 
 
 def _xlsx_cell(cell: re.Match[bytes]) -> bytes:
-    """Return the XML that replaces a matched XLSX cell: the marker text ERROR if its formula has no valid result."""
+    """Rewrite an XLSX cell that has an error or no formula result as a cell with the text "#N/A".
+
+    This is a `re.sub` callback, which receives the match of the cell's XML and returns the new XML. A formula whose
+    result is an empty string is valid, so its cell is returned unchanged.
+    """
     attributes = cell["of_error"] or cell["of_formula"]
     if cell["empty_value"] and re.search(rb"""\st=["']str["']""", attributes):
         return cell[0]  # The formula has a result, which is the empty text.
@@ -176,7 +182,11 @@ def _xlsx_cell(cell: re.Match[bytes]) -> bytes:
 
 
 def _ods_cell(cell: re.Match[bytes]) -> bytes:
-    """Return the XML that replaces a matched ODS cell: the marker text ERROR if its formula has no valid result."""
+    """Rewrite an ODS cell that has an error or no formula result as a cell with the text "#N/A".
+
+    This is a `re.sub` callback, which receives the match of the cell's XML and returns the new XML. A cell with a valid
+    result is returned unchanged.
+    """
     has_result = cell["content"] or b"value-type=" in cell["attributes"]
     if has_result and not ODS_ERROR.search(cell[0]):
         return cell[0]
@@ -231,7 +241,10 @@ def _has_password(content: bytes) -> bool:
 
 
 def text_of(value: object) -> str:
-    """Format a cell's value as a person would type it: whole numbers without ".0", and dates like 2026-01-31."""
+    """Format a cell's value as a person would type it: whole numbers without ".0", and dates like 2026-01-31.
+
+    A time of day or a duration becomes an empty string.
+    """
     if isinstance(value, time | timedelta):
         return ""
     if isinstance(value, datetime):

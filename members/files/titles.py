@@ -181,9 +181,10 @@ def column_for_title(title: str) -> str | None:
 
 
 def recognised(titles: list[str]) -> list[str | None]:
-    """Return the member field for each column title, or an empty string for a column that is not imported.
+    """Return the name of the member field that each column title of an imported file stands for.
 
-    The entry is None if the title is unknown, or if an earlier column already has that field.
+    The entry is "" for a known column that is not imported. It is None if the title is unknown, or if an earlier column
+    already has that field. If there is no name column, the column of the legal name maps to "name".
     """
     columns: list[str | None] = []
     for title in titles:

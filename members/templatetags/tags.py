@@ -11,5 +11,5 @@ register = template.Library()
 
 @register.filter
 def tags(names: list[str]) -> SafeString:
-    """Render the tags in the active language, separated by commas."""
+    """Render an organisation's tags (what it offers or looks for) in the active language, separated by commas."""
     return format_html_join(", ", "{}", ((tag.html,) for tag in shown_tags(names)))

@@ -52,10 +52,11 @@ class Command(ServerCommand):
 
 @transaction.atomic
 def grant_desk_access(address: str, *, as_administrator: bool) -> tuple[User, str]:
-    """Find or create the account with this email address, and give it staff access.
+    """Find or create the account with this email address, mark the address as verified, and give it staff access.
 
-    It also becomes a superuser if `as_administrator` is true or there is no active superuser yet. Return the account
-    and a sentence that describes its permissions. Raise CommandError if the account is closed.
+    An account that is not yet staff gets permanent access to all work areas. It also becomes a superuser if
+    `as_administrator` is true or there is no active superuser yet. Return the account and a sentence that describes its
+    permissions. Raise CommandError if the account is closed.
     """
     # All code that changes permissions locks the table of roles before any account, to avoid deadlocks.
     lock_table(Representative)

@@ -29,7 +29,10 @@ class Command(BaseCommand):
         parser.add_argument("--dry-run", action="store_true", help="show what would change, and change nothing")
 
     def handle(self, *args: Any, file: Path, dry_run: bool, **options: Any) -> None:
-        """Import the file, or list each error by line and column and exit with status 1."""
+        """Add or update members from the file and print the changes. With `dry_run`, only print them.
+
+        If any row has an error, import nothing, list the errors by line and column, and raise CommandError.
+        """
         with translation.override("en"), transaction.atomic():
             try:
                 table = read_table(file.read_bytes(), by_line=True)
@@ -57,7 +60,10 @@ class Command(BaseCommand):
             self.stdout.write(f"{counts}.")
 
     def check_header(self, file: Path, table: MemberTable, columns: list[str | None]) -> None:
-        """Raise CommandError if the name column or a column's title is missing, and print what will not be read."""
+        """Raise CommandError if the file has no name column, or has values in a column without a title.
+
+        Otherwise warn on stderr about columns and tables that are not imported, and about a guessed encoding.
+        """
         if "name" not in columns:
             raise CommandError(f"{file}: the header with the column “name” is missing.")
         for index, title in enumerate(table.titles):
