@@ -83,8 +83,8 @@ class AccountAdapter(DefaultAccountAdapter):
     ) -> None:
         """Record a change of the user's credentials, end their other sessions, and email a link that undoes it.
 
-        The link goes to the email address that the account had before the change. An account takeover has several
-        steps, so the addresses that the account had before recent address changes are notified of each step too.
+        The email goes to the address that the account had before the change. If the account's address was changed
+        recently, its earlier addresses get the email too, so that the real owner learns of every step of a takeover.
         """
         # allauth also calls this when the primary address is made primary again, which changes nothing.
         if email and (context or {}).get("to_email") == email:
@@ -121,11 +121,11 @@ class AccountAdapter(DefaultAccountAdapter):
         return []
 
     def is_reauthentication_required(self, *, app: str, **kwargs: Any) -> bool:
-        """Return whether the user must confirm their identity, because the last authentication is not recent.
+        """Return whether the user must confirm their identity, because their last authentication is not recent.
 
-        allauth never asks a user who has neither a password nor a second factor. For them this raises
-        ReauthenticationRequired, so that they log in again with a code. A user who came by a one-time link is exempt,
-        because email may not reach them.
+        If a user with neither a password nor a second factor must, this raises ReauthenticationRequired instead, so
+        that they log in again with an emailed code. Such a user is exempt after logging in by a one-time link, because
+        email may not reach them.
         """
         user = self.request.user
         records = get_authentication_records(self.request, user)
@@ -149,7 +149,7 @@ class AccountAdapter(DefaultAccountAdapter):
         attempts.count_try(request, LogIn.Means.PASSWORD, credentials.get("email", ""))
 
     def authenticate(self, request: HttpRequest, **credentials: Any) -> User | None:
-        """Check the password and, if it is correct, reset the count of password attempts."""
+        """Return the user if the password is correct, or else None. Success resets their count of password attempts."""
         user = super().authenticate(request, **credentials)
         if user:
             attempts.forgive(request, user, [LogIn.Means.PASSWORD])
@@ -169,7 +169,8 @@ class AccountAdapter(DefaultAccountAdapter):
     def pre_login(self, request: HttpRequest, user: User, **kwargs: Any) -> HttpResponse | None:
         """Refuse and record the log-in of an inactive account, or of a demo account outside demo mode.
 
-        A demo account's password is published, so it must open nothing if demo data are present without DEMO.
+        Return the response that refuses the log-in, or None to let it proceed. Demo accounts are refused because their
+        passwords are published.
         """
         if user.is_active and (settings.DEMO or not user.is_demo):
             return super().pre_login(request, user, **kwargs)
@@ -186,7 +187,10 @@ class AccountAdapter(DefaultAccountAdapter):
         return super().get_email_verification_redirect_url(email_address)
 
     def get_login_redirect_url(self, request: HttpRequest) -> str:
-        """Return the start page for the user's role: the desk, the ballots, their organisation or applications."""
+        """Return the URL path of the page to open after a log-in, which depends on the user's role.
+
+        It is the page of their first role in PAGE_AFTER_LOG_IN, or LOGIN_REDIRECT_URL if they have none of those roles.
+        """
         roles = Roles(request.user)
         for role, url_name in PAGE_AFTER_LOG_IN.items():
             if getattr(roles, role):
@@ -207,5 +211,5 @@ def on_own_site(url: str) -> str:
 def keep_what_the_address_had(
     from_email_address: EmailAddress, to_email_address: EmailAddress, **_context: Any
 ) -> None:
-    """Move the user's subscriptions and event places to their new email address."""
+    """Move the user's subscriptions and event registrations to their new email address when it changes."""
     move_along(from_email_address.email, to_email_address.email)

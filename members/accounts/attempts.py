@@ -47,9 +47,10 @@ def owner(address: str) -> User | None:
 
 
 def count_try(request: HttpRequest, means: str, address: str) -> None:
-    """Count an attempt to log in with this email address, and raise ValidationError if it is over a limit.
+    """Count an attempt to log in with this email address, and raise ValidationError if it is over a rate limit.
 
-    `means` is the log-in method, a value of `LogIn.Means`: a password or an emailed code.
+    `means` is the log-in method, a value of `LogIn.Means`: a password or an emailed code. A refusal is recorded in the
+    account's log-in history, at most once an hour for each IP address.
     """
     user = owner(address)
     account = str(user.pk) if user else address.lower()
@@ -95,9 +96,9 @@ def may_try(request: HttpRequest, means: str, account: str, device: str) -> bool
 def forgive(
     request: HttpRequest, user: User, of: Sequence[str] = (LogIn.Means.PASSWORD, LogIn.Means.CODE), **_context: Any
 ) -> None:
-    """Reset the user's attempt counters for the log-in methods `of`.
+    """Reset the rate limit counters of the user's log-in attempts, after a successful log-in or password reset.
 
-    A successful log-in or password reset proves that the client is the account's owner.
+    `of` lists the log-in methods whose counters are reset.
     """
     pair = f"{user.pk} {known_device(request, user) or client(request)}"
     for means in of:

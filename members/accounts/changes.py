@@ -40,7 +40,10 @@ def stop_url(change: AccountChange) -> str:
 
 @receiver(email_added)
 def notify_of_added_address(request: HttpRequest, user: User, email_address: EmailAddress, **_context: Any) -> None:
-    """Notify the user that an email address was added. allauth itself reports every other change."""
+    """Email the user that an address was added to their account, with a link that undoes the change.
+
+    This also ends their other sessions. allauth itself reports every other change of credentials.
+    """
     get_adapter().send_notification_mail("account/email/email_added", user, {"added_email": email_address.email})
 
 
@@ -97,9 +100,11 @@ def stop(change: AccountChange) -> None:
 def give_back(user: User, change: AccountChange) -> None:
     """Make the address from before the change the account's only email address, and remove the password.
 
-    All other addresses are deleted, because an attacker may have added one long before. An unused account that was
-    created with the old address since the change is deleted too. Raises AddressTaken if the address belongs to any
-    other account.
+    All other addresses are deleted, because an attacker may have added one long before. Subscriptions and event
+    registrations move back to the old address.
+
+    If an unused account was created with the old address since the change, that account is deleted. Raises AddressTaken
+    if the address belongs to any other account.
     """
     address = change.old_address
     # Someone may have signed up with the address since. Its owner may even have verified that new account, by logging

@@ -38,14 +38,14 @@ class CodeProcess(LoginCodeVerificationProcess):
     """allauth's log-in by code, changed so that an email address without an account gets a code too."""
 
     def send_by_email(self, email: str, skip_enumeration_mails: bool = False) -> None:
-        """Email a new code to the address, whether or not it has an account."""
+        """Email a new log-in code to the address, whether or not it has an account."""
         code = self.generate_code()
         get_adapter().send_mail("account/email/login_code", email, {"request": self.request, "code": code})
 
     def resend(self) -> None:
-        """Send a new code and restart its ten minutes of validity.
+        """Email a new log-in code, and restart both the code's ten minutes of validity and the log-in's time limit.
 
-        allauth would count both that time and the time limit of the whole log-in from the first code.
+        allauth would go on counting both from the first code.
         """
         super().resend()
         self.state["at"] = time.time()
@@ -81,8 +81,8 @@ class AddressView(RequestLoginCodeView):
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         """Redirect a logged-in user away, and let everyone else enter an email address for a log-in code.
 
-        That includes a user who is already waiting for a code and wants to correct the address. allauth would redirect
-        them to the code page.
+        Unlike allauth, this also shows the form to a user who is already waiting for a code, so that they can correct
+        the address.
         """
         if request.user.is_authenticated:
             return redirect(self.get_authenticated_redirect_url())
@@ -98,7 +98,7 @@ class AddressView(RequestLoginCodeView):
         return super().post(request, *args, **kwargs)
 
     def get_form_kwargs(self) -> dict[str, Any]:
-        """Also accept the email address from the log-in page, whose field is named `login`."""
+        """Return the form's arguments. An address posted in the log-in page's `login` field is passed as `email`."""
         kwargs = super().get_form_kwargs()
         address = self.request.POST.get("login")
         if address is not None:
@@ -110,7 +110,10 @@ class AddressView(RequestLoginCodeView):
         return {"email": self.request.session.get(ADDRESS, "")}
 
     def form_valid(self, form: RequestLoginCodeForm) -> HttpResponse:
-        """Start allauth's log-in stage with our `CodeProcess`, and email the code."""
+        """Email a log-in code to the entered address, and redirect to the page that asks for the code.
+
+        The address and the pending log-in are stored in the session.
+        """
         address = form.cleaned_data["email"].lower()
         self.request.session[ADDRESS] = address
         login = Login(user=form._user, email=address)
@@ -131,9 +134,10 @@ class CodeView(ConfirmLoginCodeView):
 
     @method_decorator(never_cache)
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
-        """Load the pending log-in by code, and redirect to the email address page if the code has expired.
+        """Load the pending log-in by emailed code, and handle the request.
 
-        A request for a new code is handled even then.
+        If the code has expired, redirect to the page that asks for the email address, unless the user is asking for a
+        new code.
         """
         self.stage = vars(request)["_login_stage"]
         self._process = CodeProcess(stage=self.stage)
@@ -144,7 +148,7 @@ class CodeView(ConfirmLoginCodeView):
         return FormView.dispatch(self, request, *args, **kwargs)
 
     def form_invalid(self, form: ConfirmLoginCodeForm) -> HttpResponse:
-        """Preserve the `next` URL when allauth redirects to the first page after the last allowed attempt."""
+        """Show the form again after a wrong code. After the last allowed attempt, redirect and keep the `next` URL."""
         response = super().form_invalid(form)
         if response.status_code == 302:
             return redirect(self.passthrough_next_url(response["Location"]))

@@ -52,7 +52,10 @@ class ByPasskey(AccountPrompts):
     """A mixin for forms that authenticate with a passkey."""
 
     def clean_credential(self) -> Authenticator:
-        """Validate the passkey. Replace allauth's "incorrect code" message, because a passkey has no code."""
+        """Return the authenticator of the submitted passkey, or raise ValidationError if it is not accepted.
+
+        allauth's "incorrect code" message is replaced, because a passkey has no code.
+        """
         form = cast(webauthn.AuthenticateWebAuthnForm, super())
         try:
             return form.clean_credential()
@@ -81,10 +84,10 @@ class ByEmail(AccountPrompts):
     cleaned_data: dict[str, Any]
 
     def clean_email(self) -> str:
-        """Validate the email address to which a log-in code or a password reset link is to be sent.
+        """Validate and return the email address to which a log-in code or a password reset link is to be sent.
 
-        First, the address is removed from accounts that added it as an extra address but never verified it, and the
-        request is counted against the log-in rate limits. Raises ValidationError over a limit.
+        This also deletes the address from any account that added it as an extra address but never verified it. The
+        request counts against the log-in rate limits, and ValidationError is raised if it is over one.
         """
         form = cast(account.ResetPasswordForm | account.RequestLoginCodeForm, super())
         address = self.cleaned_data["email"]

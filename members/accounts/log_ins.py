@@ -72,7 +72,7 @@ def browser(user_agent: str) -> str:
 
 
 def steps(request: HttpRequest, user: User) -> tuple[str, str]:
-    """Return the log-in method and the second factor that the user has used so far in this session.
+    """Return `(log-in method, second factor)` as used so far in this session, such as `("password", "totp")`.
 
     Each is an empty string if that step has not happened.
     """

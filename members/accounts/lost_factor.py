@@ -69,7 +69,8 @@ def read_token(token: str, users: QuerySet[User]) -> tuple[User, User] | None:
 def reset_second_factor(request: HttpRequest, token: str) -> HttpResponse:
     """Show the reset request from an emailed link, and delete the user's second factors on POST.
 
-    Only a POST resets anything, because email programs open links automatically.
+    The reset also ends the user's other sessions and notifies them by email. Only a POST resets anything, because email
+    programs open links automatically.
     """
     users = User.objects.all()
     if request.method == "POST":

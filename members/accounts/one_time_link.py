@@ -39,13 +39,16 @@ class OneTimeToken(PasswordResetTokenGenerator):
     key_salt = "members.people.one_time_link"
 
     def _make_hash_value(self, user: User, timestamp: int) -> str:
-        """Add the random value of the user's latest link to the data that the token signs."""
+        """Return the data that the token signs: Django's usual value plus a random value cached for the user.
+
+        Each new link replaces the random value, so only the user's latest link is valid.
+        """
         # If the cache entry has expired, the random default makes every token invalid.
         latest = cache.get(LATEST % user.pk, get_random_string(22))
         return f"{super()._make_hash_value(user, timestamp)}{latest}"
 
     def make_token(self, user: User) -> str:
-        """Return a new token, which invalidates the user's previous one."""
+        """Return a new token for a one-time log-in link, and invalidate the user's previous token."""
         cache.set(LATEST % user.pk, get_random_string(22), SECONDS)
         return super().make_token(user)
 
@@ -79,7 +82,7 @@ def came_by_link(request: HttpRequest, person: User) -> bool:
 @by_emailed_link
 @transaction.atomic
 def one_time_link(request: HttpRequest, token: str) -> HttpResponse:
-    """Show the page of a one-time link, and log the user in on POST.
+    """Show the page of a one-time log-in link. On POST, log out the current user and log in the link's user.
 
     Only a POST logs in, because programs that pass the link on open it automatically.
     """

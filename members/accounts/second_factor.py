@@ -104,9 +104,9 @@ def before_the_desk(request: HttpRequest) -> HttpResponse | None:
 
 
 def is_asked_of_voter(request: HttpRequest) -> bool:
-    """Return whether the ballots page should ask the user to set up a second factor.
+    """Return whether the page on which founders vote should ask the user to set up a second factor.
 
-    It asks if the cluster wants one, until the user has one or dismisses the notice.
+    It asks if the cluster's settings call for a second factor, until the user has one or dismisses the notice.
     """
     return (
         identity().asks_second_factor and PUT_OFF not in request.session and not has_second_factor(signed_in(request))
@@ -115,6 +115,6 @@ def is_asked_of_voter(request: HttpRequest) -> bool:
 
 @require_POST
 def put_off(request: HttpRequest) -> HttpResponse:
-    """Hide the notice that asks the user to set up a second factor for the rest of the session, and redirect."""
+    """Dismiss the "set up a second factor" notice for the rest of the session, and redirect to the `next` URL."""
     request.session[PUT_OFF] = True
     return redirect(get_next_redirect_url(request) or "mfa_index")

@@ -78,14 +78,18 @@ class ConfirmAddressView(ConfirmEmailView):
         return confirmation
 
     def post(self, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Verify the email address. Require a log-in first if the account already has a verified address."""
+        """Verify the email address of the emailed link.
+
+        If its account already has a verified address and the user is not logged in, redirect to the log-in page
+        instead.
+        """
         user = self.get_object().email_address.user
         if self.request.user == user or not has_verified_email(user):
             return super().post(*args, **kwargs)
         return redirect_to_login(self.request.path)
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
-        """Add advice to open the emailed link again if the request came without the link's token."""
+        """Add `open_again` to the context: advice to open the emailed link again if its token is missing, or ""."""
         return {**super().get_context_data(**kwargs), "open_again": "" if self.kwargs["key"] else OPEN_AGAIN}
 
 
@@ -112,7 +116,10 @@ def log_ins(request: HttpRequest) -> HttpResponse:
 
 
 def log_in_again(request: HttpRequest) -> HttpResponse:
-    """Reauthenticate a user who has neither a password nor a second factor, by a new log-in with a code."""
+    """Explain that the user must log in again. On POST, log them out and redirect to the log-in by emailed code.
+
+    This is how a user with neither a password nor a second factor confirms their identity.
+    """
     after = get_next_redirect_url(request) or reverse("account_email")
     if request.method == "POST":
         logout(request)

@@ -105,15 +105,17 @@ def answer_language(request: HttpRequest, response: HttpResponse, lang: str | No
 
 
 def page_of(request: HttpRequest, rows: QuerySet, size: int, number: int, params: QueryDict) -> dict[str, Any]:
-    """Return page `number` of `rows` with the total count and the URLs of the next and previous pages.
+    """Return page `number` of `rows` as a dictionary with `count`, `next`, `previous` and `results`.
 
-    The URLs carry the query parameters `params`. A page past the end is empty.
+    A page has `size` rows, and a page past the end is empty. `next` and `previous` are absolute URLs with the query
+    parameters `params`, or None.
     """
     paginator = Paginator(rows, size)
     params = params.copy()
     last = paginator.num_pages
 
     def page_url(number: int) -> str:
+        """Return the absolute URL of this page number, with the other query parameters unchanged."""
         params["page"] = str(number)
         return f"{settings.SITE_URL}{request.path}?{params.urlencode()}"
 
@@ -156,7 +158,7 @@ def as_list(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> l
 
 
 def json_file(members: QuerySet[Member]) -> bytes:
-    """Return the members as one JSON document, with their count and the fields of MemberOut."""
+    """Return the members as a JSON document: `{"count": number, "results": [the fields of MemberOut]}`."""
     results = as_list(with_parts(members))
     return json.dumps({"count": len(results), "results": results}, cls=DjangoJSONEncoder).encode()
 

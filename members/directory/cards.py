@@ -29,8 +29,8 @@ class Card(NamedTuple):
 def cards(members: Iterable[Member], words: list[str]) -> list[Card]:
     """Return the data for each member's card in the directory, with the search terms `words` highlighted.
 
-    `words` may be empty. A member's offers that match the search are listed first. Its needs are listed only if they
-    match.
+    `words` may be empty. A card lists up to OFFERS_SHOWN of the member's offers, starting with those that match the
+    search. It lists the member's needs only if they match.
     """
     members = list(members)
     example = gettext("example")

@@ -15,10 +15,11 @@ OFFERS_SHOWN = 8  # The number of most common offers that are shown as search li
 
 
 def commonest(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) -> list[str]:
-    """Return the distinct tags in the lists `members`, the most frequent first.
+    """Return the distinct tags (names of products and services) in `members`, the most frequent first.
 
-    `members` has one list of tag names for each member. Ties are broken by how often a tag occurs in the lists
-    `wanted`, and then alphabetically.
+    `members` has one list of tags for each member, such as its offers. `wanted` has further lists, such as members'
+    needs, and only breaks ties: a tag that is more frequent there comes first. Remaining ties are in alphabetical
+    order.
     """
     counts = Counter(chain.from_iterable(members))
     wanted_counts = Counter(chain.from_iterable(wanted))
@@ -34,7 +35,10 @@ class Match(NamedTuple):
 
     @property
     def pairs(self) -> int:
-        """Return the number of members who offer this product or service times the number who seek it."""
+        """Return the number of possible supplier and customer pairs for this product or service.
+
+        It is the number of members who offer it times the number who seek it.
+        """
         return len(self.offers) * len(self.seeks)
 
 

@@ -47,7 +47,10 @@ BETWEEN_DIGITS = re.compile(r"(?<=[0-9])[ .-]+(?=[0-9])")
 
 
 def csv_file(rows: Iterable[Iterable[Any]]) -> bytes:
-    """Return the rows as a CSV file for Excel: separated by semicolons, in UTF-8 with a byte order mark."""
+    """Return the rows as a CSV file for Excel: separated by semicolons, in UTF-8 with a byte order mark.
+
+    A cell that a spreadsheet would treat as a formula gets a leading apostrophe.
+    """
     file = StringIO(newline="")
     writer = csv.writer(file, delimiter=";")
     for row in rows:
@@ -56,7 +59,7 @@ def csv_file(rows: Iterable[Iterable[Any]]) -> bytes:
 
 
 def with_parts(members: QuerySet[Member]) -> QuerySet[Member]:
-    """Add the related rows that exports need to the queryset: the municipality and the areas."""
+    """Return the queryset set to load each member's municipality and areas of activity, which exports need."""
     return members.select_related("municipality").prefetch_related("areas")
 
 

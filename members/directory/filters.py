@@ -35,7 +35,7 @@ class Filter(NamedTuple):
     chosen: list[str]
 
     def first(self) -> SafeString:
-        """Return the HTML checkboxes of the filter's first choices, which are always visible."""
+        """Return the HTML checkboxes of the filter's first CHOICES_OPEN choices, which are shown without unfolding."""
         return self.checkboxes(self.choices[:CHOICES_OPEN])
 
     def more(self) -> SafeString:
@@ -122,7 +122,10 @@ def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
 
 
 def count_values(name: str, rows: Sequence[Mapping[str, Any]]) -> Counter[str]:
-    """Count how many of the member `rows` have each value of the filter `name`."""
+    """Count how many members have each value of the directory filter `name`, such as "kind" or "offers".
+
+    Each of `rows` is a dictionary of one member's fields.
+    """
     if name == "role":
         return Counter("founder" if row["is_founder"] else "member" for row in rows)
     if name in ("kind", "municipality"):
@@ -132,7 +135,7 @@ def count_values(name: str, rows: Sequence[Mapping[str, Any]]) -> Counter[str]:
 
 
 def labelled_values(wanted: DirectoryQuery, name: str, values: list[str]) -> list[ShownTag]:
-    """Return these values of the filter `name`, each with its label in the active language."""
+    """Return a `ShownTag` (value and translated label) for each of `values` of the directory filter `name`."""
     if name in ("offers", "seeks"):
         return shown_tags(values)
     return [ShownTag(value=value, name=str(wanted.labels(name)[value])) for value in values]

@@ -53,7 +53,7 @@ FACTS: dict[str, Callable[[Member], Any]] = {}
 def detail(request: HttpRequest, slug: str) -> HttpResponse:
     """Show a member's public page.
 
-    A former slug redirects to the current one. A member that is not active gets a short notice with status 410.
+    A former slug redirects to the current one. If the member is not active, a short notice is shown with status 410.
     """
     if found := Member.objects.public().select_related("municipality").filter(slug=slug).order_by():
         return page(request, found[0])
@@ -106,7 +106,10 @@ def sides(member: Member) -> list[ExchangeSection]:
     tags = {tag.value: tag for tag in shown_tags([*member.offers, *member.seeks])}
 
     def partners(side: str) -> list[Partner]:
-        """Return the other members that have a matching tag in their field `side`, "offers" or "seeks"."""
+        """Return the possible partners for one section, each with the shared tags and a URL for writing to it.
+
+        `side` is "seeks" for members who need what this member offers, and "offers" for those who offer what it needs.
+        """
         result = []
         for other in others:
             names = getattr(other, side)
@@ -137,7 +140,10 @@ def sides(member: Member) -> list[ExchangeSection]:
 
 
 def linked_data(member: Member) -> list[dict]:
-    """Return the schema.org data (JSON-LD) of the member and its breadcrumbs. Email addresses are left out."""
+    """Return two schema.org (JSON-LD) objects for the member's page: its Organization and the BreadcrumbList.
+
+    Email addresses are left out.
+    """
     page = settings.SITE_URL + member.get_absolute_url()
     organisation = {
         "@type": "Organization",

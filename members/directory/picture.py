@@ -36,9 +36,9 @@ PICTURES = ConcurrencyLimit(at_once=1, waiting=1)
 @refused_while_busy
 @cache_control(public=True, max_age=86400)
 def picture(request: HttpRequest, slug: str = "") -> HttpResponse:
-    """Serve the preview image of the member with this slug, or of the cluster if there is no slug.
+    """Serve the PNG that social media show for a link to this member, or to the cluster if there is no slug.
 
-    The image is cached until the member or the cluster's identity changes, for at most 30 days.
+    The image is cached until the member or the cluster's details change, for at most 30 days.
     """
     member = None
     state = ""
@@ -60,7 +60,7 @@ def font(weight: str, size: int) -> ImageFont.FreeTypeFont:
 
 
 def share_picture(member: Member | None) -> bytes:
-    """Draw the preview image in the active language and return it as a PNG.
+    """Draw the preview image for links shared on social media, in the active language, and return it as a PNG.
 
     It shows the member's name, summary and place, or the cluster's headline and description if `member` is None. The
     cluster's name is at the bottom.

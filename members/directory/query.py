@@ -73,7 +73,7 @@ class DirectoryQuery:
 
     @classmethod
     def read(cls, params: QueryDict) -> "DirectoryQuery":
-        """Create a query from the parameters of a URL."""
+        """Create a directory query (search text, filters, sort order and view) from a URL's query parameters."""
         lists = {name: params.getlist(name) for name in cls.LISTS}
         return cls(q=params.get("q", ""), sort=params.get("sort", ""), view=params.get("view", ""), **lists)
 
@@ -109,7 +109,11 @@ class DirectoryQuery:
             self.members = self.members.order_by("sort_key", "pk")
 
     def clean_parameters(self) -> None:
-        """Replace each parameter's values with their canonical forms, and report unknown ones in `errors`."""
+        """Normalise the filter, sort and view parameters in place. Drop unknown values and report them in `errors`.
+
+        A municipality's name becomes its code, and any name of a tag becomes its Lithuanian name. An unknown tag is
+        kept and is not an error.
+        """
         typed = {name: distinct_values(getattr(self, name)) for name in self.LISTS}
         tags = Tag.meant_by([*typed["offers"], *typed["seeks"]])
         for name, values in typed.items():
@@ -146,7 +150,10 @@ class DirectoryQuery:
         return self.choices[name]
 
     def filter_conditions(self) -> dict[str, Q]:
-        """Return a Q object for each filter that is set. County and municipality form one filter, "place"."""
+        """Return a dictionary of a Q object for each filter that is set, keyed by the filter's name.
+
+        County and municipality form one filter, "place".
+        """
         conditions = {}
         if self.area:
             in_areas = Member.areas.through.objects.filter(area__slug__in=self.area).values("member")
@@ -165,9 +172,10 @@ class DirectoryQuery:
         return conditions
 
     def nearest(self) -> tuple[list[str], MemberQuerySet]:
-        """Return a looser search for when nothing was found: the search words' roots, and members matching any.
+        """Run a looser search, for use when the normal search finds nobody, and return `(roots, members)`.
 
-        The members that match the most roots come first. The filters still apply.
+        `roots` are the roots of the search words. `members` are those that match at least one root and pass the
+        filters, with the most matches first.
         """
         roots = [root(word) for word in self.typed_words]
         return roots, Member.objects.public().nearest(roots).filter(*self.conditions.values())

@@ -117,9 +117,10 @@ def count_in_words(count: int, view: str) -> str:
 
 
 def hidden_parameters(wanted: DirectoryQuery, *, has_filters: bool) -> list[tuple[str, str]]:
-    """Return the chosen filter values that have no checkbox, as (name, value) pairs.
+    """Return the chosen filter values that have no checkbox on the page, as (name, value) pairs.
 
-    The search form carries them in hidden inputs, so that they are not lost when the user types.
+    The search form carries them in hidden inputs, so that a new search does not lose them. If `has_filters` is false,
+    the page has no checkboxes at all, and every chosen value is returned.
     """
     parameters = []
     for name in wanted.LISTS:
@@ -130,7 +131,7 @@ def hidden_parameters(wanted: DirectoryQuery, *, has_filters: bool) -> list[tupl
 
 
 def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
-    """Return a label for each chosen filter value, with the URL of the directory without that value."""
+    """Return a (label, URL) pair for each chosen filter value. The URL opens the directory without that value."""
     patterns = {"offers": _("offers: %(tag)s"), "seeks": _("looks for: %(tag)s")}
     result = []
     for name in wanted.LISTS:
@@ -145,7 +146,8 @@ def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
 def view_links(wanted: DirectoryQuery, *, with_map: bool, with_matches: bool) -> list[Link]:
     """Return the links that switch the directory's view, keeping the search and filters of `wanted`.
 
-    The list view always has one. `with_map` adds the map, and `with_matches` the table of offers and needs.
+    The link to the list is always included. `with_map` adds a link to the map, and `with_matches` adds one to the table
+    of offers and needs.
     """
     views = [""]
     if with_map:
@@ -156,7 +158,10 @@ def view_links(wanted: DirectoryQuery, *, with_map: bool, with_matches: bool) ->
 
 
 def sort_links(wanted: DirectoryQuery) -> list[Link]:
-    """Return the links to the sort orders. A search also has "Best match", which is then the default."""
+    """Return the links that sort the directory by name or by joining date.
+
+    If there is a search text, a "Best match" link comes first and is the default.
+    """
     sorts = ["name", "joined"]
     if wanted.q:
         sorts.insert(0, "")
@@ -164,7 +169,10 @@ def sort_links(wanted: DirectoryQuery) -> list[Link]:
 
 
 def links(wanted: DirectoryQuery, name: str, values: list[str], current: str) -> list[Link]:
-    """Return a link for each of `values` that sets the parameter `name` to it and keeps the rest of the query."""
+    """Return a directory link for each of `values`, which sets the query parameter `name` to that value.
+
+    The links keep the rest of the query `wanted`. The link for the value `current` is marked as current.
+    """
     path = address("members:list")
     result = []
     for value in values:
@@ -174,7 +182,11 @@ def links(wanted: DirectoryQuery, name: str, values: list[str], current: str) ->
 
 
 def map_context(wanted: DirectoryQuery) -> dict[str, Any]:
-    """Return the template context of the map, with a note about members that have no municipality."""
+    """Return the template context for the directory's map of members by municipality.
+
+    `map` is the data for drawing it. `placeless` is a note on how many members have no municipality, or an empty
+    string.
+    """
     counts = members_by_choice(wanted)["municipality"]
     placeless = counts.pop("", 0)
     message = ngettext(

@@ -87,8 +87,9 @@ class MessageForm(Prompts, forms.Form):
     def __init__(self, *args: Any, person: User | None, writers: Sequence[Member], **kwargs: Any) -> None:
         """Build the form for a message to a member, without the fields that this author does not need.
 
-        `person` is the logged-in user, if any, who is not asked for a name or email address. `writers` are the members
-        that they represent. The `sender` field offers these if there are several.
+        `person` is the logged-in user, or None. A logged-in user is not asked for a name or email address. `writers`
+        are the members that the user represents. If there are several, the `sender` field asks on whose behalf the user
+        writes.
         """
         super().__init__(*args, **kwargs)
         self.person = person
@@ -109,7 +110,7 @@ class MessageForm(Prompts, forms.Form):
 
     @property
     def only_writer(self) -> Member | None:
-        """Return the member on whose behalf the person writes, if they represent exactly one."""
+        """Return the member on whose behalf the author writes if they represent exactly one, or else None."""
         return self.writers[0] if len(self.writers) == 1 else None
 
     @property
@@ -121,7 +122,7 @@ class MessageForm(Prompts, forms.Form):
         return User(email=data["email"].lower(), first_name=data["name"], language=get_language())
 
     def ask_code(self) -> None:
-        """Add the field for the emailed code to the form."""
+        """Add the field in which an anonymous author enters the emailed confirmation code, and set `asks_code`."""
         self.asks_code = True
         self.fields["code"] = forms.CharField(
             label=_("Code"), widget=forms.TextInput(attrs={"autocomplete": "one-time-code", "autofocus": True})
@@ -131,9 +132,9 @@ class MessageForm(Prompts, forms.Form):
 @login_not_required
 @keeps_typed
 def write(request: HttpRequest, slug: str) -> HttpResponse:
-    """Show and send the form for a message to a member.
+    """Show the form for writing to a member, and email the message on POST.
 
-    Anyone may write. An anonymous author must then confirm their email address with a code.
+    Anyone may write. An anonymous author must first confirm their email address with an emailed code.
     """
     member = Member.objects.filter(addresses=slug).first()
     if member is None:
@@ -190,8 +191,8 @@ def write(request: HttpRequest, slug: str) -> HttpResponse:
 def is_confirmed(request: HttpRequest, form: MessageForm) -> bool:
     """Return whether the author of the valid form has proved that the email address is theirs.
 
-    A logged-in user has. For anyone else this emails a code if necessary, adds the code field to the form, and checks
-    the code that was entered.
+    This is always true for a logged-in user. For anyone else it emails a code if necessary, adds the code field to the
+    form, and checks the code that was entered. A wrong code or a reached rate limit adds an error to the form.
     """
     if form.person:
         return True
@@ -232,7 +233,7 @@ def may_send_code(request: HttpRequest, address: str) -> bool:
 
 
 def code_key(form: MessageForm) -> str:
-    """Return the cache key of the confirmation code for this valid form."""
+    """Return the cache key of the code that confirms the email address of this valid message form's author."""
     return hashed("code of a message", f"{form.author.email}\n{form.cleaned_data['occasion']}")
 
 
@@ -258,9 +259,9 @@ def subject_about(member: Member, asked: QueryDict) -> str:
 def recipients(member: Member) -> list[Recipient]:
     """Return the recipients of a message to the member, leaving out email addresses that bounce.
 
-    The first of these groups that is not empty is used: the member's main representatives and editors, its contact or
-    public email address (see `listed_address`), its other representatives. If the result is empty, the coordinator's
-    staff get the message and pass it on.
+    They are the member's main representatives and editors. Failing that, its contact or public email address is used,
+    and failing that, its other representatives. If the list is empty, the coordinator's staff get the message and pass
+    it on.
     """
     bad = BadAddress.objects.values("address")
     reachable = User.objects.filter(is_active=True).exclude(email__in=bad).order_by("email")
@@ -319,9 +320,10 @@ def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
 
 
 def author_may_send(request: HttpRequest, author: User, *, is_representative: bool) -> bool:
-    """Count a message against the author's daily limits, and return whether it is allowed.
+    """Count a message against the author's daily limit, and return whether it is allowed.
 
-    Authors who represent no member and have no account, or only a new one, also share a limit for each IP address.
+    A second limit, for each IP address, applies to authors who represent no member and have either no account or one
+    that is less than a week old.
     """
     if not count_and_allow("messages", author.email, BY_PERSON, DAY):
         return False

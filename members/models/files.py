@@ -42,6 +42,7 @@ class Upload(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the name of the uploaded file."""
         return self.name
 
     @property
@@ -75,4 +76,5 @@ class Transfer(models.Model):
         constraints = [CheckConstraint(condition=Q(what__in=["import", "members", "people"]), name="transfer_known")]
 
     def __str__(self) -> str:
+        """Return the name of the imported or downloaded file."""
         return self.file

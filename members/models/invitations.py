@@ -41,7 +41,7 @@ class Access(models.Model):
         abstract = True
 
     def lock(self) -> None:
-        """Block other changes to the organisation's roles until the transaction ends."""
+        """Block other changes to the organisation's roles until the transaction ends. Subclasses implement this."""
         raise NotImplementedError
 
     def locked(self) -> Self:
@@ -51,37 +51,49 @@ class Access(models.Model):
         return rows.select_for_update(of=("self",)).select_related("organisation").get(pk=self.pk)
 
     def hosts(self) -> models.QuerySet[User]:
-        """Return the organisation's users who decide who else gets a role in it."""
+        """Return the users who may invite people to the organisation and answer requests for access to it.
+
+        Subclasses implement this. For a member, they are its main representatives.
+        """
         raise NotImplementedError
 
     def obstacle(self, person: User) -> str:
         """Return why the person cannot get the role of this invitation or request, or an empty string if they can.
 
-        The message is shown to the person and to those who manage the organisation's people.
+        Subclasses implement this. The message is shown to the person and to those who manage the organisation's people.
         """
         raise NotImplementedError
 
     def take_in(self, person: User) -> None:
-        """Give the person the role in the organisation that this invitation or access request is for."""
+        """Give the person the role that this invitation or access request is for. Subclasses implement this."""
         raise NotImplementedError
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
-        """Return the users whose roles change when `person` gets the role, each with their new role labels."""
+        """Return a (user, new role labels) pair for each user whose roles change when `person` gets the role.
+
+        Subclasses implement this.
+        """
         raise NotImplementedError
 
     @property
     def abilities(self) -> str:
-        """Return a sentence that explains to the future holder of the role what it allows."""
+        """Return a sentence that tells the invited person what the role allows. Subclasses implement this."""
         raise NotImplementedError
 
     @property
     def people_page(self) -> tuple[str, str | int]:
-        """Return the URL name and URL argument of the page that lists the organisation's people."""
+        """Return the URL name and argument of the page that lists the organisation's people.
+
+        Subclasses implement this.
+        """
         raise NotImplementedError
 
     @property
     def work_page(self) -> tuple[str, str | int]:
-        """Return the URL name and URL argument of the page on which a holder of the role starts work."""
+        """Return the URL name and argument of the page to open once the person has got the role.
+
+        Subclasses implement this.
+        """
         raise NotImplementedError
 
 
@@ -118,11 +130,12 @@ class Invitation(Access):
         ]
 
     def __str__(self) -> str:
+        """Return the invited email address."""
         return self.email
 
     @property
     def heading(self) -> str:
-        """Return the heading of the page on which the invited person accepts the invitation."""
+        """Return the heading of the page on which the invitation is accepted. Subclasses implement this."""
         raise NotImplementedError
 
     @property
@@ -159,27 +172,34 @@ class AccessRequest(Access):
         ]
 
     def __str__(self) -> str:
+        """Return the organisation's name as the requester entered it."""
         return self.asked_for
 
     def get_absolute_url(self) -> str:
-        """Return the URL of the page on which the person follows the request and others answer it."""
+        """Return the URL of the page on which the requester sees the status and others answer the request.
+
+        Subclasses implement this.
+        """
         raise NotImplementedError
 
     def roles(self) -> "list[tuple[str, StrOrPromise]]":
-        """Return the roles that can be given in answer to this access request, as (value, label) pairs."""
+        """Return the roles that can be given in answer to this access request, as (value, label) pairs.
+
+        Subclasses implement this.
+        """
         raise NotImplementedError
 
     @classmethod
     def waiting_for_coordinator(cls) -> "models.QuerySet[Any]":
-        """Return the requests that the coordinator has to answer."""
+        """Return the unanswered access requests that the coordinator's staff must answer. Subclasses implement this."""
         raise NotImplementedError
 
     @classmethod
     def late(cls, hosts: Exists) -> Q:
-        """Return a filter for the unanswered access requests that pass to the coordinator.
+        """Return a filter for the unanswered access requests that the coordinator's staff must answer.
 
-        A request passes if it is overdue, or if nobody in the organisation can answer it. `hosts` is a subquery that is
-        true if somebody can.
+        These are the requests that are older than TIME_TO_ANSWER, or that nobody in the organisation can answer.
+        `hosts` is a subquery that is true if somebody in the organisation can.
         """
         return Q(answered_at=None) & (~hosts | Q(asked_at__lt=timezone.now() - cls.TIME_TO_ANSWER))
 
@@ -207,7 +227,7 @@ class ForMember(Access):
         abstract = True
 
     def lock(self) -> None:
-        """Lock the roles table until the transaction ends."""
+        """Lock the table of all members' roles (`Representative`) until the transaction ends."""
         lock_table(Representative)
 
     def hosts(self) -> models.QuerySet[User]:
@@ -216,9 +236,10 @@ class ForMember(Access):
 
     @property
     def gives(self) -> str:
-        """Return the `Representative.Role` that this invitation or access request gives.
+        """Return the `Representative.Role` that the person gets through this invitation or access request.
 
-        An invitation to succeed the inviter gives the role of main representative.
+        It equals `self.role`, except that "successor" (taking over from the inviter) gives the main representative's
+        role.
         """
         if self.role == MemberRole.SUCCESSOR:
             return Representative.Role.OWNER
@@ -245,7 +266,10 @@ class ForMember(Access):
         return ""
 
     def take_in(self, person: User) -> None:
-        """Give the person the role. An editor who becomes a main representative loses the editor role."""
+        """Make the person a representative of the member, in the role of this invitation or access request.
+
+        An editor who becomes a main representative loses the editor role.
+        """
         if self.gives == Representative.Role.OWNER:
             self.organisation.representatives.filter(user=person, role=Representative.Role.EDITOR).delete()
         Representative.objects.create(member=self.organisation, user=person, role=self.gives)
@@ -278,7 +302,10 @@ class ForMember(Access):
 
     @property
     def work_page(self) -> tuple[str, str]:
-        """Return the URL name and URL argument of the page on which the new representative starts work."""
+        """Return the URL name and argument of the page to open once the person has got the role.
+
+        It is the member's People page for a voter, and the page that edits the member for anyone else.
+        """
         if self.role == MemberRole.VOTER:
             return "organisation-people", self.organisation.slug
         return "edit-organisation", self.organisation.slug
@@ -306,9 +333,10 @@ class MemberInvitation(ForMember, Invitation):
             roles.filter(role=Representative.Role.OWNER).update(role=Representative.Role.EDITOR)
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
-        """Return the users whose roles change when `person` accepts, each with their new role labels.
+        """Return a (user, new role labels) pair for each user whose roles change when `person` accepts.
 
-        If the person was invited to succeed the inviter, the list includes the inviter, who becomes an editor.
+        The first pair is the person's. If they were invited to succeed the inviter, a second pair is for the inviter,
+        who becomes an editor.
         """
         changes = super().outcome(person)
         if self.role == MemberRole.SUCCESSOR:
@@ -322,7 +350,7 @@ class MemberAccessRequest(ForMember, AccessRequest):
         verbose_name_plural = gettext_lazy("requests for access")
 
     def roles(self) -> "list[tuple[str, StrOrPromise]]":
-        """Return the roles that can be given in answer to the request, each with its label."""
+        """Return the roles that an answer can give, editor and main representative, as (value, label) pairs."""
         return [(role.value, role.label) for role in (MemberRole.EDITOR, MemberRole.OWNER)]
 
     def get_absolute_url(self) -> str:

@@ -52,11 +52,12 @@ class Mailing(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the Lithuanian subject, or else the English one, or else "Without a subject"."""
         return self.subject_lt or self.subject_en or str(_("Without a subject"))
 
     @property
     def topic(self) -> str:
-        """Return the outbox topic under which this mailing's emails are queued."""
+        """Return the label, such as "mailing:12", that marks this mailing's emails in the queue of outgoing email."""
         return f"mailing:{self.pk}"
 
     @property

@@ -97,8 +97,8 @@ class MemberQuerySet(SearchQuerySet):
     def joined(self, first: date, last: date) -> Self:
         """Return the members whose membership began between `first` and `last`, even if it has ended since.
 
-        After duplicate records are merged, one organisation can have overlapping memberships. An ended membership that
-        began while the organisation was already a member therefore does not count.
+        Merging duplicate records can leave an organisation with overlapping memberships. An ended membership is
+        therefore ignored if the organisation was already a member on the day before it began.
         """
         day_before = OuterRef("steps__joined_on") - timedelta(days=1)
         ended = Q(steps__kind="end", steps__joined_on__range=(first, last))
@@ -115,7 +115,12 @@ class MemberQuerySet(SearchQuerySet):
         return self.unmerged().filter(ended, ~Exists(still_member)).distinct()
 
     def lacking(self, what: str) -> Self:
-        """Return the members that lack `what`, a key of LACKS such as "logo" or "owner"."""
+        """Return the members that lack `what`, which is a key of LACKS.
+
+        "english" finds those with a Lithuanian summary but no English one, and "logo" those without a logo. "owner"
+        finds those without an active main representative, and "voter" the founders without an active voter.
+        "confirmation" finds the records older than a year whose data were not confirmed in the last year.
+        """
         acting = Representative.objects.filter(member=OuterRef("pk"), user__is_active=True)
         if what == "english":
             return self.filter(summary_en="").exclude(summary_lt="")
@@ -442,11 +447,12 @@ class Representative(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the person, the member and the role."""
         return f"{self.user} – {self.member} ({self.get_role_display()})"
 
     @property
     def waits_until(self) -> datetime | None:
-        """Return the time from which a newly appointed voter may vote, or None if there is no wait."""
+        """Return the time from which a newly appointed voter may vote, or None if that has passed or there is none."""
         if self.votes_from and self.votes_from > timezone.now():
             return self.votes_from
         return None
@@ -458,4 +464,5 @@ class VoterNotice(models.Model):
     event = models.OneToOneField("members.VoterEvent", models.CASCADE, primary_key=True, related_name="notice")
 
     def __str__(self) -> str:
+        """Return the primary key, which is that of the reported change in the history of voters."""
         return str(self.pk)

@@ -66,6 +66,7 @@ class Area(models.Model):
         ordering = ["position", "slug"]
 
     def __str__(self) -> str:
+        """Return the area's name in the active language."""
         return self.name
 
     def validate_unique(self, exclude: Collection[str] | None = None) -> None:
@@ -90,7 +91,10 @@ class Area(models.Model):
 
     @classmethod
     def _refusals(cls, names: dict[str, str], but: int | None) -> dict[str, str]:
-        """Return an error message for each of `names` that is in use, ignoring the area with primary key `but`."""
+        """Return `{field: error message}` for each of `names` that another area of activity has, ignoring case.
+
+        `names` maps `name_lt` and `name_en` to the proposed names. The area with the primary key `but` is ignored.
+        """
         others = cls.objects.all()
         if but is not None:
             others = others.exclude(pk=but)
@@ -175,4 +179,5 @@ class Organisation(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the organisation's name."""
         return self.name

@@ -95,6 +95,7 @@ class User(AbstractBaseUser, PermissionsMixin):
         ]
 
     def __str__(self) -> str:
+        """Return the full name, or else the email address. An erased user is "Person no. 12 (data erased)"."""
         if self.is_erased:
             return gettext("Person no. %(number)d (data erased)") % {"number": self.pk}
         return self.get_full_name() or self.email
@@ -126,6 +127,7 @@ class User(AbstractBaseUser, PermissionsMixin):
         return gettext("%(work)s, until %(day)s") % {"work": work, "day": short_date(self.desk_until)}
 
     def get_full_name(self) -> str:
+        """Return the first and last name, or an empty string if the user has neither."""
         return f"{self.first_name} {self.last_name}".strip()
 
 
@@ -167,6 +169,7 @@ class AccountChange(models.Model):
         constraints = [CheckConstraint(condition=Q(stopped_at__gte=F("changed_at")), name="stopped_after_change")]
 
     def __str__(self) -> str:
+        """Return a description of the change, such as "the password was changed"."""
         return self.get_what_display()
 
     @property
@@ -205,4 +208,5 @@ class ErasureRequest(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the date by which the data must be erased."""
         return short_date(self.due_on)

@@ -77,6 +77,7 @@ class MembershipStep(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the kind of event, such as "Suspended", and its date."""
         return f"{self.get_kind_display()} ({short_date(self.day)})"
 
 
@@ -93,6 +94,7 @@ class MemberAddress(models.Model):
         verbose_name_plural = _("addresses in the directory")
 
     def __str__(self) -> str:
+        """Return the slug."""
         return self.slug
 
     def get_absolute_url(self) -> str:

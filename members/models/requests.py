@@ -94,6 +94,7 @@ class RecordChange(MemberRequest):
         verbose_name_plural = _("changes that its representatives have asked for")
 
     def __str__(self) -> str:
+        """Return the labels of the fields that this request would change, separated by commas."""
         return ", ".join(str(capfirst(own_field(Member, name).verbose_name)) for name in self.asked)
 
     def decide(self, outcome: str, by: User | None) -> None:
@@ -149,6 +150,7 @@ class Departure(MemberRequest):
         ]
 
     def __str__(self) -> str:
+        """Return the announced leaving date and the reason."""
         return f"{short_date(self.day)}: {self.reason}"
 
     @classmethod
@@ -216,4 +218,5 @@ class YearlyConfirmation(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the member's name and the year in which it was asked to confirm its data."""
         return f"{self.member}: {self.asked_at:%Y}"

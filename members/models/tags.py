@@ -43,7 +43,7 @@ def join_tags(tags: Iterable[str], mark: str = ", ") -> str:
 
 
 def tag_key(name: str) -> Func:
-    """Return a database expression that normalises a tag name for comparison (see `TagName`)."""
+    """Return a database expression that normalises a tag name for comparison: lower case, without diacritics."""
     return Func(Value(name), function="tag_key", output_field=models.TextField())
 
 
@@ -76,6 +76,7 @@ class Tag(models.Model):
         ordering = ["sort_key"]
 
     def __str__(self) -> str:
+        """Return the tag's name in the active language."""
         return self.name
 
     @classmethod
@@ -127,7 +128,10 @@ class Tag(models.Model):
 
     @transaction.atomic
     def absorb(self, others: "models.QuerySet[Tag]") -> None:
-        """Merge the `others` into this tag, also in every member. Their names become aliases of this tag."""
+        """Merge the tags `others` into this tag, and delete them.
+
+        Members that used them get this tag instead, and their names become aliases of this tag.
+        """
         lock_table(Member)
         merged = list(others.exclude(pk=self.pk).select_for_update().order_by("pk"))
         TagName.objects.filter(tag__in=merged).update(tag=self)
@@ -142,6 +146,7 @@ class TagName(models.Model):
     tag = models.ForeignKey(Tag, models.CASCADE, related_name="names")
 
     def __str__(self) -> str:
+        """Return the normalised name."""
         return self.key
 
 
@@ -154,4 +159,5 @@ class SearchWord(models.Model):
         indexes = [GinIndex(fields=["word"], opclasses=["gin_trgm_ops"], name="search_word_near")]
 
     def __str__(self) -> str:
+        """Return the normalised word."""
         return self.word

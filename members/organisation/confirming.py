@@ -26,7 +26,8 @@ AT_ONCE = 100  # The most members that one run of the scheduled task asks.
 def ask_owners() -> int:
     """Email members' main representatives the yearly request to confirm that the member's data are correct.
 
-    Those who have not answered an earlier request get a reminder. Return the number of members asked.
+    Those who have not answered an earlier request get a reminder. One call asks at most AT_ONCE members. Return the
+    number of members asked.
     """
     owners = Representative.objects.filter(role=Representative.Role.OWNER, user__is_active=True)
     due = Member.objects.public().lacking("confirmation").filter(Exists(owners.filter(member=OuterRef("pk"))))
@@ -52,7 +53,10 @@ def link(asked: YearlyConfirmation, owner: User) -> str:
 
 
 def confirm(member: Member, by: User) -> None:
-    """Record that the member's data are correct as of today. The caller must lock the members table."""
+    """Record that `by` has confirmed the member's data today, and close any open yearly request to do so.
+
+    The caller must lock the members table.
+    """
     now = timezone.now()
     Member.objects.filter(pk=member.pk).update(confirmed_on=timezone.localdate(now))
     YearlyConfirmation.objects.open().filter(member=member).update(confirmed_at=now, confirmed_by=by)
@@ -72,7 +76,10 @@ def may_act_as_owner(request: HttpRequest, user: User, member: Member) -> bool:
 @by_emailed_link
 @transaction.atomic
 def confirm_organisation(request: HttpRequest, token: str) -> HttpResponse:
-    """Show the member's data and representatives from an emailed link, and confirm them on POST."""
+    """Show a member's data and representatives to the main representative who opened the yearly email's link.
+
+    A POST confirms that they are still correct.
+    """
     try:
         asked_pk, owner_pk = signing.Signer(salt=SALT).unsign_object(token)
     except signing.BadSignature:

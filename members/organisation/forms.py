@@ -229,7 +229,7 @@ class RecordForm(MemberForm):
         return name
 
     def last_editor(self) -> AbstractBaseUser | None:
-        """Return the author of the member's undecided change request, or else the user who last changed it."""
+        """Return the author of the member's undecided change request, or else the user who last changed the member."""
         if self.waiting:
             return self.waiting.asked_by
         return super().last_editor()
@@ -237,8 +237,9 @@ class RecordForm(MemberForm):
     def ask(self, by: User) -> RecordChange | None:
         """Save the valid form's changes as a request for the coordinator's approval, and email the coordinator.
 
-        Return the request, which replaces any undecided one. If the form changes nothing in the member, withdraw the
-        undecided request and return None.
+        Return the request. If the member already has an undecided request, that one is updated, and no email is sent if
+        it asks for the same changes. If the form's values equal the member's current ones, withdraw any undecided
+        request and return None.
         """
         change = self.waiting or RecordChange(member_id=self.instance.pk)
         requested = values(self.instance, RecordChange.FIELDS)

@@ -10,7 +10,7 @@ from members.models import Member, MemberAreaEvent
 
 
 def revisions(member: Member) -> list[HistoryEntry]:
-    """Return the member's revisions, including changes to its areas of activity, newest first."""
+    """Return the history of changes to the member's fields and areas of activity, newest first."""
     rows = MemberAreaEvent.objects.filter(member=member).select_related("pgh_context").order_by("-pgh_id")
     after = set(member.areas.values_list("pk", flat=True))
     area_changes: ExtraChanges = {}

@@ -23,7 +23,7 @@ class LogoInput(KeepsPicture, forms.ClearableFileInput):
     waits = False
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
-        """Add the flag `waits`, which says that the shown logo still needs the coordinator's approval."""
+        """Add `widget.waits` to the context, which is true if the shown logo still needs the coordinator's approval."""
         context = super().get_context(name, value, attrs)
         context["widget"]["waits"] = self.waits
         return context
@@ -72,7 +72,10 @@ def outcome_of(upload: File) -> ContentFile | forms.ValidationError:
 
 
 def small_png(upload: File) -> ContentFile:
-    """Convert an upload to a PNG of at most LOGO_SIDE pixels a side. Raises ValidationError."""
+    """Return the uploaded image as a PNG with a random name, at most LOGO_SIDE pixels wide and high.
+
+    Raises ValidationError if the file is too large or is not a usable image.
+    """
     if (upload.size or 0) > settings.LOGO_MAX_BYTES:
         params = {"max": settings.LOGO_MAX_BYTES // 1024**2}
         raise forms.ValidationError(_("The file is larger than %(max)d MB."), code="too_big", params=params)

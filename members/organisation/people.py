@@ -60,8 +60,9 @@ class RolesForm(SeenForm):
     def __init__(self, *args: Any, member: Member, roles: set[str], **kwargs: Any) -> None:
         """Build the form that edits one person's roles in `member`, prefilled with their current `roles`.
 
-        Only a person who is already a main representative is offered that role, and only a founder has the voter
-        checkbox. A submission is rejected once if the roles have changed since the page was opened.
+        The role of main representative is offered only to a person who already has it. The voter checkbox is shown only
+        if the member is a founder. If someone else has changed the roles since the page was opened, the first
+        submission is rejected with a warning.
         """
         page_role = self.NONE
         if Role.OWNER in roles:
@@ -110,7 +111,10 @@ def own_member(request: HttpRequest, slug: str) -> Member:
 
 
 def people(request: HttpRequest, slug: str) -> HttpResponse:
-    """List the member's people, invitations and access requests. On POST, a main representative invites someone."""
+    """Show the member's representatives, invitations and access requests. On POST, send a new invitation.
+
+    Any representative may see the page, but only a main representative may invite.
+    """
     member = own_member(request, slug)
     person = signed_in(request)
     decides = is_owner(person, member)
@@ -152,7 +156,10 @@ def colleague(request: HttpRequest, slug: str, pk: int) -> tuple[Member, User, s
 
 
 def person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
-    """Let a main representative change one person's roles."""
+    """Show and save the form in which a main representative changes the roles of the user `pk` in the member.
+
+    Other users who open their own page are redirected to the page for giving up their roles.
+    """
     member, person, roles = colleague(request, slug, pk)
     if not is_owner(signed_in(request), member):
         # All that other users can do with their own roles is to leave.
@@ -171,7 +178,10 @@ def person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
 
 
 def remove_person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
-    """Show what a person will lose, and remove all their roles on POST. Users also leave a member this way."""
+    """Show what the user `pk` would lose by being removed from the member. On POST, remove all their roles in it.
+
+    A main representative may remove others, and any representative may remove themselves.
+    """
     member, person, _roles = colleague(request, slug, pk)
     leaves = person == signed_in(request)
     why = ""

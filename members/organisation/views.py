@@ -68,6 +68,7 @@ def for_its_people(view: View) -> Callable[..., HttpResponse]:
     @wraps(view)
     @transaction.atomic
     def wrapper(request: HttpRequest, slug: str) -> HttpResponse:
+        """Call the view with the member that has this slug, or respond with 403 if the user may not edit it."""
         # The lookup by `addresses` also matches a member's former slugs.
         member = organisations_of(request.user).filter(addresses=slug).first()
         if member is None:
@@ -171,7 +172,10 @@ def preview(request: HttpRequest, form: ProfileForm) -> HttpResponse:
 @keeps_typed
 @for_its_people
 def organisation_record(request: HttpRequest, member: Member) -> HttpResponse:
-    """Show and submit the member's request to change fields that need the coordinator's approval."""
+    """Show the form for changing a member's name, codes, logo and other fields that need approval.
+
+    A valid POST sends the changes to the coordinator as a request. The member itself is not changed.
+    """
     waiting = RecordChange.waiting_of(member)
     typed_before = unsent.typed(request)
     files = request.FILES if request.method == "POST" else None
@@ -207,10 +211,10 @@ def withdraw_change(request: HttpRequest, member: Member) -> HttpResponse:
 
 @require_safe
 def suggest_tags(request: HttpRequest) -> JsonResponse:
-    """Return tag suggestions as JSON, in the active language.
+    """Return tag suggestions in the active language, as the JSON `{"names": [...]}`.
 
-    With the parameter `q`, these are the tags that have a word starting with it in any of their names. Without it, they
-    are the most common offers, or the most common needs if `side` is "seeks".
+    With the query parameter `q`, these are the tags in whose names a word starts with `q`. Without it, they are
+    members' most common offers, or their most common needs if the parameter `side` is "seeks".
     """
     typed = request.GET.get("q", "").strip()
     if typed:
@@ -261,7 +265,10 @@ class DepartureForm(Prompts, forms.ModelForm):
 @keeps_typed
 @for_its_people
 def leave_cluster(request: HttpRequest, member: Member) -> HttpResponse:
-    """Let a main representative announce that the member is leaving, or show the waiting announcement."""
+    """Let a main representative announce that the member is leaving the cluster, and email those concerned.
+
+    If an announcement is already pending, the page shows it and no new one is saved.
+    """
     person = signed_in(request)
     waiting = Departure.waiting_of(member)
     if not may_act_as_owner(request, person, member):
@@ -283,7 +290,7 @@ def leave_cluster(request: HttpRequest, member: Member) -> HttpResponse:
 @require_POST
 @for_its_people
 def stay_in_cluster(request: HttpRequest, member: Member) -> HttpResponse:
-    """Let a main representative withdraw the announcement that the member is leaving."""
+    """Let a main representative withdraw the announcement that the member is leaving, and email those concerned."""
     person = signed_in(request)
     waiting = Departure.waiting_of(member)
     if not keeps_ownership(person, member):

@@ -19,10 +19,10 @@ class AccessHolder(NamedTuple):
 
 
 def listed_access(member: Member) -> AccessHolder | None:
-    """Return the member's contact or public email address if it has access to members-only pages.
+    """Return an `AccessHolder` for the member's contact or public email address, or None.
 
-    Return None if neither address has access (see `represented.py`), or if the one that has belongs to a
-    representative.
+    Besides a member's representatives, one of these two addresses can have access to members-only pages. Return None if
+    neither has, or if the one that has is also a representative's address.
     """
     address = listed_address(member)
     if not address or member.representatives.filter(user__email__iexact=address).exists():
@@ -70,9 +70,10 @@ def losses_on_removal(member: Member, holders: list[AccessHolder]) -> list[tuple
 
 
 def why_without_access(member: Member) -> list[str]:
-    """Return messages that tell the coordinator why a member's email addresses have no members-only access.
+    """Return messages for staff on why the member's contact address, or everyone, lacks members-only access.
 
-    The list is empty if access works as the coordinator would expect.
+    The list is empty if the member is active, somebody has access through it, and its contact address, if it has one,
+    has access too.
     """
     if member.status != Member.Status.ACTIVE:
         return [_("Nobody has access, because the membership is not active.")]

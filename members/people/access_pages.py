@@ -47,9 +47,9 @@ class InvitationForm(Prompts, forms.ModelForm):
 
 
 def invite(request: HttpRequest, form: InvitationForm) -> bool:
-    """Send the invitation from a valid form and show a success message.
+    """Send the invitation from a valid form, show a success message and return True.
 
-    If the invitation is refused, add the error to the form and return False.
+    If the invitation is refused or over the rate limit, add the error to the form and return False.
     """
     address = form.cleaned_data["email"]
     try:
@@ -74,7 +74,7 @@ def send_again(request: HttpRequest, invitation: Invitation) -> None:
 
 
 def revoke(request: HttpRequest, invitation: MemberInvitation) -> None:
-    """Handle the buttons of a pending invitation: revoke it, or send it again.
+    """Revoke the invitation, or email it again if the POST data contain "again". Show the result as a message.
 
     A GET request, which arrives when a log-in redirects back to this URL, does nothing.
     """
@@ -94,7 +94,8 @@ def revoke(request: HttpRequest, invitation: MemberInvitation) -> None:
 def invitation(request: HttpRequest, token: str) -> HttpResponse:
     """Show the invitation from an emailed link, and accept it on POST.
 
-    Only a POST accepts it, because email programs open links automatically.
+    Only a logged-in user who has verified the invited address can accept. They must also enter their name if the
+    account lacks it. Only a POST accepts, because email programs open links automatically.
     """
     found = invitations.invitation_of(token)
     if found is None:
@@ -157,7 +158,10 @@ class RoleAnswerForm(Prompts, forms.Form):
 
 @asks_staff
 def access_request(request: HttpRequest, pk: int, model: type[AccessRequest] = MemberAccessRequest) -> HttpResponse:
-    """Show an access request: its status to the user who made it, or an answer form to those who may decide."""
+    """Show an access request's status to the user who made it, or an answer form to those who may decide.
+
+    A POST of that form gives the requester a role or declines the request. Other users get a 404 response.
+    """
     asked = get_object_or_404(model._base_manager, pk=pk)
     person = signed_in(request)
     if asked.person == person:

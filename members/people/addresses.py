@@ -50,8 +50,8 @@ def release(address: str) -> None:
 def may_be_corrected(user: User) -> bool:
     """Return whether staff may replace the user's email address in the admin, for example to fix a typo.
 
-    They may not if the user has logged in, has verified an address, or is staff. Nor may they if the user votes for a
-    founder, because the emails that announced the new voter identified them by that address.
+    Return False if the user has ever logged in, has verified an address, is staff, or is a founder's voter. A voter's
+    address must stay because the emails that announced the appointment identified the voter by it.
     """
     if user.last_login or EmailAddress.objects.filter(user=user, verified=True).exists():
         return False

@@ -27,7 +27,7 @@ def open_invitations() -> QuerySet[MemberInvitation]:
 
 
 def outdated(former: dict[int, str]) -> list[MemberInvitation]:
-    """Return the open invitations that went to a member's previous contact email address.
+    """Return the pending invitations that staff sent to a member's contact email address before it was changed.
 
     `former` maps the primary key of each member to its previous contact email address.
     """
@@ -61,8 +61,9 @@ def with_contact(members: QuerySet[Member]) -> QuerySet[Member]:
 def to_invite() -> dict[str, QuerySet[Member]]:
     """Return the template context of the page that invites members' contact persons in bulk.
 
-    It covers the members that have no main representative and no open invitation. `with_address` has the next batch
-    whose contact person can be invited, and `without_address` has those whose cannot.
+    It covers the members that have no main representative and no pending invitation to their contact person.
+    `with_address` has up to AT_ONCE of them whose contact email address can be invited. `without_address` has those
+    that lack a usable contact address.
     """
     members = unrepresented()
     with_address = with_contact(members)
@@ -74,7 +75,8 @@ def to_invite() -> dict[str, QuerySet[Member]]:
 def invite_contacts(members: QuerySet[Member], by: User) -> int:
     """Invite the contact persons of up to AT_ONCE members as main representatives, and return how many.
 
-    Raises PermissionDenied if `by` may not invite them.
+    Members without a usable contact address are skipped, and so are invitations that fail validation. Raises
+    PermissionDenied if `by` may not invite.
     """
     lock_table(Representative)
     count = 0

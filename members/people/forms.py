@@ -61,7 +61,7 @@ class NameForm(Prompts, forms.ModelForm):
                 del self.fields[name]
 
     def save(self, commit: bool = True) -> User:
-        """Save only the name fields that the form showed."""
+        """Save only the name fields that the form showed, and return the user. `commit` is ignored."""
         self.instance.save(update_fields=[name for name in self.Meta.fields if name in self.fields])
         return self.instance
 
@@ -127,7 +127,7 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
     consequences: list[str]  # Messages that say what saving did to the people who were removed.
 
     def add_fields(self, form: forms.ModelForm, index: int | None) -> None:
-        """Give each row's select widget the related object that is already loaded, which saves a query."""
+        """Add the formset's fields to a row, and pass its select widgets their selected objects to save queries."""
         super().add_fields(form, index)
         for field in form.fields.values():
             widget = getattr(field.widget, "widget", None)
@@ -135,9 +135,10 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
                 widget.chosen = getattr(form.instance, widget.field.name)
 
     def clean(self) -> None:
-        """Reject a user who would vote twice, and ask for confirmation if a founder would lose its last voter.
+        """Reject two voter roles for one user, and ask for confirmation if a founder would lose its last voter.
 
-        No confirmation is needed if another row of the formset gives that founder a new voter.
+        The question is a ValidationError, and submitting the form again confirms it. No confirmation is needed if
+        another row of the formset gives that founder a new voter.
         """
         super().clean()
         voter_forms = [
@@ -187,7 +188,10 @@ class PersonForm(EditForm):
     }
 
     def clean(self) -> dict[str, Any]:
-        """Ask for confirmation if deactivating this account would leave a founder without a voter."""
+        """Ask for confirmation if deactivating this account would leave a founder without a voter.
+
+        The question is a ValidationError, and submitting the form again confirms it.
+        """
         cleaned = super().clean()
         if self.instance.pk and cleaned.get("is_active") is False:
             roles = Representative.objects.filter(user=self.instance.pk)

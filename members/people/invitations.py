@@ -34,10 +34,10 @@ SALT = "members.people.invitations"
 
 
 def is_host(access: Access, person: User) -> bool:
-    """Return whether the person may invite people to the organisation that `access` concerns.
+    """Return whether the person may invite people to the organisation of `access`, an invitation or access request.
 
-    `access` is an invitation or an access request. The organisation's hosts, such as a member's main representatives,
-    may invite. The responsible staff may only if there are no hosts.
+    The users who manage the organisation's people, such as a member's main representatives, may. The responsible staff
+    may only if the organisation has no such users.
     """
     hosts = access.hosts()
     if hosts.filter(pk=person.pk).exists():
@@ -48,16 +48,19 @@ def is_host(access: Access, person: User) -> bool:
 def may_answer(access: Access, person: User) -> bool:
     """Return whether the person may answer or manage `access`, an access request or an invitation.
 
-    The responsible staff may, and so may the organisation's hosts, such as a member's main representatives.
+    The responsible staff may, and so may the users who manage the organisation's people, such as a member's main
+    representatives.
     """
     return works_on(person, access.AREA) or access.hosts().filter(pk=person.pk).exists()
 
 
 @transaction.atomic
 def invite(invitation: Invitation, by: User) -> Invitation:
-    """Save the invitation and email its link.
+    """Save the invitation from `by`, email its link, and return it.
 
-    Raises PermissionDenied if `by` may not invite, or ValidationError with a message for `by`.
+    An earlier invitation to the same address is revoked if it can no longer be accepted. Raises ValidationError if it
+    still can, if `by` has reached the daily limit, or if the invited person cannot get the role. Raises
+    PermissionDenied if `by` may not invite.
     """
     invitation.lock()
     if not (is_host(invitation, by) and keeps_rights(by)):
@@ -98,8 +101,11 @@ def invite(invitation: Invitation, by: User) -> Invitation:
 def revoke(invitation: Invitation, by: User) -> bool:
     """Revoke the invitation, cancel its unsent emails, and return True.
 
-    Return False instead if it was already accepted and created a role, which must be removed separately. Raises
-    PermissionDenied unless `by` accepted the invitation, is staff, or manages the organisation's people.
+    If it was already accepted and created a role, change nothing and return False: the role must be removed separately.
+    If the accepted invitation itself is what gives access, revoking it ends that access, and the people affected are
+    emailed.
+
+    Raises PermissionDenied unless `by` accepted the invitation, is staff, or manages the organisation's people.
     """
     invitation = invitation.locked()
     person = invitation.accepted_by
@@ -163,8 +169,8 @@ def refusal(invitation: Invitation) -> str:
 def is_for(invitation: Invitation, person: User) -> bool:
     """Return whether the invitation was sent to one of the person's verified email addresses.
 
-    The comparison ignores case, but not dots or a "+tag" as `Invitation.mailbox` does. With some providers, addresses
-    that differ by a dot belong to different people.
+    The comparison ignores case. Dots and a "+tag" must match, because with some providers addresses that differ by a
+    dot belong to different people.
     """
     addresses = EmailAddress.objects.filter(user=person, verified=True).values_list("email", flat=True)
     return ascii_address(invitation.email).lower() in {ascii_address(address).lower() for address in addresses}
@@ -210,19 +216,21 @@ def invitation_of(token: str) -> Invitation | None:
 
 
 def ask_for_access(person: User, member: Member, asked_for: str, message: str = "") -> AccessRequest:
-    """Create the person's request for access to the member, or return the one that is still unanswered.
+    """Save the person's request for a role in the member, notify those who can answer it, and return it.
 
-    `asked_for` is the member's name as the person entered it. Raises ValidationError with a message for the person.
+    `asked_for` is the member's name as the person entered it. If the person already has an unanswered request to this
+    member, that one is returned instead, with the new `message` if there is one. Raises ValidationError if a daily
+    limit is reached.
     """
     return ask(MemberAccessRequest(person=person, organisation=member, asked_for=asked_for, message=message))
 
 
 @transaction.atomic
 def ask(request: AccessRequest) -> AccessRequest:
-    """Save the access request and notify the people who can answer it.
+    """Save the access request, notify the people who can answer it, and return it.
 
-    If the person already has an unanswered request to this organisation, update its message and return it instead.
-    Raises ValidationError if a daily limit is reached.
+    If the person already has an unanswered request to this organisation, that one is returned instead, with the new
+    message if there is one. Raises ValidationError if a daily limit is reached.
     """
     # Lock the user, so that the second request of a double click finds the row of the first.
     User.objects.select_for_update(no_key=True).get(pk=request.person.pk)

@@ -21,7 +21,8 @@ from members.models import Member, Representative, User
 def represented_by(address: str) -> QuerySet[Member]:
     """Return the active members through which this email address has access to members-only pages.
 
-    The address is either a representative's, or the member's contact or public address (see `listed_address`).
+    An address has access if it is the primary address of an active representative. The member's contact address, or in
+    some cases its public address, has access too (see `listed_address`).
     """
     if not address:
         return Member.objects.none()
@@ -43,19 +44,21 @@ def members_addresses() -> set[str]:
 
 
 def listed_addresses(members: QuerySet[Member]) -> dict[int, str]:
-    """Return `{member's primary key: email address}` for the contact or public addresses that have access.
+    """Return `{member's primary key: email address}` with each member's address for members-only access.
 
-    This is `listed_address` for many members in one query. Members without such an address are left out.
+    Besides a member's representatives, its contact address or else its public address can have access to members-only
+    pages. Members where neither has are left out. This is `listed_address` for many members in one query.
     """
     return {key: address for key, address in members.values_list("pk", _listed_address()) if address}
 
 
 def listed_address(member: Member) -> str:
-    """Return the member's email address that has members-only access without a role, or an empty string.
+    """Return the member's contact or public email address that may use members-only pages, or an empty string.
 
-    It is the contact email address. If the member has no usable contact address and no representative, it is the public
-    email address, unless a representative entered that. The address of a removed representative or a closed account is
-    never returned.
+    This address has access in addition to the member's representatives. Normally it is the contact address. The public
+    address is used only if the member has no usable contact address and no active representative, and the address was
+    not entered by a representative. An address is unusable if it belongs to a removed representative or a closed
+    account.
     """
     return listed_addresses(Member.objects.filter(pk=member.pk)).get(member.pk, "")
 
@@ -66,8 +69,8 @@ def is_out(address: str, member: str = "pk") -> Q:
     `address` and `member` name the fields of the outer query that contain the email address and the member's primary
     key.
 
-    The history of roles shows who was removed. Their other and earlier addresses count too, so moving the account to
-    another address does not let the old one back in.
+    A removed representative is a user who once had a role in that member and has none now. Their other verified and
+    earlier addresses match too, so changing the account's address does not restore the old one's access.
     """
     wanted = Lower(OuterRef(address))
     theirs = (
@@ -88,14 +91,17 @@ def was_removed(address: str, member: Member) -> bool:
 
 
 def _open_roles() -> QuerySet[Representative]:
-    """Return the roles of users whose accounts are active."""
+    """Return the `Representative` rows of users whose accounts are active."""
     return Representative.objects.filter(user__is_active=True)
 
 
 def _listed_address() -> Case:
-    """Return a query expression for the member's email address that has members-only access without a role.
+    """Return a query expression for the one email address of a member that may use members-only pages.
 
-    Its value is the contact address, the public address or an empty string, as `listed_address` explains.
+    This address has access in addition to the member's representatives. It is the contact address, unless that is empty
+    or belongs to a removed representative or a closed account. Otherwise it is the public address, if that passes the
+    same check, was not entered by a representative, and the member has no active representative. Otherwise it is an
+    empty string.
     """
     return Case(
         When(~Q(contact_email="") & ~is_out("contact_email"), then="contact_email"),
@@ -119,10 +125,10 @@ def _is_typed_by_representative() -> Q:
 
 
 def _in_history(events: QuerySet, field: str, member: str) -> Q:
-    """Return a filter for members that have a row among the history rows `events`.
+    """Return a query condition: at least one of the history rows `events` refers to the member.
 
-    A row of a duplicate that was merged into the member counts too. `field` names the rows' foreign key to a member.
-    `member` names the outer query's field with the member's primary key.
+    A row that refers to a duplicate which was merged into the member counts too. `field` names the rows' foreign key to
+    a member. `member` names the outer query's field with the member's primary key.
     """
     direct = events.filter(**{field: OuterRef(member)})
     merged = events.filter(**{f"{field}__merged_into": OuterRef(member)})

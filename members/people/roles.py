@@ -39,7 +39,10 @@ class PersonWithRoles(TypedDict):
 
 
 def people_of(member: Member) -> list[PersonWithRoles]:
-    """Return the member's representatives with their roles, ordered by highest role and then by name."""
+    """Return a dictionary for each of the member's representatives, ordered by highest role and then by name.
+
+    Its keys are `person`, `roles` (their `Representative` rows) and `bounces` (whether emails to them bounce).
+    """
     order = Role.values
     rows = member.representatives.select_related("user").order_by("user__last_name", "user__first_name", "user__email")
     found: dict[User, list[Representative]] = {}
@@ -78,9 +81,9 @@ def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[Non
 
 
 def end_roles(person: User, by: User | None) -> None:
-    """Delete all of the person's roles, and notify the main representatives and, for a voter, the founders.
+    """Delete the person's roles in all members, and notify those members' main representatives by email.
 
-    The caller must lock the roles table.
+    If the person was a founder's voter, the founders are notified too. The caller must lock the roles table.
     """
     with announcing(person.representations.exclude(member__status=Member.Status.FORMER), by):
         person.representations.all().delete()
@@ -92,11 +95,14 @@ def end_roles(person: User, by: User | None) -> None:
 def set_roles(member: Member, person: User, roles: Collection[str], by: User, sent: QueryDict | None = None) -> None:
     """Replace the person's roles in the member with `roles`, on behalf of `by`, and email the people affected.
 
-    A main representative may change anyone's roles. Other users may only give up their own. The role of main
-    representative cannot be added here.
+    A main representative may change anyone's roles. Other users may only give up their own. The person must already
+    have a role, and the role of main representative cannot be added. Otherwise this raises PermissionDenied.
 
-    `sent` is the POST data. If it is given, leaving a founder without a voter needs a confirmation in it (see
-    `ask_about_voters`). Raises PermissionDenied or ValidationError.
+    A person who is left without a role also loses their event places and pending invitations, and is cleared from the
+    member's contact fields.
+
+    Raises ValidationError if the last main representative would be removed, or if the person cannot become a voter. If
+    the POST data `sent` is given, it is also raised until the user confirms that a founder may be left without a voter.
     """
     # A removal may clear the member's contact person, and the members table is always locked before the roles table.
     lock_table(Member)

@@ -79,7 +79,10 @@ def preview_of_removal(member: Member, person: User) -> list[str]:
 
 
 def contact_cleared(member: Member) -> str:
-    """Return the message that a person's details are cleared from the member's contact fields."""
+    """Return the sentence for users that says a person's details are cleared from the member's contact fields.
+
+    Nothing is changed.
+    """
     message = _("This person’s name, email address and phone are cleared from the contact entry of “%(member)s”.")
     return message % {"member": member}
 
@@ -98,8 +101,8 @@ def shut_out(loss: Loss) -> None:
 def _person_removed(member: Member, person: User) -> list[str]:
     """Clean up after a person's removal from a member, and return sentences that say what was done.
 
-    This clears their details from the member's contact fields, revokes their pending invitations, frees their event
-    places and cancels their unsent members-only emails.
+    This clears their details from the member's contact fields, revokes the pending invitations to them, frees their
+    event places and cancels their unsent members-only emails.
     """
     sentences = preview_of_removal(member, person)
     clear_contact(with_contact_person(person).filter(pk=member.pk))
@@ -142,9 +145,10 @@ def account_closed(person: User) -> list[str]:
 def contact_replaced(member: Member, address: str, name: str) -> list[str]:
     """Free the event places and cancel the unsent members-only emails of a member's previous contact person.
 
-    `address` and `name` are the previous contact details. Nothing happens if that email address still has access
-    through the member. If the name is unchanged, the places move to the new address instead. Return sentences that say
-    what was lost.
+    `address` and `name` are the previous contact details. Return sentences that say what the person lost.
+
+    The list is empty in two further cases. If `address` still has access through the member, nothing happens. If only
+    the address has changed and the name is the same, the places move to the new address.
     """
     if not address or represented_by(address).filter(pk=member.pk).exists():
         return []

@@ -51,8 +51,8 @@ def left_without_voter(gone: Iterable[int]) -> QuerySet[Member]:
 def ask_about_voters(sent: Mapping[str, object] | None, founders: Iterable[Member]) -> None:
     """Raise ValidationError unless the user has confirmed that these founders may be left without a voter.
 
-    The error message contains hidden inputs. Submitting the form again puts them into the POST data, `sent`, and that
-    counts as the confirmation.
+    `sent` is the POST data. The error message contains hidden inputs that name the founders, so submitting the form
+    again counts as the confirmation. Nothing is raised if `founders` is empty.
     """
     confirmed = []
     if isinstance(sent, MultiValueDict):

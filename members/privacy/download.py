@@ -98,7 +98,7 @@ Rows = list[tuple[Excerpt, list[tuple[Any, ...]]]]
 @asks_staff
 @refused_while_busy
 def my_data(request: HttpRequest) -> HttpResponse:
-    """Let the logged-in user download their own data."""
+    """Let the logged-in user download their personal data, as a ZIP archive with a JSON file and a PDF."""
     return data_of(signed_in(request))
 
 
@@ -120,7 +120,10 @@ def file_name() -> str:
 
 
 def download(user: User) -> bytes:
-    """Build the ZIP archive with the user's data as JSON and PDF, in the active language."""
+    """Return a ZIP archive with the user's personal data as JSON and PDF, in the active language.
+
+    It also contains the data of each member whose main representative the user is.
+    """
     owned = Member.objects.filter(pk__in=owning(user).values("member"))
     with transaction.atomic():
         sections = [("", read_tables(TABLES, user))]
@@ -134,7 +137,10 @@ def download(user: User) -> bytes:
 
 
 def read_tables(parts: Sequence[Excerpt], whose: User | Member) -> Rows:
-    """Read the rows that belong to a user or member from each of the tables `parts`, with one query each."""
+    """Return a (table, rows) pair for each of the tables `parts`, with the rows that belong to a user or member.
+
+    Each row is a tuple of the columns that the data download includes.
+    """
     tables = []
     for part in parts:
         rows = part.rows(whose).annotate(**part.worked_out).values_list(*part.fields.split())
@@ -157,7 +163,7 @@ def as_json(sections: list[tuple[str, Rows]]) -> str:
 
 
 def tables_as_dict(tables: Rows) -> dict[str, list[dict[str, Any]]]:
-    """Return the rows of each table as dictionaries, under the table's key in the JSON file."""
+    """Return `{table key: [{column: value}]}` for the JSON file of a personal data download."""
     result = {}
     for part, rows in tables:
         keys = json_keys(part)
@@ -175,7 +181,11 @@ class Encoder(DjangoJSONEncoder):
 
 
 def json_keys(part: Excerpt) -> list[str]:
-    """Return the table's column names for the JSON file, without pghistory's prefixes and lookup syntax."""
+    """Return the table's column names for the JSON file of a personal data download.
+
+    pghistory's prefixes are dropped and lookups are flattened: `pgh_created_at` becomes `created_at`, and
+    `member__name` becomes `member_name`.
+    """
     return [name.removeprefix("pgh_").removeprefix("obj__").replace("__", "_") for name in part.fields.split()]
 
 
@@ -196,7 +206,11 @@ def as_pdf(user: User, sections: list[tuple[str, Rows]]) -> bytes:
 
 
 def pdf_table(part: Excerpt, rows: list[tuple[Any, ...]]) -> dict[str, Any]:
-    """Return one table for the PDF template: its title, its newest rows, and a note if older rows are omitted."""
+    """Return the template data of one table in the PDF of a user's data, as `{"title", "rows", "left"}`.
+
+    `rows` has at most PDF_ROWS_MAX rows, newest first. `left` is a note on how many older rows are omitted, or an empty
+    string.
+    """
     columns = [(label(part, path), field_of(part, path)) for path in part.fields.split()]
     newest_first = reversed(rows[-PDF_ROWS_MAX:])
     omitted = len(rows) - PDF_ROWS_MAX
@@ -210,7 +224,10 @@ def pdf_table(part: Excerpt, rows: list[tuple[Any, ...]]) -> dict[str, Any]:
 
 
 def pdf_cells(columns: list[tuple[str, models.Field]], row: tuple[Any, ...]) -> list[dict[str, Any]]:
-    """Return the row's non-empty values with their labels. The PDF prints a "long" value on its own line."""
+    """Return a `{"label", "text", "long"}` dictionary for each non-empty value of a row in the PDF of a user's data.
+
+    `columns` has the label and model field of each value. `long` is true if the text needs a line of its own.
+    """
     cells = []
     for (column_label, field), value in zip(columns, row, strict=True):
         text = EMPTY_LINES.sub("\n", readable(field, value))

@@ -67,7 +67,7 @@ def obstacles(user: User) -> list[str]:
 
 
 def effects(user: User) -> list[str]:
-    """Return sentences that describe what erasing the user will do, for the user and for the coordinator."""
+    """Return sentences that describe what erasing the user will do. They are shown to the user and to staff."""
     sentences = [
         _("The name, the email addresses, the password and the two-factor authentication are erased."),
         _("The record of log-ins is erased, and so is what the coordinator’s staff has noted about the account."),
@@ -98,8 +98,10 @@ def effects(user: User) -> list[str]:
 def anonymise(user: User, by: User | None = None) -> User:
     """Erase the user's personal data permanently, and return the anonymised account.
 
-    Records of what the user did remain and refer to that account. A user who requested the erasure gets an email.
-    Raises StillNeeded if there are `obstacles`.
+    The account is closed and loses its roles, and the people affected are notified. Records of what the user did remain
+    and refer to the account. A user who requested the erasure gets an email.
+
+    Raises StillNeeded if the user cannot be erased yet, for example as staff or as a member's last main representative.
     """
     with transaction.atomic():
         # Lock the account last. Other transactions lock these rows and tables first and the account afterwards (see
@@ -123,9 +125,10 @@ def anonymise(user: User, by: User | None = None) -> User:
 
 
 def forget_told() -> None:
-    """Erase the recipient's email address from the "your data were erased" emails that have left the queue.
+    """Erase the recipient's email address from the "your data were erased" emails that are no longer queued.
 
-    The address is also deleted from the list of addresses that bounce.
+    An erased user's address is needed until that email is sent. It is also deleted from the list of addresses that
+    bounce.
     """
     status = OutgoingMail.Status
     notices = OutgoingMail.objects.filter(kind=emails.ERASED).exclude(status__in=[status.QUEUED, status.SENDING])
@@ -166,7 +169,11 @@ def asked_for(request: ErasureRequest) -> str:
 
 @transaction.atomic
 def ask_erasure(request: HttpRequest) -> HttpResponse:
-    """Show what an erasure would do and what prevents it. On POST, request it or withdraw the request."""
+    """Show the user what erasing their personal data would do, and what prevents it.
+
+    A POST saves a request for the erasure and emails the user its due date. A POST with "take_back" withdraws the
+    request instead. The coordinator carries out the erasure later.
+    """
     user = signed_in(request)
     if request.method == "POST":
         waiting = ErasureRequest.objects.filter(user=user, ended_at=None)

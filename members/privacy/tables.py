@@ -72,9 +72,10 @@ class PersonalDataTable(Excerpt):
     effects: Callable[[User], list[str]] | None = None
 
     def forget(self, user: User) -> None:
-        """Erase the user's data from this table: call its `erase` function if it has one, or delete the rows.
+        """Erase the user's personal data from this table.
 
-        Without such a function, a table that has a reason for keeping its rows (`stays`) is left unchanged.
+        If the table has an `erase` function, call it. Otherwise delete the user's rows, unless `stays` gives a reason
+        for keeping them.
         """
         if self.erase:
             self.erase(user)
@@ -150,17 +151,17 @@ def erase_from_log(user: User) -> None:
 
 
 def clear_contact(user: User) -> None:
-    """Clear the user's details from members' contact fields and public email addresses, as part of an erasure.
+    """Clear the user's details from members' contact fields, and their address from members' public email field.
 
-    A public email address can give access to members-only pages (see `represented.py`). If it stayed, nothing would
-    show after the erasure that its owner has lost that access.
+    This is part of an erasure. The public address is cleared because it could otherwise give the erased person access
+    to members-only pages again (see `represented.py`).
     """
     shutting_out.clear_contact(shutting_out.with_contact_person(user))
     Member.objects.filter(addressed("email")(user)).update(email="")
 
 
 def _contact_effects(user: User) -> list[str]:
-    """Return sentences that say which members' details `clear_contact` will clear."""
+    """Return sentences that name the members whose contact person or public email an erasure of the user clears."""
     sentences = [shutting_out.contact_cleared(member) for member in shutting_out.with_contact_person(user)]
     message = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
     for member in Member.objects.filter(addressed("email")(user)):
