@@ -114,9 +114,12 @@ def count(
 ) -> Tally:
     """Count a ballot and work out whether its outcome can still change.
 
-    `founders` is the number of founders on the ballot, and `recused` is how many of them recused themselves.
-    `choices` are the votes that founders cast themselves. `recorded` are the choices that the coordinator recorded
-    for other founders, which may include "recused".
+    `founders` is the number of founders on the ballot, and `recused` is how many of them recused themselves. `choices`
+    are the votes that founders cast themselves. `recorded` are the choices that the coordinator recorded for other
+    founders, which may include "recused". These are counted but not treated as final, because a founder may object.
+
+    `quorum` is the share of founders that must vote, and `threshold` is the required `Majority`. For SHARE_OF_ENTITLED,
+    `share` is the share that must vote in favour.
     """
     entitled = founders - recused
     cast = Counter(choices)

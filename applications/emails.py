@@ -104,9 +104,11 @@ def call_to_vote(
 ) -> None:
     """Queue the email named `mail` to the founders' voters, each with a personal link for voting without a log-in.
 
-    `among` is a further filter on the voters. New voters who may not vote yet are left out. A vote invalidates all
-    older links, so pass the time of a vote just cast as `after` to date the links later. `about` is added to the
-    email's context. The email is confidential, so that not even the staff can read a link.
+    `among` is a further filter on the voters. Newly appointed voters who are still in their waiting period are left
+    out. `about` is added to the email's context. The email is confidential, so that not even the staff can read a link.
+
+    A vote invalidates all links created before it. When emailing right after a vote, pass its time as `after`, so that
+    the new links count as created later.
     """
     ballot = application.ballot
     roles = voters(founders).filter(among or Q()).exclude(votes_from__gt=timezone.now())
@@ -135,11 +137,13 @@ def member_admitted(
     words: Mapping[str, Words] | None = None,
     put: Callable[..., None] = queue_mails,
 ) -> None:
-    """Email a welcome to the applicant, and announce the new member to the contact person and all representatives.
+    """Email a welcome to the admitted applicant, and an announcement of the new member to the cluster's members.
 
-    `words` is the coordinator's own text of this announcement, by language. `post` is the news post about the
-    admission. Recipients who also subscribe to the news are not emailed that post as well. Pass a `MailPreview` as
-    `put` to render the emails without queuing them. `member` and `post` may then be unsaved.
+    The announcement goes to the members' representatives and contact addresses, and to the application's contact person
+    and editors. `words` is the coordinator's own text for it, by language. `post` is the news post about the admission.
+    Recipients who also subscribe to the news are not emailed that post as well.
+
+    Pass a `MailPreview` as `put` to render the emails without queuing them. `member` and `post` may then be unsaved.
     """
     welcomed, *others = admission_recipients(application)
     about = {"post": post, "member": member}
@@ -148,7 +152,11 @@ def member_admitted(
 
 
 def admission_recipients(application: Application) -> list[Recipient]:
-    """Return everyone whom `member_admitted` emails, without duplicates and with the applicant first."""
+    """Return the recipients of the emails about an admission, without duplicates and with the applicant first.
+
+    The others are the application's contact person and editors, and the active members' representatives and contact
+    addresses, unless they cannot or do not want to receive such announcements.
+    """
     editors = Colleague.objects.editors_of(application)
     representatives = (
         User.objects.filter(
@@ -207,5 +215,5 @@ def voters(founders: Iterable[Member]) -> QuerySet[Representative]:
 
 
 def people_of(founders: Iterable[Member]) -> list[Recipient]:
-    """Return the voters of these founders as recipients."""
+    """Return the active users who vote for these founders, as email recipients."""
     return [recipient(role.user) for role in voters(founders)]

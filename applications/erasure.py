@@ -24,7 +24,7 @@ def lock(user: User) -> None:
 
 
 def obstacle(user: User) -> str:
-    """Return why the user's data cannot be erased now, or an empty string."""
+    """Return a message if an open application prevents erasing the user's data, or else an empty string."""
     if user.applications.open().exists():
         return gettext("The account has an open application: it must be decided, closed or withdrawn first.")
     return ""

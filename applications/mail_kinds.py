@@ -47,9 +47,9 @@ def application_path(context: Context) -> str:
 
 
 def ballot_path(context: Context) -> str:
-    """Return the path of the ballot's page, or an empty string if the founders cannot open it.
+    """Return the URL path of the ballot page for an email, or an empty string if the founders cannot open it.
 
-    Of a withdrawn application, founders can see only the minutes.
+    They cannot if the application was withdrawn before any minutes were issued.
     """
     application = context["application"]
     if application.status == Status.WITHDRAWN and not application.minutes.exists():
@@ -73,7 +73,7 @@ def stance(context: Context) -> str:
 
 
 def _voters_action(context: Context) -> str:
-    """Describe what the voter has just done, as the verb phrase for the first sentence of the receipt."""
+    """Return a phrase such as "abstained from voting" for the email that confirms what a voter has just done."""
     stand = context["stand"]
     current = {"stance": stance(context)}
     if context["said"]:
@@ -86,7 +86,7 @@ def _voters_action(context: Context) -> str:
 
 
 def what_was_withdrawn(context: Context) -> str:
-    """Name the vote or recusal that a founder has withdrawn, in a form that fits as the object of a sentence."""
+    """Return a phrase such as "the recusal" or "the vote “for”" for the email about what a founder has withdrawn."""
     withdrawn = context["said"]
     if isinstance(withdrawn, Vote):
         return gettext("the vote “%(choice)s”") % {"choice": withdrawn.get_choice_display()}

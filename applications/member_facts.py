@@ -34,7 +34,10 @@ def decision(member: Member) -> str | SafeString:
 
 
 def obstacle(kept: Member, other: Member) -> str:
-    """Return why `other` cannot be merged into `kept`, or an empty string if it can."""
+    """Return why applications or ballots prevent merging the member `other` into `kept`, or an empty string.
+
+    They do if the two have different open applications, or if `other` has been a founder on a ballot.
+    """
     open_of_kept = set(Application.objects.open().with_code_of(kept))
     open_of_other = set(Application.objects.open().with_code_of(other))
     if open_of_kept and open_of_other and open_of_kept != open_of_other:

@@ -53,7 +53,7 @@ def issue(application: Application, ballot: Ballot) -> Minutes:
 def issue_admission(application: Application) -> Minutes:
     """Create and return a second edition of the application's latest minutes, which adds the admission.
 
-    The rest of the content is copied from the first edition, even if the register has changed since then.
+    The rest of the content is copied from the first edition, even if names or other data have changed since then.
     """
     minutes = required(application.minutes.filter(edition=1).last())
     member = required(application.member)
@@ -100,7 +100,7 @@ def checked_pdf(minutes: Minutes, language: str) -> bytes | None:
 
 
 def content_of(application: Application, ballot: Ballot) -> dict[str, Any]:
-    """Collect the content of the minutes as JSON data."""
+    """Return the facts for a closed ballot's minutes as JSON data: the applicant, rule, timeline, votes and totals."""
     # Reload the ballot, so that no stale prefetched data gets into the minutes.
     ballot = Ballot.objects.select_related("rule").get(pk=ballot.pk)
     tally = ballot.tally()
@@ -141,9 +141,10 @@ def place(municipality: Municipality | None) -> dict[str, str] | None:
 
 
 def course_of(ballot: Ballot) -> list[dict[str, Any]]:
-    """Return the events between the ballot's opening and its final closing, oldest first.
+    """Return the events between the ballot's opening and its final closing, oldest first, for the minutes.
 
-    These are earlier closings, new deadlines and changes of voters. Other history rows, such as reminders, are skipped.
+    These are earlier closings, new deadlines and changes of voters. Each is a dictionary with its kind in "event", its
+    time in "at", and its details. Other history rows, such as reminders, are skipped.
     """
     events: list[dict[str, Any]] = []
     for row in ballot.history.select_related("pgh_context").order_by("pgh_id"):
@@ -166,9 +167,10 @@ def course_of(ballot: Ballot) -> list[dict[str, Any]]:
 
 
 def voters_of(ballot: Ballot) -> list[dict[str, Any]]:
-    """Return an event for each voter of an entitled founder who was appointed or removed during the ballot.
+    """Return the appointments and removals of the founders' voters while the ballot was open, for the minutes.
 
-    Voters that were created when the portal was set up do not count as appointed.
+    Each is a dictionary with the keys "event", "at", "founder" and "person". Voters that were created when the portal
+    was set up do not count as appointed.
     """
     changes = VoterEvent.objects.filter(
         member__in=ballot.entitled.all(), pgh_created_at__range=(ballot.opened_at, ballot.closed_at)

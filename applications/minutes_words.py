@@ -140,7 +140,10 @@ def labelled(label: str, text: object) -> str:
 
 
 def votes(founders: list[dict[str, Any]]) -> dict[str, Any]:
-    """Return the table that shows how, when and by whom each founder's vote was cast."""
+    """Return the minutes' table of how, when and by whom each founder's vote was cast.
+
+    The result has the column headings in "columns" and one row per founder in "votes".
+    """
     rows = [[[founder["name"], founder["legal_name"]], stance(founder), details(founder)] for founder in founders]
     return {"columns": [_("Founder"), pgettext("minutes", "Vote"), _("When and how")], "votes": rows}
 
@@ -191,7 +194,10 @@ def details(founder: dict[str, Any]) -> list[str]:
 
 
 def count(numbers: dict[str, int]) -> dict[str, Any]:
-    """Return the table of vote totals, and the sentence about the quorum."""
+    """Return the minutes' section with the vote totals.
+
+    The result has the column headings in "labels", the totals in "figures" and a sentence on the quorum in "sentences".
+    """
     columns = {
         "founders": _("Founders"),
         "recused": pgettext("minutes", "Recused"),
@@ -225,7 +231,10 @@ def quorum(numbers: dict[str, int]) -> str:
 
 
 def admission(content: dict[str, Any]) -> list[dict[str, Any]]:
-    """Return the minutes' section on the admission as a one-item list, or [] if they were issued before it."""
+    """Return the section of the minutes that says when the organisation was admitted, as a one-item list.
+
+    The list is empty for minutes that were issued before the admission.
+    """
     admitted = content.get("admission")
     if not admitted:
         return []

@@ -66,7 +66,10 @@ def may_see_ballot(user: User | AnonymousUser, application: Application) -> bool
 
 
 def may_see_minutes(user: User | AnonymousUser, application: Application) -> bool:
-    """Return whether the user may read the minutes: the coordinator and entitled voters may, in any status."""
+    """Return whether the user may read the minutes of the application's ballot, whatever the application's status.
+
+    The coordinator's staff may, and so may the voters of the founders on that ballot.
+    """
     return may_decide(user) or is_entitled(user, application.ballot)
 
 

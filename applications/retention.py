@@ -24,15 +24,19 @@ def old_drafts(kept: timedelta) -> QuerySet[Application]:
 
 
 def drafts_to_erase(kept: timedelta) -> QuerySet[Application]:
-    """Return the expired drafts whose applicants were warned at least a week ago and have not saved them since."""
+    """Return the drafts that have been unchanged for longer than the period `kept` and may be deleted now.
+
+    A draft is included only if its applicant was warned at least a week ago and has not saved it since.
+    """
     return old_drafts(kept).filter(expiry_told_at__gte=F("updated_at"), expiry_told_at__lte=timezone.now() - NOTICE)
 
 
 @transaction.atomic
 def erase_drafts(kept: timedelta) -> int:
-    """Delete the drafts that have passed the retention period `kept`, and return how many there were.
+    """Delete the drafts that have been unchanged for longer than the period `kept`, and return how many there were.
 
-    The rows are locked first, so a draft that its applicant saves at the same moment is not deleted.
+    A draft is deleted only if its applicant was warned at least a week ago. The rows are locked first, so a draft that
+    its applicant saves at the same moment is not deleted.
     """
     drafts = list(drafts_to_erase(kept).select_for_update().values_list("pk", flat=True))
     Application.objects.filter(pk__in=drafts).delete()

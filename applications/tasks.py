@@ -38,7 +38,10 @@ def remind_voters() -> int:
 
 @shared_task
 def call_new_voters() -> int:
-    """Ask voters who gained their right during a ballot to vote, and return the number of ballots concerned."""
+    """Email a request to vote to users who became able to vote for a founder after its ballot opened.
+
+    Return the number of ballots for which such emails were queued.
+    """
     return run_verb_on_each(balloting.call_new_voters, Application.objects.filter(status=Status.VOTING))
 
 
@@ -69,7 +72,10 @@ def run_verb_on_each(verb: Verb[Any, [], Application], applications: Iterable[Ap
 @shared_task
 @transaction.atomic
 def remind_of_drafts() -> int:
-    """Send one reminder about each draft that has been untouched for two weeks, and return how many were sent."""
+    """Email a reminder to each applicant whose draft has been unchanged for two weeks, and return their number.
+
+    Each draft gets only one reminder. Nothing is sent before `REMINDERS_AT` in the morning.
+    """
     now = timezone.localtime()
     if now.time() < REMINDERS_AT:
         return 0
@@ -86,7 +92,7 @@ GRACE = timedelta(minutes=10)
 
 
 def overdue_ballots() -> int:
-    """Return the number of ballots that are still open although they ended more than `GRACE` ago."""
+    """Return the number of ballots that have not been closed although voting ended over ten minutes (`GRACE`) ago."""
     return Application.objects.with_ballot_over_at(timezone.now() - GRACE).count()
 
 

@@ -51,10 +51,11 @@ class VoteLink:
 
     @classmethod
     def make(cls, ballot: Ballot, founder: Member, person: User, *, after: datetime | None = None) -> "VoteLink":
-        """Create the link with which `person` can vote for `founder` without logging in, dated now.
+        """Create the link with which `person` can vote for `founder` without logging in.
 
-        A vote or recusal invalidates older links. Pass the time of one just made as `after` to date the link just after
-        it.
+        A vote or recusal invalidates all links created before it. The link's creation time is now, or a millisecond
+        later than `after`. Pass the time of a vote just cast as `after`, so that this vote does not invalidate the new
+        link.
         """
         if after:
             made_at = after + timedelta(milliseconds=1)

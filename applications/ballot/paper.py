@@ -58,7 +58,7 @@ class Paper:
 
     @property
     def urls(self) -> dict[str, str]:
-        """Return the URLs of the voter's actions by name, for templates."""
+        """Return the URLs of the voter's actions on this ballot, keyed by "recuse", "object" and "take_back"."""
         return {
             "recuse": self.address("recuse"),
             "object": self.address("object"),
@@ -98,9 +98,11 @@ class Paper:
             )
 
     def check(self, may: Callable[[Ballot, User, VoteLink | None], object]) -> None:
-        """Raise VotingClosed if voting has ended, and otherwise call `may`, which raises if the user may not act.
+        """Check that the user may act on the ballot now, and raise Refused or a subclass of it otherwise.
 
-        Views call this before validating their form, so that the user sees such a refusal whatever the form contains.
+        Raise VotingClosed if voting has ended. Then call `may` with the ballot, the user and the emailed link. It is
+        the check for one action, such as `voting.voting_founder`, and raises if that action is not allowed. Views call
+        this before validating their form, so that the user sees such a refusal whatever the form contains.
         """
         if not self.is_open:
             raise VotingClosed
@@ -111,7 +113,10 @@ View = Callable[..., HttpResponseBase]
 
 
 def for_voters(view: View) -> View:
-    """Decorate a view to receive the founder that the user votes for. Other users get a 403 response."""
+    """Restrict a view to users who vote for a founding member. Other users get a 403 response.
+
+    The view receives that founder as the argument after `request`.
+    """
 
     @wraps(view)
     def checked(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
@@ -132,9 +137,10 @@ def for_voters(view: View) -> View:
 
 
 def by_log_in(view: View) -> View:
-    """Decorate a ballot view for logged-in voters. It gets a `Paper` (application, user, founder) instead of `pk`.
+    """Decorate a ballot view so that it serves logged-in voters.
 
-    A ballot that the user may not see gives 404.
+    The view receives a `Paper`, which has the application, the user and the founder that the user votes for, instead of
+    the URL's `pk`. A user who is not a voter gets 403, and a ballot that the user may not see gives 404.
     """
 
     @wraps(view)
@@ -150,10 +156,11 @@ def by_log_in(view: View) -> View:
 
 
 def by_link(view: View) -> View:
-    """Decorate a ballot view for emailed vote links. It gets a `Paper` (application, user, founder), not the token.
+    """Decorate a ballot view so that it serves voters who follow an emailed link instead of logging in.
 
-    If the link is invalid or already used, or voting has ended, the user gets an error page that also shows any typed
-    text.
+    The view receives a `Paper`, which has the application, the user and the founder that the user votes for, instead of
+    the URL's token. If the link is invalid or already used, or voting has ended, the user gets an error page that also
+    shows any typed text.
     """
 
     @by_emailed_link

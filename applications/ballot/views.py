@@ -98,7 +98,11 @@ def _confirmation(choice: str) -> str:
 
 
 def recuse(request: HttpRequest, paper: Paper) -> HttpResponseBase:
-    """Recuse the founder from the ballot. The first POST shows a confirmation page, and the second one saves."""
+    """Handle the form with which a founder steps aside from the ballot because of a conflict of interest.
+
+    The first POST shows a confirmation page, and the second one saves the recusal. A GET redirects to the ballot page,
+    or shows the form again if the user had to log in after sending it.
+    """
     if request.method != "POST":
         return shown_again(request, paper, "recusal_form", RecusalForm)
     # On a POST, this deletes any copy of the form that was stored while the user was logged out.

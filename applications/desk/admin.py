@@ -54,7 +54,10 @@ class ApplicationAdmin(DeskAdmin):
     ordering = ["-submitted_at"]
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """Return the query parameters that the list accepts, including those used by links in the reports."""
+        """Return the names of the query parameters by which the admin list may be filtered.
+
+        This adds the year of the decision and the existence of minutes, because the reports link to those filters.
+        """
         return super().lookups(request) | {"decided_at__year", "minutes__isnull"}
 
     @admin.display(description=_("number"), ordering="pk")

@@ -81,9 +81,10 @@ class Alike:
 
 
 def alike(ours: Application) -> list[Alike]:
-    """Return the members and other applications that resemble this application or have the same applicant.
+    """Return the members and other submitted applications that may be the same organisation as `ours`.
 
-    The applicant's own applications come first.
+    Other applications of the same applicant are always included and come first. Each `Alike` has the record and a list
+    of its similarities.
     """
     members = Member.objects.exclude(applications=ours.pk)
     had_this_name = Member.objects.alias(former=bare("former_names")).filter(former__contains=bare(Value(ours.name)))
@@ -104,9 +105,10 @@ def alike(ours: Application) -> list[Alike]:
 
 
 def duplicate_of(ours: Application, other: Application) -> Application | None:
-    """Return the one of two applications that can be closed as a duplicate, preferring `other`, or None.
+    """Return which of two duplicate applications the coordinator can close, preferring `other`.
 
-    They are duplicates if both are open and share a company code or VAT code. The founders decide on only one.
+    They are duplicates if both are open and share a company code or VAT code. The founders decide on only one. Return
+    None if they are not duplicates or neither can be closed.
     """
     same_company_code = other.company_code and other.company_code == ours.company_code
     same_vat_code = other.vat_code and other.vat_code == ours.vat_code
@@ -121,7 +123,10 @@ def duplicate_of(ours: Application, other: Application) -> Application | None:
 
 
 def code_checks(application: Application) -> dict[str, str]:
-    """Return a message about the check digit of the company code and of the VAT code, by field name."""
+    """Return {field name: message} that says whether the check digit of the company code and VAT code is correct.
+
+    An empty code has no entry.
+    """
     found = {}
     for name, is_valid in (("company_code", company_code_is_valid), ("vat_code", vat_code_is_valid)):
         code = getattr(application, name)
@@ -135,7 +140,10 @@ def code_checks(application: Application) -> dict[str, str]:
 
 
 def history(application: Application, *, with_votes: bool = True) -> list[Event]:
-    """Return the application's history as events, oldest first. `with_votes` includes votes and recusals."""
+    """Return what has happened to the application since its submission, oldest first.
+
+    Each founder's votes and recusals are included unless `with_votes` is false.
+    """
     tables: list[tuple[QuerySet, Callable[[Any], Description | None]]] = [
         (application.history.exclude(status=Status.DRAFT), describe_application_row),
         (BallotHistory.objects.filter(application=application), describe_ballot_row),
@@ -219,7 +227,10 @@ def action_time(row: "HistoryRow") -> datetime:
 
 
 def history_line_of(row: "HistoryRow") -> HistoryLine | None:
-    """Return the wording with which the history shows the workflow action that wrote this row, or None."""
+    """Return the `HistoryLine` (display wording) of the workflow action that wrote this history row.
+
+    Return None if no known action wrote the row, or the action defines no wording.
+    """
     verb = VERBS.get(context_of(row).get("verb", ""))
     if verb is None:
         return None
@@ -227,7 +238,7 @@ def history_line_of(row: "HistoryRow") -> HistoryLine | None:
 
 
 def describe_vote_row(row: VoteHistory) -> Description:
-    """Describe a row of the votes' history: a vote that was cast, withdrawn, set aside or objected to."""
+    """Return (what happened, the user's comment) for a vote that was cast, withdrawn, set aside or objected to."""
     vote = {"founder": row.founder, "choice": row.get_choice_display()}
     if context_of(row).get("verb") == "take_back":
         return _("%(founder)s withdrew its vote “%(choice)s”") % vote, ""
@@ -243,7 +254,7 @@ def describe_vote_row(row: VoteHistory) -> Description:
 
 
 def describe_recusal_row(row: RecusalHistory) -> Description:
-    """Describe a row of the recusals' history: a recusal that was declared or withdrawn."""
+    """Return (what happened, the user's explanation) for a recusal that was declared or withdrawn."""
     if row.pgh_label == "taken_back":
         return _("%(founder)s withdrew its recusal") % {"founder": row.founder}, ""
     recusal = {"founder": row.founder, "interest": row.get_interest_display(), "manner": row.get_manner_display()}
@@ -267,9 +278,9 @@ def for_log(describe: Callable[[Any], Description | None]) -> Callable[[Any, Any
 
 
 def access_trails() -> list[Trail]:
-    """Return the audit log's sources for colleague invitations and access requests of submitted applications.
+    """Return the audit log's definitions for showing who was invited to an application or asked for access to it.
 
-    Each `Trail` names a table whose rows the log shows.
+    Each `Trail` names a table whose rows the log shows. Rows about drafts are left out.
     """
     is_submitted = Q(organisation__submitted_at__isnull=False)
     trails = trails_of(Colleague, ApplicationAccessRequest, Application)

@@ -62,10 +62,10 @@ def participation(year: int) -> list[ReportRow]:
 
 
 def evidence(year: int) -> list[ReportRow]:
-    """Return the facts that assessors ask for when awarding a cluster management label.
+    """Return report rows with the facts that assessors ask for when they award the cluster a quality label.
 
-    The rows describe the present, so `year` is ignored. A fact that the portal does not have is shown as not on
-    record, never as zero.
+    The rows describe the present, so `year` is ignored. A fact that the portal does not have is shown as not on record,
+    never as zero.
     """
     year_ago = (timezone.now() - timedelta(days=365)).isoformat(timespec="minutes")
     statutes_url = identity().statutes_url
@@ -107,7 +107,7 @@ def evidence(year: int) -> list[ReportRow]:
 
 
 def member_rows() -> list[ReportRow]:
-    """Return report rows with the number of active members, their number by kind, and the number of their counties."""
+    """Return report rows that count the active members, those of each kind, and the counties in which they are."""
     members = Member.objects.public()
     rows = [count_row(_("Committed members"), members, status__exact="active")]
     for kind, label in Kind.choices:

@@ -122,7 +122,7 @@ class DecisionRuleAdmin(DeskAdmin):
         return False
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URL that adopts the default rule unchanged."""
+        """Add the URL at which the coordinator confirms the default decision rule without changing it."""
         keep = self.admin_site.admin_view(require_POST(self.keep_view))
         return [path("keep/", keep, name="applications_decisionrule_keep"), *super().get_urls()]
 
@@ -139,13 +139,14 @@ class DecisionRuleAdmin(DeskAdmin):
 
     @admin.display(description=_("in words"))
     def words(self, rule: DecisionRule) -> str:
-        """Return the rule in plain sentences, for the current number of founders."""
+        """Describe the rule in plain sentences, with the numbers of votes worked out for today's founders."""
         return " ".join(rule.in_words(Member.objects.founders().count()))
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Show the current rule above the list of saved versions.
+        """Show the list of saved rules, and add the current rule and its description to the template context.
 
-        The current rule is an unsaved default until a rule has been adopted or a ballot has been opened.
+        The variables are `rule` and `words`. The current rule is an unsaved default until a rule has been adopted or a
+        ballot has been opened.
         """
         rule = DecisionRule.current()
         context = {"rule": rule, "words": rule.in_words(Member.objects.founders().count()), **(extra_context or {})}

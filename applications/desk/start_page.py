@@ -168,7 +168,7 @@ SEARCHED = [
 
 
 def votes_under_way() -> QuerySet:
-    """Return the applications in voting that have the nearest deadlines.
+    """Return the applications in voting that have the nearest deadlines, at most `VOTES_SHOWN` of them.
 
     Each is annotated with `under_way`, the total number of applications in voting.
     """

@@ -50,7 +50,10 @@ class AttachmentForm(Prompts, forms.Form):
 
 @keeps_typed
 def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
-    """List the attachments and add one file per POST. The "continue" button also saves a chosen file."""
+    """Show the page with the application's attachments, and on POST attach one uploaded file.
+
+    The "continue" button attaches the chosen file, if any, and then redirects to the review page.
+    """
     application = own_application(request, pk)
     if not may_edit(request.user, application):
         return moved_on(request, application)

@@ -37,7 +37,10 @@ class ColleagueForm(InvitationForm):
 
 
 def colleagues(request: HttpRequest, pk: int) -> HttpResponse:
-    """List the application's colleagues and recent edits. On POST, the applicant invites another colleague."""
+    """Show who works on the application with the applicant, pending invitations and requests, and recent edits.
+
+    A POST invites another colleague by email. Only the applicant may do that.
+    """
     application = own_application(request, pk)
     person = signed_in(request)
     decides = is_applicant(person, application)
@@ -93,7 +96,7 @@ class AccessForm(NameForm):
 
 
 def ask_access(request: HttpRequest) -> HttpResponse:
-    """Show and handle the form on which a user asks to join the people of an existing member or open application.
+    """Show and handle the form for requesting access to an organisation that is already a member or has applied.
 
     The organisation is identified by the signed company code in the `code` parameter. `CompanyCodeForm` signs a code
     when it rejects it as a duplicate. The signature stops users from trying other codes here to find out who has

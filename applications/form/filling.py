@@ -172,9 +172,10 @@ def section(request: HttpRequest, pk: int, section: str) -> HttpResponse:
 
 
 def autosave(request: HttpRequest, application: Application, section: str) -> JsonResponse:
-    """Save the section's valid fields for the page's autosave script, and return a status message as JSON.
+    """Save the section's valid fields for the page's autosave script.
 
-    Fields that another user has changed since the page was opened are not overwritten.
+    The JSON response has a status message in "words" and the form's new version marker in "seen". It is empty, with
+    status 409, if saving failed. Fields that another user has changed since the page was opened are not overwritten.
     """
     form = SECTION_FORMS[section](request.POST, instance=application, lenient=True)
     form.is_valid()
@@ -270,9 +271,10 @@ def fill_in(
 def redirect_after_saving(
     request: HttpRequest, application: Application, section: str, *, leaving: bool
 ) -> HttpResponse:
-    """Redirect to the next incomplete section of a draft, or else to the status page with a success message.
+    """Redirect the user after a section of the application form has been saved.
 
-    `leaving` means that the user chose to continue later.
+    A draft continues with its next incomplete section, or the review page. The user goes to the status page instead,
+    with a success message, after choosing to continue later (`leaving`) or while the coordinator waits for an answer.
     """
     if application.status == Status.INFORMATION_REQUESTED:
         messages.success(request, _("The change is saved. Now answer the coordinator."))

@@ -53,9 +53,10 @@ class SectionForm(OpenedForm):
                 field.required = (required and self.needs(name)) or was_submitted
 
     def needs(self, name: str) -> bool:
-        """Return whether the normally mandatory field `name` is required for this application.
+        """Return whether the application cannot be submitted without the field `name`.
 
-        Some fields are not required of an organisation that has no company code.
+        Call this only for fields that are normally required. Some of them are optional for an organisation that has no
+        company code.
         """
         return not (self.instance.without_code and name in REGISTERED_ONLY_FIELDS)
 
@@ -66,7 +67,7 @@ class SectionForm(OpenedForm):
         """
 
     def clean(self) -> dict[str, Any]:
-        """Drop the fields that another user has changed and this user has not edited, so both edits are kept."""
+        """Keep a concurrent edit by another user: drop the fields that they changed and this user left untouched."""
         super().clean()
         self.leave_to_others()
         return self.cleaned_data
@@ -126,9 +127,10 @@ class CodeForm(SectionForm):
         return reverse("how-to-join"), _("How applications are handled")
 
     def refuse_duplicate(self) -> str:
-        """Return the cleaned code, or raise ValidationError with a link if it is a duplicate.
+        """Return the cleaned company or VAT code, or raise ValidationError if it is already in use.
 
-        It is a duplicate if a member or another of this user's open applications has it.
+        It is in use if a member or another of this user's open applications has it. The error message includes a link
+        that helps the user to go on.
         """
         code = self.cleaned_data[self.code]
         if not code:
@@ -239,7 +241,10 @@ class CompanyCodeForm(CodeForm):
         return name != "company_code" or not self.data.get("without_code", self.instance.without_code)
 
     def before_save(self) -> None:
-        """Save the entered name to the applicant's account, and use it as the contact person if there is none."""
+        """Save the entered first and last name to the applicant's account.
+
+        If the application has no contact person's name yet, set it to the applicant's name.
+        """
         person = self.instance.applicant
         names = {}
         for name in ("first_name", "last_name"):
@@ -304,9 +309,10 @@ class ActivityForm(SectionForm):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Keep the summary and description fields only in the language in which the applicant writes.
+        """Remove the summary and description fields of the language in which the applicant does not write.
 
-        A POST from an earlier version's page, which asked for the motivation separately, keeps only that page's fields.
+        Earlier releases asked for the motivation on a separate page. If one of those pages is posted after an upgrade,
+        the form keeps only the fields that the page had.
         """
         super().__init__(*args, **kwargs)
         language = self.writing_language()

@@ -74,7 +74,10 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
 
 @transaction.atomic
 def queue_question(application: Application, person: User, question: str) -> None:
-    """Queue an email with the user's question to the coordinator's staff, with the user as Reply-To."""
+    """Queue an email with the user's question to the coordinator's staff, with the user as Reply-To.
+
+    The same question from the same user is emailed only once.
+    """
     # The key contains a hash of the text, so the same question is emailed only once however often it is submitted.
     digest = sha256(question.encode()).hexdigest()[:20]
     emails.queue(
@@ -90,7 +93,7 @@ def queue_question(application: Application, person: User, question: str) -> Non
 
 
 def _series_of_questions(application: Application, person: User) -> str:
-    """Return the label (`OutgoingMail.series`) shared by the emails with this user's questions on the application."""
+    """Return the key that groups, in the outbox, the emails with this user's questions about the application."""
     return f"questions:{application.pk}:{person.pk}"
 
 
@@ -184,9 +187,9 @@ def detail(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> H
 
 
 def progress_steps(public_status: Status) -> "list[tuple[StrOrPromise, str]]":
-    """Return (label, CSS class) for each stage of the progress indicator.
+    """Return (label, CSS class) for each stage of the progress indicator on the applicant's status page.
 
-    No stage is marked if the application was withdrawn or closed.
+    The class is "is-done", "is-current" or empty. No stage is marked if the application was withdrawn or closed.
     """
     current = SHOWN_AT_STAGE.get(public_status, public_status)
     if current not in PROGRESS_STAGES:
@@ -257,10 +260,10 @@ def preview(request: HttpRequest, pk: int) -> HttpResponse:
 
 @keeps_typed
 def answer(request: HttpRequest, pk: int) -> HttpResponse:
-    """Answer the coordinator's question and submit the application again.
+    """Handle the applicant's answer to the coordinator's question, and submit the application again.
 
-    A POST that names a section in `change` redirects to that section instead, and stores the unfinished answer until
-    the user returns.
+    If the POST parameter `change` names a section of the form, redirect to that section instead, and store the
+    unfinished answer until the user returns.
     """
     application = own_application(request, pk)
     typed_before = unsent.typed(request)

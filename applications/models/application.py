@@ -130,9 +130,9 @@ ONE_OPEN_APPLICATION = {"one_open_application_a_company": "company_code", "one_o
 
 class ApplicationQuerySet(models.QuerySet["Application"]):
     def open(self) -> "ApplicationQuerySet":
-        """Return the applications that are in progress.
+        """Return the applications that have been submitted and have not ended yet. Drafts are not included.
 
-        This includes rejections that the applicant has not been notified of, because the vote may still be reopened.
+        A rejected application stays open until the applicant is notified, because the vote may still be reopened.
         """
         return self.filter(Q(status__in=OPEN_STATUSES) | Q(status=Status.REJECTED, applicant_told_at=None))
 
@@ -180,7 +180,7 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
         return entitled.exclude(pk__in=voted.values("pk")).exclude(pk__in=recused.values("pk"))
 
     def with_vote_of(self, founder: Member) -> "ApplicationQuerySet":
-        """Return the applications on which this founder has voted, recused itself or missed the vote.
+        """Return the applications on whose ballot this founder has voted or recused itself, or can no longer vote.
 
         Each is annotated with `my_choice` and `my_manner` (the founder's vote and how it was cast, or None),
         `my_recusal` (its conflict of interest, or None) and `has_minutes`.
@@ -208,7 +208,11 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
         )
 
     def waiting_for_coordinator(self) -> "ApplicationQuerySet":
-        """Return the applications on which the coordinator must act next."""
+        """Return the applications on which the coordinator must act next.
+
+        These are the submitted and approved ones, those whose ballot ended without a decision, rejections that have not
+        been sent yet, and those whose applicant has missed the deadline for an answer.
+        """
         return self.filter(
             Q(status__in=[Status.SUBMITTED, Status.APPROVED, Status.LAPSED])
             | Q(status=Status.REJECTED, applicant_told_at=None)
@@ -345,6 +349,7 @@ class Application(Organisation):
         ]
 
     def __str__(self) -> str:
+        """Return the organisation's name, or "Untitled application" if it has none yet."""
         return self.name or str(_("Untitled application"))
 
     def get_absolute_url(self) -> str:
@@ -385,7 +390,10 @@ class Application(Organisation):
 
     @property
     def is_open(self) -> bool:
-        """Return whether the application is in progress, by the same rule as `ApplicationQuerySet.open`."""
+        """Return whether the application has been submitted and has not ended yet.
+
+        A rejected application stays open until the applicant is notified.
+        """
         return self.status in OPEN_STATUSES or (self.status == Status.REJECTED and self.applicant_told_at is None)
 
     @property

@@ -36,9 +36,9 @@ class FoundersVote:
     """
 
     def __init__(self, founder: Member, vote: Vote | None, recusal: Recusal | None) -> None:
-        """Store one founder's vote and recusal.
+        """Store one founder's vote and recusal on a ballot. Either may be None.
 
-        After a recusal `self.vote` is None, and only `self.earlier` has the vote.
+        A recusal sets the vote aside, so `self.vote` is then None. `self.earlier` always has the given vote.
         """
         self.founder = founder
         self.recusal = recusal
@@ -62,7 +62,11 @@ class FoundersVote:
 
     @property
     def state(self) -> str:
-        """Return "recused", "for", "against", "abstain", "objected" or "missing"."""
+        """Return the founder's position on the ballot: "for", "against", "abstain", "recused", "objected" or "missing".
+
+        "objected" means that the founder disputes the vote that the coordinator recorded for it. "missing" means no
+        vote.
+        """
         if self.recusal:
             return "recused"
         if self.vote is None:
@@ -128,6 +132,7 @@ class Ballot(models.Model):
         triggers = [only_by_workflow()]
 
     def __str__(self) -> str:
+        """Return the name of the organisation whose application is voted on."""
         return str(self.application)
 
     @property
@@ -146,7 +151,8 @@ class Ballot(models.Model):
     def ends_early(self) -> bool:
         """Return whether the ballot will close before its deadline because its result is already clear.
 
-        This can be false although `closes_early_at` is set, because that time may fall on or after the deadline.
+        This is false if the time that founders have to change their votes lasts until the deadline, even though
+        `closes_early_at` is then set.
         """
         return self.ends_at < self.closes_at
 
@@ -170,7 +176,7 @@ class Ballot(models.Model):
         return timezone.localtime(self.closes_at, timezone.get_default_timezone()).date()
 
     def stands(self) -> list[FoundersVote]:
-        """Return a `FoundersVote` with the vote or recusal of each entitled founder.
+        """Return one `FoundersVote` per founder on the ballot, with that founder's vote and recusal, if any.
 
         Each call queries the database, unless the ballot was prefetched with `Application.objects.with_ballot()`.
         """
@@ -225,16 +231,20 @@ class Ballot(models.Model):
         return [role for role in roles if role.member in missing]
 
     def reminder_due(self, now: datetime) -> bool:
-        """Return whether the decision rule calls for a reminder that has not been sent yet."""
+        """Return whether a scheduled reminder to vote has become due and has not been sent yet.
+
+        The ballot's rule sets the days for reminders. None is due once the result is clear or the deadline has passed.
+        """
         if self.closes_early_at:
             return False
         since = max(filter(None, [self.opened_at, self.reminded_at]))
         return now < self.closes_at and reminder_due(self.last_day, self.rule.reminder_days, since, now)
 
     def tally(self, *, settled: bool = False) -> Tally:
-        """Count the votes cast so far.
+        """Count the votes cast so far, and work out whether the outcome can still change.
 
-        With `settled`, votes that the coordinator recorded are treated as final instead of open to objection.
+        Votes that the coordinator entered from paper or a meeting are counted, but are not treated as final because
+        founders may object to them. With `settled`, they are treated as final.
         """
         stands = self.stands()
         final_states = []

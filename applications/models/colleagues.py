@@ -60,7 +60,10 @@ class ForApplication(Access):
         return ""
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
-        """Return [(person, [role label])]: the role that `person` would have in the application if given access."""
+        """Return the role that `person` would have in the application if this invitation or request were accepted.
+
+        The result is always a list of one pair: `person`, and a list with the role's label.
+        """
         return [(person, [ColleagueRole(self.role).label])]
 
     @property
@@ -80,7 +83,7 @@ class ForApplication(Access):
 
     @property
     def work_page(self) -> tuple[str, int]:
-        """Return the URL name and argument of the page where a new colleague starts."""
+        """Return the URL name and argument of the application's status page, where a user goes after gaining access."""
         return "applications:detail", self.organisation.pk
 
 
@@ -90,7 +93,7 @@ class ColleagueQuerySet(models.QuerySet["Colleague"]):
         return self.filter(accepted_at__isnull=False, revoked_at=None)
 
     def of(self, person: User | AnonymousUser) -> Self:
-        """Return the user's accepted, unrevoked invitations."""
+        """Return the invitations that currently give this user access to an application: accepted and not revoked."""
         return self.at_work().filter(accepted_by=person.pk)
 
     def editors_of(self, application: Application) -> Self:
@@ -121,7 +124,10 @@ class Colleague(ForApplication, Invitation):
         return _("Invitation to work on an application: “%(organisation)s”") % {"organisation": self.organisation}
 
     def take_in(self, person: User) -> None:
-        """Revoke the user's earlier role in the application when they accept this invitation, which replaces it."""
+        """Revoke any role that `person` already has in the application, because this invitation replaces it.
+
+        This is called when `person` accepts the invitation. The accepted invitation itself grants the new role.
+        """
         earlier = Colleague.objects.of(person).filter(organisation=self.organisation)
         earlier.update(revoked_at=timezone.now(), revoked_by=self.invited_by)
 
@@ -134,7 +140,10 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
         verbose_name_plural = gettext_lazy("requests for access")
 
     def take_in(self, person: User) -> None:
-        """Grant access by saving an accepted invitation, in the name of the user who approved the request."""
+        """Give `person` the granted role in the application, replacing any role that they had.
+
+        The role is stored as an accepted `Colleague` invitation from the user who approved this request.
+        """
         colleague = Colleague(
             organisation=self.organisation,
             role=self.role,
@@ -157,9 +166,10 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
 
     @classmethod
     def waiting_for_coordinator(cls) -> "models.QuerySet[ApplicationAccessRequest]":
-        """Return the requests that the coordinator must answer because the applicant is late or inactive.
+        """Return the unanswered access requests that the coordinator must handle in the applicant's place.
 
-        Requests about drafts are excluded, because the coordinator does not see drafts.
+        That is so if the applicant has not answered in time or has an inactive account. Only requests about open,
+        submitted applications are included, because the coordinator does not see drafts.
         """
         applicant = User.objects.filter(pk=OuterRef("organisation__applicant"), is_active=True)
         under_way = Application.objects.open().filter(submitted_at__isnull=False)

@@ -51,6 +51,7 @@ class Minutes(models.Model):
         triggers = [pgtrigger.Protect(name="never_changed", operation=pgtrigger.Update | pgtrigger.Delete)]
 
     def __str__(self) -> str:
+        """Return the number of the minutes, such as "2026-03"."""
         return self.number
 
     @property
@@ -66,7 +67,7 @@ class Minutes(models.Model):
 
     @property
     def files(self) -> list[dict]:
-        """Return the language, URL, size and checksum of both PDFs.
+        """Return one dictionary per PDF (Lithuanian and English) with the keys "language", "url", "size" and "sha256".
 
         The row must have been loaded with `Minutes.objects.listed()`, which annotates the sizes.
         """

@@ -88,6 +88,7 @@ class Revision(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the file name of this submitted version's PDF, such as "P-2026-14.pdf"."""
         return self.file_name
 
     @property
@@ -139,7 +140,11 @@ class Clarification(NamedTuple):
 
 
 def clarifications(application: Application) -> list[Clarification]:
-    """Return the application's answered questions, each with the changes made for it, newest first."""
+    """Return the coordinator's questions that the applicant has answered, newest first.
+
+    Each `Clarification` has the submitted version with the question and answer, and what changed since the previous
+    one.
+    """
     revisions = list(application.revisions.all())
     if len(revisions) > 1:
         load_related_objects(revisions)

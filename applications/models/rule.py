@@ -96,6 +96,7 @@ class DecisionRule(models.Model):
         triggers = [pgtrigger.Protect(name="never_edited", operation=pgtrigger.Update | pgtrigger.Delete)]
 
     def __str__(self) -> str:
+        """Return the quorum and the required majority in a few words."""
         quorum = gettext("Quorum: %(quorum)s") % {"quorum": self.quorum_in_words}
         return f"{quorum}; {self.majority}"
 
@@ -144,7 +145,10 @@ class DecisionRule(models.Model):
 
     @property
     def share(self) -> Fraction:
-        """Return the share of entitled founders that must vote in favour under the threshold SHARE_OF_ENTITLED."""
+        """Return the share of all entitled founders that must vote in favour, such as 2/3.
+
+        It applies only if the rule's `threshold` is SHARE_OF_ENTITLED.
+        """
         return Fraction(self.share_numerator, self.share_denominator)
 
     @property
@@ -225,7 +229,8 @@ def rule_in_words(rule: Mapping[str, Any], entitled: int) -> list[str]:
 def threshold_in_words(kind: str, share: Fraction, entitled: int) -> str:
     """Return a sentence that states the majority needed for approval. `kind` is a `Majority` value.
 
-    `share` is a share of all `entitled` founders, regardless of how many of them vote.
+    `share` and `entitled` are used only for SHARE_OF_ENTITLED, where that share of the `entitled` founders must vote in
+    favour, however many of them take part.
     """
     if kind == Majority.SIMPLE_MAJORITY:
         return gettext(

@@ -131,6 +131,7 @@ class Vote(models.Model):
         triggers = [only_by_workflow()]
 
     def __str__(self) -> str:
+        """Return the founder's name and its choice."""
         return f"{self.founder}: {self.get_choice_display()}"
 
     @property
@@ -177,4 +178,5 @@ class Recusal(models.Model):
         triggers = [only_by_workflow()]
 
     def __str__(self) -> str:
+        """Return the founder's name and the kind of its conflict of interest."""
         return f"{self.founder}: {self.get_interest_display()}"

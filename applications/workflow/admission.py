@@ -30,11 +30,15 @@ from news.announcement import announce
 def admit(
     application: Application, by: User, words: Mapping[str, Words] | None = None, outside_decision: str = ""
 ) -> Application:
-    """Make the applicant a member: create the member, its representatives, the news post and the emails.
+    """Admit the applying organisation as a member of the cluster.
 
-    All of this happens in one transaction. `outside_decision` names the decision, taken outside the portal, that admits
-    the organisation. It is required if all founders recused themselves, and ignored otherwise. `words` maps language
-    codes to a custom subject and text for the announcement email.
+    In one transaction, this creates the member or restores a former one, replaces its representatives with the
+    applicant and the editing colleagues, issues a second edition of the minutes, publishes a news post and queues the
+    emails.
+
+    `outside_decision` names the decision, taken outside the portal, that admits the organisation. It is required if all
+    founders recused themselves, and ignored otherwise. `words` maps language codes to a custom subject and text for the
+    announcement email.
     """
     lock_table(Member)  # The lock prevents two members from getting the same number or slug.
     refuse_duplicate(application)

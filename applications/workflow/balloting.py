@@ -150,7 +150,10 @@ def open_voting(application: Application, by: User) -> Application:
 
 
 def why_cannot_remind(application: Application) -> str:
-    """Return why no reminder to vote can be sent, or an empty string if one can."""
+    """Return why no reminder to vote can be sent, or an empty string if one can.
+
+    None can be sent once voting has ended, the result is clear, or every founder has voted or recused itself.
+    """
     ballot = application.ballot
     message = being_counted_message(ballot) or early_closing_message(ballot)
     if message:
@@ -161,7 +164,7 @@ def why_cannot_remind(application: Application) -> str:
 
 
 def early_closing_message(ballot: Ballot) -> str:
-    """Return a message with the ballot's early closing time, or an empty string if the result is still open."""
+    """Return a message that the result is clear and when the ballot closes early, or "" if it will not close early."""
     if not ballot.closes_early_at:
         return ""
     moment = formats.date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")
@@ -179,8 +182,8 @@ def early_closing_message(ballot: Ballot) -> str:
 def remind_voters(application: Application, by: User | None) -> Application:
     """Email a reminder to the voters of the founders that have not voted.
 
-    The coordinator may send one at any time, except right after another. The scheduled task (`by` is None) may send one
-    only when the decision rule makes it due. Otherwise Refused is raised.
+    Raise Refused if the coordinator sends one within `REMINDER_PAUSE` of the last. For the scheduled task (`by` is
+    None), raise Refused unless the decision rule makes a reminder due.
     """
     ballot = application.ballot
     now = timezone.now()
@@ -197,7 +200,8 @@ def remind_voters(application: Application, by: User | None) -> Application:
 def call_new_voters(application: Application, by: None) -> Application:
     """Email a request to vote to the voters who gained their right to vote during the ballot.
 
-    A new voter has a waiting period, and `emails.call_to_vote` skips voters who are still in it.
+    A newly appointed voter has a waiting period, so the earlier emails about the ballot skipped them. Raise Refused if
+    there is no such voter.
     """
     ballot = application.ballot
     roles = ballot.new_voters()
@@ -220,7 +224,11 @@ def all_recused_message(application: Application) -> str:
 
 
 def why_cannot_extend(application: Application) -> str:
-    """Return why the ballot cannot be extended, or an empty string if it can."""
+    """Return why the ballot cannot be extended, or an empty string if it can.
+
+    It cannot while its votes are being counted, while it is about to close early, or if all founders recused
+    themselves.
+    """
     ballot = application.ballot
     if application.status == Status.VOTING:
         message = being_counted_message(ballot) or early_closing_message(ballot)
@@ -242,7 +250,11 @@ def why_cannot_extend(application: Application) -> str:
     obstacle=why_cannot_extend,
 )
 def extend_voting(application: Application, by: User, days: int, reason: str) -> Application:
-    """Extend voting by `days` (1 to 90), counted from the deadline, or from today if the deadline has passed."""
+    """Extend voting by `days` (1 to 90), and email the `reason` and the new deadline to the voters.
+
+    The days are counted from the deadline, or from today if the deadline has passed. This also reopens a ballot that
+    ended without a quorum. Votes already cast are kept.
+    """
     ballot = application.ballot
     reopen_ballot(application, max(ballot.last_day, timezone.localdate()), days, reason)
     emails.discard(application, *emails.CALLS_TO_VOTE, *emails.RESULTS)
@@ -267,10 +279,11 @@ def extend_voting(application: Application, by: User, days: int, reason: str) ->
     obstacle=all_recused_message,
 )
 def reopen_voting(application: Application, by: User, days: int, reason: str) -> Application:
-    """Start a new round of voting that lasts `days` (1 to 90) from today.
+    """Set the founders' decision aside, start a new round of voting, and email the `reason` to the voters.
 
-    This is possible after an approval until the admission, and after a rejection until the applicant is notified. The
-    earlier votes are deleted, but remain in the history and in the minutes of their round. Recusals stay in force.
+    The round lasts `days` (1 to 90) from today. This is possible after an approval until the admission, and after a
+    rejection until the applicant is notified. The earlier votes are deleted, but remain in the history and in the
+    minutes of their round. Recusals stay in force.
     """
     ballot = application.ballot
     ballot.votes.all().delete()
@@ -306,10 +319,10 @@ def why_cannot_close_voting(application: Application) -> str:
     obstacle=why_cannot_close_voting,
 )
 def close_voting(application: Application, by: User | None) -> Application:
-    """Close the ballot and record its outcome.
+    """Close the ballot, save its outcome, issue the minutes, and email the result to the staff and the voters.
 
     The scheduled task (`by` is None) does this at the deadline or the early closing time. The coordinator may also do
-    it once recorded votes have decided the result and the founders' time to object has passed.
+    it once votes entered from paper or a meeting have decided the result and the founders' time to object has passed.
     """
     ballot = application.ballot
     if by is None and not ballot.is_over:
@@ -319,9 +332,10 @@ def close_voting(application: Application, by: User | None) -> Application:
 
 
 def reopen_ballot(application: Application, start: date, days: int, reason: str, **values: int) -> None:
-    """Set the ballot's deadline to the end of the day `days` after `start`, and return the application to voting.
+    """Give the application's ballot a new deadline, clear its outcome, and set the application's status to voting.
 
-    `values` are further ballot fields to save. Raise Refused if the reason is empty or `days` is not between 1 and 90.
+    The deadline is the end of the day that is `days` days after `start`. `values` are further ballot fields to save.
+    Raise Refused if the reason is empty or `days` is not between 1 and 90.
     """
     reason = required_text(reason, _("Write the reason; the founders will read it."))
     if not 1 <= days <= 90:

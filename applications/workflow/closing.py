@@ -78,7 +78,10 @@ def close(application: Application, by: User, reason: str, words: str = "") -> A
 
 
 def reasons_to_close(application: Application) -> list[ClosingReason]:
-    """Return the closing reasons on offer. An application with a ballot can be closed only as "already a member"."""
+    """Return the reasons for which the coordinator may close this application without a decision.
+
+    These are all reasons, or only "already a member" if the application has a ballot.
+    """
     if hasattr(application, "ballot"):
         return [ClosingReason.MEMBER]
     return list(ClosingReason)
@@ -99,9 +102,10 @@ def why_cannot_reopen(application: Application) -> str:
     obstacle=why_cannot_reopen,
 )
 def reopen(application: Application, by: User) -> Application:
-    """Return a closed application to its previous status. An unanswered question gets a new deadline.
+    """Return a closed application to its previous status, and email the applicant.
 
-    Raise the same exceptions as `refuse_reopening`.
+    An unanswered question is sent again with a new deadline. Otherwise no email is sent if it was closed as spam. Raise
+    Refused if the applicant's account is closed, the organisation is a member, or the application would be a duplicate.
     """
     # Another application of the organisation may be put to the vote at the same moment.
     lock_table(Ballot)
@@ -122,9 +126,10 @@ def reopen(application: Application, by: User) -> Application:
 
 
 def refuse_reopening(application: Application) -> None:
-    """Raise Refused if the applicant's account is closed or reopening would create a duplicate application.
+    """Raise Refused if the closed application must not be reopened.
 
-    The desk also calls this for its preview of the step.
+    That is so if the applicant's account is closed, the organisation has become a member, or the application would
+    duplicate another open one. The admin also calls this for its confirmation page.
     """
     if not application.applicant.is_active:
         raise Refused(_("The applicant’s account is closed, so nobody could answer for the organisation."))

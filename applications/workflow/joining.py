@@ -144,7 +144,11 @@ def remind_applicant(application: Application, by: None) -> Application:
     history_line=HistoryLine(_("The applicant answered"), text="answer"),
 )
 def resubmit(application: Application, by: User, answer: str) -> Application:
-    """Submit the application again with the applicant's answer. Raise the same exceptions as `submit`."""
+    """Submit the application again with the applicant's answer to the coordinator's question, and email the staff.
+
+    Raise Incomplete if required data is missing, AlreadyKnown if the application is a duplicate, and Refused if the
+    answer is blank.
+    """
     save_answer(application, answer)
     emails.tell_staff(application, "application_answered")
     return application
@@ -163,7 +167,11 @@ def record_answer(application: Application, by: User, answer: str) -> Applicatio
 
 
 def save_answer(application: Application, answer: str) -> None:
-    """Resubmit the application with the answer, store a snapshot and cancel unsent emails with the question."""
+    """Save the answer to the coordinator's question, set the status back to submitted, and store a snapshot.
+
+    Unsent emails with the question are cancelled. Raise Incomplete if required data is missing, AlreadyKnown if the
+    application is a duplicate, and Refused if the answer is blank.
+    """
     if missing := missing_fields(application):
         raise Incomplete(missing)
     answer = required_text(answer, gettext("Write your answer."))
@@ -195,10 +203,11 @@ UNDER_WAY = (
     holds=is_not_told_of_a_rejection,
 )
 def withdraw(application: Application, by: User) -> Application:
-    """Withdraw the application. An open ballot ends without a decision.
+    """Withdraw the application as its applicant, and email the coordinator's staff unless it is a draft.
 
-    If the founders have rejected it and the applicant has not been notified, the rejection is never revealed. To the
-    applicant, this must look exactly like withdrawing during the vote.
+    An open ballot ends without a decision, and its voters are emailed. If the founders have rejected the application
+    and the applicant has not been notified, the rejection is never revealed. To the applicant, this must look exactly
+    like withdrawing during the vote.
     """
     mark_withdrawn(application)
     if application.submitted_at:  # The coordinator does not see drafts.
@@ -216,7 +225,8 @@ def withdraw(application: Application, by: User) -> Application:
 def withdraw_for_applicant(application: Application, by: User, requested_on: date, reference: str) -> Application:
     """Withdraw the application on behalf of an applicant who asked for that by letter or email.
 
-    `requested_on` is the date of the request, and `reference` says where the letter or email can be found.
+    The applicant is emailed, and so are the voters if a ballot is open. `requested_on` is the date of the request, and
+    `reference` says where the letter or email can be found.
     """
     check(day_until_now, requested_on)
     reference = required_text(reference, gettext("Enter where the applicant’s letter or email can be found."))
@@ -238,10 +248,10 @@ def mark_withdrawn(application: Application, request: str = "") -> None:
 
 
 def set_status_unless_duplicate(application: Application, status: Status, **values: Any) -> None:
-    """Save the application in an open status, or raise AlreadyKnown if that would make it a duplicate.
+    """Save the application with the new `status` and field `values`, or raise AlreadyKnown if it is a duplicate.
 
-    A user may have only one open application per organisation. If two requests race, a unique constraint rejects the
-    second.
+    It is a duplicate if the organisation is a member, or the applicant has another open application for it. If two
+    requests race, a unique constraint rejects the second.
     """
     refuse_duplicate(application)
     try:

@@ -87,7 +87,11 @@ class Verb(Generic[By, P, R]):
         return self.act.__name__
 
     def is_legal(self, application: Application) -> bool:
-        """Return whether the application's status and the extra condition `holds` allow this workflow action."""
+        """Return whether this workflow action may start from the application's current status.
+
+        The action's extra condition (the `holds` argument of `@verb`) must be met too. The user's permission and the
+        action's `obstacle` are not checked.
+        """
         return application.status in self.sources and self.holds(application)
 
     def refusal(self, application: Application) -> Refused | None:
@@ -107,11 +111,11 @@ class Verb(Generic[By, P, R]):
 
     @contextmanager
     def step(self, application: Application, by: User | None) -> Iterator[Application]:
-        """Open a transaction, lock and reload the application, check that `by` may run this action, and yield the row.
+        """Wrap a run of this workflow action in a transaction, and yield the locked and reloaded application.
 
-        Raise NotEntitled, WrongStatus, VotingClosed or Refused if the action is not allowed. The user's permission is
-        checked again after the block. For a scheduled task `by` is None, and the action's `obstacle` check is not
-        enforced.
+        Raise NotEntitled, WrongStatus, VotingClosed or Refused if the user `by` or the application's state does not
+        allow the action. The user's permission is checked again after the block. For a scheduled task `by` is None, and
+        only the status and the `holds` condition are checked, not the action's `obstacle` function.
         """
         if self.actor == Actor.COORDINATOR and not self._may_act_as_coordinator(by):
             raise NotEntitled(_("Only the coordinator may do this."))
@@ -209,7 +213,10 @@ def record_action_time(moment: datetime | None = None) -> None:
 
 @contextmanager
 def guard_lifted() -> Iterator[None]:
-    """Allow writes to the trigger-protected ballots, votes and recusals inside the block, in this transaction only."""
+    """Allow writes to ballots, votes and recusals inside the block. Database triggers reject them at other times.
+
+    This must be used inside a transaction, and it affects only that transaction.
+    """
     with connection.cursor() as cursor:
         cursor.execute("SELECT set_config('portal.door', 'open', true)")
         yield

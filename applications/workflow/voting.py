@@ -23,10 +23,11 @@ from members.permissions import founder_of, waits_until
 def cast_vote(
     application: Application, by: User, choice: str, comment: str = "", *, link: VoteLink | None = None
 ) -> Vote:
-    """Cast or change the vote of the founder that the user `by` votes for.
+    """Cast or change a founder's vote. `by` is the user who votes for that founder.
 
-    `link` is the emailed link that the user came by, if any. Raise NotEntitled, LinkSpent or VotingClosed if the user
-    cannot vote.
+    The founder's voters are emailed a receipt. If the vote decides the result, the ballot closes early, either at once
+    or after the time to object. `link` is the emailed link that the user came by, if any. Raise NotEntitled, LinkSpent
+    or VotingClosed if the user cannot vote.
     """
     ballot = application.ballot
     founder = voting_founder(ballot, by, link)
@@ -76,10 +77,11 @@ def write_vote(
 def recuse(
     application: Application, by: User, interest: str, word: str = "", *, link: VoteLink | None = None
 ) -> Recusal:
-    """Recuse the founder that the user `by` votes for, because of a conflict of interest.
+    """Take a founder out of the vote because of a conflict of interest. `by` is the user who votes for that founder.
 
-    The founder no longer counts towards the quorum, and its vote is ignored until it withdraws the recusal. `word`
-    describes the conflict and is required if `interest` is "other".
+    The founder no longer counts towards the quorum, and its vote is ignored until it withdraws the recusal. This may
+    close the ballot early. The staff are notified, and the founder's voters get a receipt. `word` describes the
+    conflict and is required if `interest` is "other". `link` is the emailed link that the user came by, if any.
     """
     ballot = application.ballot
     founder = voting_founder(ballot, by, link)
@@ -127,9 +129,10 @@ def take_back(application: Application, by: User, *, seen: str = "", link: VoteL
 
 
 def to_take_back(ballot: Ballot, by: User, link: VoteLink | None) -> tuple[Member, Recusal | Vote]:
-    """Return the founder that `by` votes for, and the recusal or else the vote that it can withdraw.
+    """Return (founder, record to withdraw) for the founder that the user `by` votes for.
 
-    Raise Refused if there is neither, and the exceptions of `entitled_founder`.
+    The record is the founder's recusal if it has one, and otherwise the vote that it cast itself. Raise Refused if
+    there is neither, and NotEntitled, LinkSpent or VotingClosed if the user may not act on the ballot.
     """
     founder = entitled_founder(ballot, by, link)
     recusal = ballot.recusals.filter(founder=founder).first()
@@ -142,7 +145,7 @@ def to_take_back(ballot: Ballot, by: User, link: VoteLink | None) -> tuple[Membe
 
 
 def why_cannot_record_votes(application: Application) -> str:
-    """Return why the coordinator cannot record votes now, or an empty string."""
+    """Return why the coordinator cannot enter votes from paper or a meeting now, or an empty string if they can."""
     ballot = application.ballot
     if message := being_counted_message(ballot):
         return message
@@ -214,9 +217,9 @@ def record_votes(
 
 @verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING,))
 def object_to_vote(application: Application, by: User, objection: str, *, link: VoteLink | None = None) -> Vote:
-    """Object to the vote that the coordinator recorded for the founder that the user `by` votes for.
+    """Dispute the vote that the coordinator entered for a founder from paper or a meeting.
 
-    The vote stops counting, and the coordinator's staff are notified.
+    `by` is the user who votes for that founder. The vote stops counting, and the coordinator's staff are notified.
     """
     vote = vote_to_object_to(application.ballot, by, link)
     objection = required_text(objection, _("Describe what is wrong with the recorded vote."))
@@ -228,10 +231,11 @@ def object_to_vote(application: Application, by: User, objection: str, *, link: 
 def send_receipt(
     application: Application, founder: Member, by: User, link: VoteLink | None, taken_back: Vote | Recusal | None = None
 ) -> None:
-    """Email the founder's voters that its vote or recusal was saved, or that the one in `taken_back` was withdrawn.
+    """Email the founder's voters a confirmation that its vote or recusal was saved or withdrawn.
 
-    The acting user `by` is emailed only if they came by an emailed `link`, because somebody else may have used that
-    link. No receipt is sent if the ballot has closed, because the voters get the result instead.
+    `taken_back` is the withdrawn vote or recusal, if any. The acting user `by` is emailed only if they came by an
+    emailed `link`, because somebody else may have used that link. No receipt is sent if the ballot has closed, because
+    the voters get the result instead.
     """
     if application.ballot.closed_at:
         return
@@ -246,7 +250,11 @@ def send_receipt(
 
 
 def entitled_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
-    """Return the founder for which `by` may act on the ballot now, or raise NotEntitled, LinkSpent or VotingClosed."""
+    """Return the founder that the user `by` votes for, after checking that the user may act on the ballot now.
+
+    Raise NotEntitled if the user does not vote for a founder on this ballot, or is a new voter who must still wait.
+    Raise LinkSpent if the emailed `link` is used up or somebody else's, and VotingClosed if voting has ended.
+    """
     founder = None
     if by.is_active:
         founder = founder_of(by)
@@ -263,9 +271,10 @@ def entitled_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
 
 
 def voting_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
-    """Return the founder for which `by` may vote now.
+    """Return the founder that the user `by` votes for, after checking that the user may cast its vote now.
 
-    Raise NotEntitled if that founder has recused itself, and the exceptions of `entitled_founder`.
+    Raise NotEntitled if the user may not vote on this ballot or the founder has recused itself. Raise LinkSpent if the
+    emailed `link` is not valid any more, and VotingClosed if voting has ended.
     """
     founder = entitled_founder(ballot, by, link)
     if ballot.recusals.filter(founder=founder).exists():
@@ -274,9 +283,10 @@ def voting_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
 
 
 def vote_to_object_to(ballot: Ballot, by: User, link: VoteLink | None) -> Vote:
-    """Return the vote that the coordinator recorded for the founder that `by` votes for.
+    """Return the vote that the coordinator entered for a founder, so that its voter `by` can object to it.
 
-    Raise Refused if there is none or the founder has already objected, and the exceptions of `voting_founder`.
+    Raise Refused if there is none or the founder has already objected. Raise NotEntitled, LinkSpent or VotingClosed if
+    the user may not vote now.
     """
     founder = voting_founder(ballot, by, link)
     vote = ballot.votes.filter(founder=founder, manner=Vote.Manner.RECORDED, objected_at=None).first()

@@ -33,7 +33,10 @@ STEPS = {step.verb.name: step for step in IN_ORDER}
 
 
 def next_steps(application: Application) -> list[type[ApplicationStep]]:
-    """Return the steps that can be taken on the application now, in button order with the usual next step first."""
+    """Return the form classes of the actions that the coordinator can take on the application now.
+
+    The admin shows a button for each, in this order. The usual next action for the application's status comes first.
+    """
     available = [step for step in IN_ORDER if step.verb.refusal(application) is None]
     usual = [step for step in available if application.status in step.usual_in]
     others = [step for step in available if step not in usual]

@@ -43,10 +43,10 @@ class Admit(ApplicationStep):
     prompts = {"outside_decision": _("Name the decision that admits the organisation.")}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Add fields for the announcement email in both languages.
+        """Add fields for editing the email that announces the new member, in both languages.
 
-        If the founders' vote ended without a decision, also ask which decision outside the portal admits the
-        organisation.
+        If the founders' vote ended without a decision, also add a field for naming the decision, taken outside the
+        portal, that admits the organisation.
         """
         super().__init__(*args, **kwargs)
         # A stale page that had this field keeps it, so that the typed text is not lost.
@@ -93,10 +93,10 @@ class Admit(ApplicationStep):
         return [field for field in self.visible_fields() if field.name != "outside_decision"]
 
     def clean(self) -> dict[str, Any]:
-        """Validate the announcement email, and return the keyword arguments for the `admit` workflow action.
+        """Validate the email that announces the new member, and return the keyword arguments for `admission.admit`.
 
-        `words` has the email's subject and text by language. An empty one falls back to the usual wording.
-        `outside_decision` names the decision taken outside the portal, if any.
+        The key "words" has the email's subject and text by language. An empty subject or text is replaced with the
+        usual one. The key "outside_decision" names the decision taken outside the portal, if any.
         """
         super().clean()
         words = {}
@@ -130,7 +130,11 @@ class Admit(ApplicationStep):
         return Preview(sentences, letters=self.letters())
 
     def reaches(self) -> list[tuple[str, Reach]]:
-        """Return a heading and a summary of which members the announcement email will reach, for the template."""
+        """Work out which members will get the email that announces the new member, for the confirmation page.
+
+        The result is always a list of one pair: a heading, and a `Reach` that says which members can and cannot be
+        emailed.
+        """
         reach = reach_among(people_by_member(Member.objects.public()), Announcement.MEMBERS)
         return [(gettext("The announcement to members"), reach)]
 

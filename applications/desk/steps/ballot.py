@@ -18,9 +18,9 @@ from members.models import Member
 
 
 def without_voter(founders: list[Member]) -> list[str]:
-    """Return a list with one warning that names the founders without a voter, or an empty list if all have one.
+    """Return a warning that names the founders for which no user can vote, so that no ballot email reaches them.
 
-    No ballot email reaches such a founder.
+    The result is a list with that one sentence, or an empty list if every founder has a voter.
     """
     with_voter = {role.member for role in emails.voters(founders)}
     names = [str(founder) for founder in founders if founder not in with_voter]
@@ -96,7 +96,7 @@ class ExtendVoting(ApplicationStep):
     reason = words_field(_("Reason"), _("The founders read exactly these words."), max_length=2000, rows=4)
 
     def preview(self) -> Preview:
-        """Describe how the new deadline is counted, and list who will be emailed."""
+        """Describe from which day the extra voting days are counted, and list who will be emailed."""
         ballot = self.record.ballot
         start = max(ballot.last_day, timezone.localdate())
         return Preview(
@@ -144,7 +144,7 @@ class ReopenVoting(ExtendVoting):
     days = forms.IntegerField(label=_("For how many days is the vote open?"), min_value=1, max_value=90, initial=14)
 
     def preview(self) -> Preview:
-        """Describe what happens to the earlier decision and votes, and list who will be emailed."""
+        """Describe what reopening the vote does to the earlier decision and votes, and list who will be emailed."""
         if self.record.status == Status.APPROVED:
             effect = _(
                 "The approval is no longer valid; the applicant’s page will say again that the founders are deciding."

@@ -35,7 +35,7 @@ class ApplicationStep(Step[Application]):
 
     @classmethod
     def title_for(cls, application: Application) -> "StrOrPromise":
-        """Return the step's title for the application's current status."""
+        """Return the title of this action's button and page. Some actions have another title in certain statuses."""
         return cls.title_in.get(application.status, cls.title)
 
     @classmethod
@@ -48,9 +48,11 @@ class ApplicationStep(Step[Application]):
 
     @cached_property
     def happened(self) -> list[Event]:
-        """Return the application's history events, which show whether it has changed since the page was opened.
+        """Return the events in the application's history, oldest first, except reminders to vote.
 
-        Reminders to vote are left out, because they change nothing and a scheduled task may send one at any time.
+        The form counts them to detect that the application has changed since the page was opened. Reminders change
+        nothing, and a scheduled task may send one at any time. Founders' votes are included only if `watches_votes` is
+        set.
         """
         reminded = str(required(balloting.remind_voters.history_line).words)
         return [event for event in history(self.record, with_votes=self.watches_votes) if event.what != reminded]

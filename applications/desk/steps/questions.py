@@ -47,7 +47,7 @@ class RequestInformation(ApplicationStep):
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Prefill the form with the application's stored question and section, and the default deadline."""
+        """Prefill the coordinator's previous question and its section, if any, and the default deadline."""
         super().__init__(*args, **kwargs)
         self.initial.setdefault("question", self.record.information_request)
         self.initial.setdefault("section", self.record.question_section)

@@ -50,7 +50,10 @@ class RecordVotes(ApplicationStep):
     early = ""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Add a vote field for each founder whose vote may be recorded, and state the scan's size limit."""
+        """Add a field for each founder for which the coordinator may enter a vote from paper or a meeting.
+
+        Also put the upload size limit into the help text of the field for the scanned document.
+        """
         super().__init__(*args, **kwargs)
         self.fields["scan"].help_text = gettext(
             "PDF, picture or signed document, at most %(size)s. The coordinator and the founders can open it."
@@ -62,7 +65,7 @@ class RecordVotes(ApplicationStep):
             self.add_vote_fields(self.record.ballot.recordable)
 
     def add_vote_fields(self, recordable: list[Member]) -> None:
-        """Add a radio field to the form for each founder in `recordable`, whose vote may be recorded."""
+        """Add an optional radio field for entering the vote of each founder in `recordable`."""
         for stand in self.stands:
             if stand.founder not in recordable:
                 continue
@@ -76,14 +79,18 @@ class RecordVotes(ApplicationStep):
 
     @classmethod
     def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
-        """Validate the uploaded scan. This is slow, so it happens before the application is locked."""
+        """Check the uploaded scan of the voting document, and return the checked files for binding the form.
+
+        Checking is slow, so it happens before the application is locked.
+        """
         return checked_files(files)
 
     @property
     def lines(self) -> Iterator[tuple[FoundersVote, forms.BoundField | None, str]]:
-        """Yield a table row for each entitled founder: its current vote, its form field and any email warning.
+        """Yield (current vote, form field, warning) for each founder on the ballot, as the rows of the page's table.
 
-        The field is None if no vote can be recorded for the founder.
+        The field is None if no vote can be recorded for the founder. The warning says why an email may not reach the
+        founder's voters, and is otherwise empty.
         """
         voter_emails: dict[Member, list[str]] = {stand.founder: [] for stand in self.stands}
         for role in emails.voters(voter_emails):
@@ -128,7 +135,7 @@ class RecordVotes(ApplicationStep):
         }
 
     def preview(self) -> Preview:
-        """Describe how recorded votes count and how long founders can object to them."""
+        """Describe how votes entered from paper or a meeting count, and how long founders can object to them."""
         ballot = self.record.ballot
         closes = formats.date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")
         sentences = [

@@ -59,11 +59,14 @@ class Command(BaseCommand):
     help = "Makes the demo accounts and example applications; only with DEMO=1; safe to run again."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        """Accept the path of the cluster file to load as an optional argument."""
+        """Add an optional argument for the path of the file that describes the cluster and its founders."""
         parser.add_argument("file", nargs="?", type=Path, default=OWN_FILE, help="the cluster's file; ours by default")
 
     def handle(self, *args: Any, file: Path, **options: Any) -> None:
-        """Load the cluster file, create the demo data unless it exists, and print the demo log-ins. Requires DEMO=1."""
+        """Load the cluster's description from `file`, create the demo data unless it exists, and print the log-ins.
+
+        Raise CommandError unless DEMO=1 is set.
+        """
         if not settings.DEMO:
             raise CommandError("Demo accounts exist only where DEMO=1 is set.")
         # Send the output of `load_cluster` to stderr, so that stdout has only the log-ins.
@@ -75,7 +78,11 @@ class Command(BaseCommand):
 
 
 def load(file: File) -> None:
-    """Create the demo's accounts, members, news and applications. `file` is the parsed cluster file."""
+    """Create the demo data: user accounts, example members with news, and example applications in several statuses.
+
+    `file` is the parsed file that describes the cluster, whose founders must already be in the database. Each founder
+    with a `demo_account` entry gets a voter. Raise CommandError if there are fewer than `VOTERS_MIN` such founders.
+    """
     accounts = {key: founder["demo_account"] for key, founder in file["founders"].items() if "demo_account" in founder}
     if len(accounts) < VOTERS_MIN:
         raise CommandError(
@@ -188,8 +195,9 @@ def example(applicant: User, name: str, code: str) -> Application:
 def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User]) -> list[tuple[Any, ...]]:
     """Return the workflow actions that bring a demo draft to `stage`, each as (action, user, *other arguments).
 
-    `stage` is a status such as "voting" or "approved". Together the stages produce every kind of application email. The
-    last founders act first, so that the first demo accounts find a ballot waiting for them.
+    `stage` is a status such as "voting" or "approved". Together the stages produce every kind of application email.
+    `voters` act in reverse order, so that the first ones in the list still have a vote to cast when somebody tries the
+    demo.
     """
     last, objecting, *others = reversed(voters)
     founder = required(founder_of(objecting))
@@ -253,7 +261,10 @@ def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User])
 
 
 def run_step(application: Application, verb: Verb[Any, ..., Any], by: User | None, *args: Any) -> None:
-    """Run the workflow action `verb` on a demo application, as if enough time had passed since the previous action."""
+    """Run the workflow action `verb` on a demo application as the user `by`, without waiting for real time to pass.
+
+    The application's queued emails are first marked as sent. Before a ballot is closed, its end is moved to now.
+    """
     now = timezone.now()
     ballots = Ballot.objects.filter(application=application)
     # Mark the queued emails as sent, because the verb would cancel some of them.
