@@ -67,7 +67,7 @@ class RecordSelect(AutocompleteSelect):
     chosen: models.Model | None = None
 
     def optgroups(self, name: str, value: Sequence[str], attr: Any = None) -> list[Any]:
-        """Return the option for the selected record, ignoring invalid primary keys.
+        """Return the widget's option groups with only the selected record, ignoring invalid primary keys.
 
         No query is needed if that record is already loaded in `self.chosen`.
         """
@@ -101,7 +101,10 @@ class StaffOnly(BaseModelAdmin):
     def formfield_for_foreignkey(
         self, db_field: models.ForeignKey, request: HttpRequest, **kwargs: Any
     ) -> forms.ModelChoiceField | None:
-        """Use the desk's own widget and labels for autocomplete fields."""
+        """Return the form field for a foreign key. An autocomplete field labels each record as its model admin does.
+
+        Its widget also ignores invalid primary keys.
+        """
         if db_field.name in self.autocomplete_fields:
             kwargs["widget"] = RecordSelect(db_field, self.admin_site)
             kwargs["form_class"] = RecordChoiceField
@@ -149,20 +152,27 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     }
 
     def __init__(self, model: type[models.Model], admin_site: admin.AdminSite) -> None:
-        """Set the area of work that staff need for this admin, if none is declared, from its section of the menu.
+        """Create the admin. If it declares no `area`, use the name of its menu `section` as the area.
 
-        The section "mail" requires the area "settings".
+        The area, such as "members" or "news", decides which staff have access. The section "mail" gets the area
+        "settings".
         """
         super().__init__(model, admin_site)
         if not self.area:
             self.area = DeskArea.SETTINGS if self.section == "mail" else self.section
 
     def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        """Leave out the hidden field `seen`, which the template renders at the top of the form."""
+        """Return the field names without `seen`, the hidden field that detects concurrent edits.
+
+        The template renders that field separately, at the top of the form.
+        """
         return [name for name in super().get_fields(request, obj) if name != "seen"]
 
     def formfield_for_dbfield(self, db_field: models.Field, request: HttpRequest, **kwargs: Any) -> forms.Field | None:
-        """Hide the related-object icons, except "add" on autocomplete fields, where the record may not exist yet."""
+        """Return the form field without the admin's icons for changing and viewing the related object.
+
+        The "add" icon stays only on autocomplete fields, where the wanted record may not exist yet.
+        """
         field = super().formfield_for_dbfield(db_field, request, **kwargs)
         if field and isinstance(field.widget, RelatedFieldWidgetWrapper):
             field.widget.can_change_related = False
@@ -172,7 +182,11 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return field
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Show the list with its saved filters, take the lock before saving edited rows, and handle malformed input."""
+        """Show the list of records, and add the filters that staff have saved for it to the template context.
+
+        Call `lock` before saving rows that were edited in the list. A malformed query string or an invalid selected
+        primary key redirects back to the list instead of causing an error.
+        """
         # Django would crash on a selected value that is not a valid primary key.
         if any(parse_pk(self.model, pk) is None for pk in request.POST.getlist(ACTION_CHECKBOX_NAME)):
             message = _("Items must be selected in order to perform actions on them. No items have been changed.")
@@ -195,7 +209,10 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return response
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
-        """Treat an empty `_to_field` parameter as absent. Django would look for a field with an empty name."""
+        """Return the record with this ID, or None. An empty `from_field` means the primary key.
+
+        Django would look for a field with an empty name.
+        """
         return super().get_object(request, object_id, from_field or None)
 
     def lookup_allowed(self, lookup: str, value: str, request: HttpRequest) -> bool:
@@ -246,7 +263,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the record's page together with its history and notes."""
+        """Show or save the record's change form. On GET, add its change history and staff notes to the context."""
         context = {}
         if request.method == "GET":
             record = self.get_object(request, unquote(object_id))
@@ -255,7 +272,12 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return super().change_view(request, object_id, form_url, {**context, **(extra_context or {})})
 
     def _history_context(self, record: models.Model) -> dict[str, Any]:
-        """Return the template context for the record's history entries and notes, newest first."""
+        """Return the template context for the history section of the record's page.
+
+        `editions` lists its changes and staff notes, newest first. `log_address` is the URL of its audit log.
+        `history_address` links to the section, or to the log if the section is empty. `notes_about` is the record, if
+        it accepts notes.
+        """
         context: dict[str, Any] = {}
         entries: list[HistoryEntry | Note] = [*self.history_of(record)]
         if self.takes_notes:
@@ -320,7 +342,11 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def changeform_view(
         self, request: HttpRequest, object_id: str | None = None, form_url: str = "", extra_context: Any = None
     ) -> HttpResponse:
-        """Show the add or change page. On POST, lock the record first, and handle a deleted record or a preview."""
+        """Show or process the add or change form. A POST locks the record first.
+
+        If the record has been deleted meanwhile, show the submitted texts so that they can be copied. The `_preview`
+        button shows a preview instead of saving.
+        """
         title = self.change_title if object_id else self.add_title
         context = {"title": title, "show_save_and_add_another": False, **(extra_context or {})}
         if request.method == "POST":
@@ -363,11 +389,11 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return self.show(request, "admin/no_preview.html", title, status=422, adminform=admin_form)
 
     def preview(self, request: HttpRequest, record: Any) -> HttpResponse:
-        """Render the public page of the unsaved record. An admin with a preview button overrides this."""
+        """Raise Http404. An admin with a preview button overrides this to render the unsaved record's public page."""
         raise Http404
 
     def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
-        """Lock the record before deleting it."""
+        """Show the page that confirms a deletion or, on POST, lock the record and delete it."""
         if request.method == "POST":
             self.lock(object_id)
         return super().delete_view(request, object_id, extra_context)
@@ -432,7 +458,10 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         )
 
     def _take_step(self, request: HttpRequest, step: Step) -> HttpResponse:
-        """Perform the action of the valid form `step`, log it if it has a log message, show its result and redirect."""
+        """Perform the action that the valid form `step` defines, queue its result message, and redirect.
+
+        If the form has a `log_message`, that is written to the admin log.
+        """
         if not request.user.is_authenticated:
             raise PermissionDenied
         message = step.take(request.user)
@@ -458,7 +487,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return record
 
     def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
-        """Redirect to the desk's log, filtered to this record."""
+        """Redirect to the audit log, filtered to this record."""
         return redirect(Subject(self.model, object_id).log)
 
 

@@ -15,9 +15,10 @@ CHECKS: list[Check] = []
 
 
 def answer_before(request: HttpRequest) -> HttpResponseBase | None:
-    """Run the checks that staff must pass before any admin page, and return the first refusal, or None if all pass.
+    """Run the checks that staff must pass before any admin page, such as two-factor authentication.
 
-    A refusal is the response to send instead of the page. The checks are the functions in `CHECKS`.
+    Return the response of the first check that fails, to send instead of the page, or None if all pass. The checks are
+    the functions in `CHECKS`.
     """
     for check in CHECKS:
         if response := check(request):
@@ -26,9 +27,10 @@ def answer_before(request: HttpRequest) -> HttpResponseBase | None:
 
 
 def asks_staff(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
-    """Decorate a view outside the admin, so that staff must first pass the same extra checks as for admin pages.
+    """Decorate a view outside the admin, so that staff must first pass checks such as two-factor authentication.
 
-    Use it where staff see something because they are staff. Other users are not checked.
+    The checks are the same as for admin pages. Use this where staff see something because they are staff. Other users
+    are not checked.
     """
 
     @wraps(view)

@@ -17,7 +17,7 @@ TEXT_LENGTH_MAX = 100
 
 
 def filter_of(parameters: QueryDict) -> str:
-    """Return a list's filter as a canonical query string, with its parameters sorted.
+    """Return an admin list's query parameters as a sorted query string, so that equal filters give equal strings.
 
     The page number, Django's error flag and parameters that begin with "_" are left out.
     """
@@ -38,7 +38,7 @@ class SavedFilterForm(Prompts, forms.Form):
     query = forms.CharField(max_length=2000)
 
     def clean_query(self) -> str:
-        """Return the query string in its canonical form."""
+        """Return the query string with its parameters sorted, dropping the page number and internal ones."""
         return filter_of(QueryDict(self.cleaned_data["query"]))
 
 
@@ -73,5 +73,5 @@ class TextFilter(admin.SimpleListFilter):
         return self.matching(queryset, self.typed)
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
-        """Return the records that match the entered text."""
+        """Return the records that match the entered text. Subclasses must implement this."""
         raise NotImplementedError

@@ -45,9 +45,10 @@ Records = dict[type[Model], dict[Any, Any]]
 
 
 def edited(row: Any, before: Any) -> Words:
-    """Return the audit log's description of a history row: a word such as "Created", or the changed fields.
+    """Describe a history row for the audit log, as a pair of a text and a list of changed fields.
 
-    The result is a pair of text and list of changes. `before` is the same record's previous history row, or None.
+    `before` is the same record's previous history row. An edit gives ("", changes). A deletion, or a row without
+    `before`, gives "Removed", "Created" or "Changed" and an empty list.
     """
     if row.pgh_label == "delete":
         return _("Removed"), []
@@ -122,7 +123,7 @@ class Trail:
 
 
 def history_of(model: Any, **more: Any) -> Trail:
-    """Return a `Trail` that shows the model's django-pghistory events in the audit log.
+    """Return the `Trail` (a source of audit log rows) for the model's django-pghistory event table.
 
     `more` sets other fields of the `Trail`, such as a filter.
     """
@@ -130,7 +131,10 @@ def history_of(model: Any, **more: Any) -> Trail:
 
 
 def entry_words(entry: LogEntry, before: None) -> Words:
-    """Describe an entry of Django's admin log in the current language."""
+    """Describe an entry of Django's admin log, as a pair of its translated message and an empty list of changes.
+
+    `before` is unused, because such an entry has no previous version.
+    """
     if entry.action_flag == DELETION:
         return _("Removed"), []
     text = entry.get_change_message()
@@ -141,7 +145,7 @@ def entry_words(entry: LogEntry, before: None) -> Words:
 
 
 def admin_log_trail(model: type[Model]) -> Trail:
-    """Return a `Trail` that shows the model's `LogEntry` rows in the audit log.
+    """Return the `Trail` (a source of audit log rows) for the model's entries in Django's admin log.
 
     Entries that only repeat what the model's history table records are left out.
     """
@@ -217,7 +221,7 @@ class LogForm(Prompts, forms.Form):
         return choices
 
     def clean_of(self) -> Subject | None:
-        """Return the chosen model or record, or None for everything."""
+        """Return the model or record to which the audit log is to be filtered, or None for no such filter."""
         return self.subjects.get(self.cleaned_data["of"])
 
     def clean(self) -> None:
@@ -254,9 +258,10 @@ def log(
     since: date | None = None,
     until: date | None = None,
 ) -> tuple[Page, list[LogLine]]:
-    """Return page `number` of the audit log for the models in `admins`, and its lines, newest first.
+    """Return page `number` of the audit log as a pair: the paginator's page, and its display lines, newest first.
 
-    The optional filters are the user (`by`), a model or a record (`of`) and a range of dates.
+    Only the models in `admins` are included. The optional filters are the user (`by`), a model or a record (`of`) and a
+    range of dates.
     """
     trails = [admin_log_trail(model) for model in admins]
     trails += [trail for trail in TRAILS if trail.record in admins]
@@ -295,7 +300,11 @@ def filtered_rows(
 
 
 def build_lines(rows: list[tuple[Trail, Any]], admins: Admins) -> list[LogLine]:
-    """Turn rows, newest first, into log lines. The rows that belong to one action are merged into one line."""
+    """Turn database rows, newest first, into the audit log's display lines. Each row is paired with its source table.
+
+    One user's changes to one record within two seconds are merged into one line. Rows with nothing to report are
+    skipped.
+    """
     records = load_related_records(rows)
     lines: list[LogLine] = []
     for trail, row in rows:
@@ -322,7 +331,10 @@ def is_same_action(newer: LogLine, older: LogLine) -> bool:
 
 
 def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records) -> LogLine:
-    """Return a log line with the row's time, user and record, but without sentences and changes yet."""
+    """Return an audit log line with the row's time, user and record. The caller adds the description of the change.
+
+    `records` has the preloaded records and users, by model and primary key.
+    """
     subject = Subject(trail.record, row.log_record)
     record = records[trail.record].get(row.log_record)
     if trail.is_history:
@@ -347,9 +359,10 @@ def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records)
 
 
 def load_related_records(rows: Iterable[tuple[Trail, Any]]) -> Records:
-    """Load the records and users that the rows refer to, with one query for each model, and return them.
+    """Load the records and users that the audit log rows refer to, and return them as {model: {pk: instance}}.
 
-    The targets of foreign keys are also cached on the rows. A deleted target is cached as the text REMOVED.
+    This takes one query for each model. The targets of foreign keys are also cached on the rows. A deleted target is
+    cached as the text REMOVED.
     """
     wanted_pks: dict[type[Model], set[Any]] = defaultdict(set)
     references = []

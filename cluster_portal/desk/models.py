@@ -50,11 +50,12 @@ class Note(models.Model):
         constraints = [models.CheckConstraint(condition=~models.Q(text=""), name="note_has_text")]
 
     def __str__(self) -> str:
+        """Return the note's kind, such as "call" or "meeting", and its date."""
         return f"{self.get_kind_display()}, {short_date(self.day)}"
 
     @property
     def at(self) -> datetime:
-        """Return the time by which the note is sorted among the entries of a record's history."""
+        """Return the note's creation time, by which it is sorted among the entries of a record's history."""
         return self.created_at
 
 
@@ -100,6 +101,7 @@ class Task(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the task's text."""
         return self.text
 
     @property
@@ -124,6 +126,7 @@ class Snooze(models.Model):
         constraints = [models.UniqueConstraint(fields=["person", "source", "record"], name="snoozed_once")]
 
     def __str__(self) -> str:
+        """Return the name of the to-do list and the key of the record that is hidden from it."""
         return f"{self.source} {self.record}"
 
 
@@ -144,4 +147,5 @@ class SavedFilter(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the name under which the filter was saved."""
         return self.name

@@ -41,7 +41,7 @@ class Subject(NamedTuple):
 
     @property
     def address(self) -> str:
-        """Return the URL of the record's page at the desk."""
+        """Return the URL of the record's admin change page."""
         return reverse(f"admin:{self.model._meta.app_label}_{self.model._meta.model_name}_change", args=[self.key])
 
     @property

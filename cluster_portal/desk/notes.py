@@ -30,7 +30,7 @@ from cluster_portal.desk.rows import Source
 
 
 def page_of(record: models.Model | None) -> str:
-    """Return the URL of the record's page at the desk, or of the start page if `record` is None."""
+    """Return the URL of the record's admin change page, or of the admin's start page if `record` is None."""
     if record is None:
         return reverse("admin:index")
     return Subject(type(record), record.pk).address
@@ -47,7 +47,10 @@ def content_types_for(person: Account) -> list[ContentType]:
 
 
 def visible_to(person: Account) -> models.Q:
-    """Return a filter for the notes and tasks that concern no record, or a record that the person works on."""
+    """Return a Q filter for the notes and tasks that this staff member may see.
+
+    They are those attached to no record, and those attached to a type of record that the person has access to.
+    """
     return models.Q(content_type=None) | models.Q(content_type__in=content_types_for(person))
 
 
@@ -134,19 +137,23 @@ class AboutAdmin(DeskAdmin):
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Add the URL of the related record's page to the context."""
+        """Render the form of a note or task, adding `record_page` to the context.
+
+        That is the admin URL of the record that it is attached to, or of the start page if there is none. On the add
+        form it is None.
+        """
         original = context["original"]
         context["record_page"] = page_of(original.record) if original else None
         return super().render_change_form(request, context, *args, **kwargs)
 
     def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        """Allow any current staff member, whatever their areas of work."""
+        """Allow any current staff member to view notes and tasks, whichever parts of the admin they have access to."""
         return is_coordinator(request.user)
 
     has_module_permission = has_add_permission = has_change_permission = has_delete_permission = has_view_permission
 
     def log_addition(self, request: HttpRequest, obj: Note | Task, message: Any) -> Any:
-        """Log on the related record that a note or task was added, without its text."""
+        """Log that a note or task was added, without its text. The entry goes on the record that it is attached to."""
         self.log_done(request, obj.record or obj, self.added)
 
     def log_change(self, request: HttpRequest, obj: Note | Task, message: Any) -> Any:
@@ -258,7 +265,10 @@ class TaskAdmin(AboutAdmin):
 
     @method_decorator(require_POST)
     def done_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Mark the task as done. If it is done already, tell the user who did it."""
+        """Mark the task as done and log that, then redirect to its record's page or to the start page.
+
+        If it is done already, only tell the user who did it.
+        """
         self.lock(str(pk))
         task = self.get_editable_or_404(request, pk)
         if task.done_at:
@@ -273,12 +283,15 @@ class TaskAdmin(AboutAdmin):
 
 
 def tasks_of(person: Account) -> models.QuerySet:
-    """Return the person's open tasks, except those about records that they no longer work on."""
+    """Return the open tasks assigned to the person, except those about records that the person may not access."""
     return Task.objects.open().filter(visible_to(person), assignee=person.pk)
 
 
 def orphaned_tasks(person: Account) -> models.QuerySet:
-    """Return the open tasks that the person may see and whose assignee has lost access to the desk or the record."""
+    """Return the open tasks whose assignee is not current staff or has no access to the task's record.
+
+    Only the tasks that `person` may see are included.
+    """
     assignee_has_access = models.Q(content_type=None, assignee__in=staff().order_by().values("pk"))
     for content_type in content_types_for(person):
         area = desk_admin_for(required(content_type.model_class())).area

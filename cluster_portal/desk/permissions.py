@@ -42,14 +42,17 @@ def is_coordinator(user: Account) -> bool:
 
 
 def works_on(user: Account, *areas: str) -> bool:
-    """Return whether the user is staff with access to all of these areas. Superusers have access to every area."""
+    """Return whether the user is current staff with access to all of these admin areas, such as "members" or "news".
+
+    Superusers have access to every area.
+    """
     if not is_coordinator(user):
         return False
     return user.is_superuser or set(areas) <= set(getattr(user, "desk_areas", ()))
 
 
 def is_lead(user: Account) -> bool:
-    """Return whether the user is a lead coordinator: one who works on all areas and has no end date.
+    """Return whether the user is a lead coordinator: staff with access to every admin area and no expiry date.
 
     Lead coordinators decide who else works at the desk, on which areas and until when.
     """
@@ -57,17 +60,21 @@ def is_lead(user: Account) -> bool:
 
 
 def staff(*areas: str) -> models.QuerySet:
-    """Return the current staff who work on all of these areas, or all current staff if no area is given."""
+    """Return the active, unexpired staff users who have access to all of these admin areas, such as "news".
+
+    Superusers have access to every area. Without `areas`, all current staff are returned.
+    """
     not_expired = models.Q(desk_until=None) | models.Q(desk_until__gte=localdate())
     people = get_user_model()._base_manager.filter(not_expired, is_active=True, is_staff=True)
     return people.filter(models.Q(is_superuser=True) | models.Q(desk_areas__contains=list(areas))).order_by("email")
 
 
 def keeps_rights(user: Account) -> bool:
-    """Return whether the user is still active and has the staff rights that were loaded, and lock their row if so.
+    """Return whether the database still shows the user as active and with the staff rights that `user` has in memory.
 
-    The lock stops those rights from being revoked until the transaction ends. Call this last, after any other lock that
-    the transaction may have waited for. See "Who may see what" in `docs/architecture.md`.
+    If so, the user's row is locked, which stops those rights from being revoked until the transaction ends. Call this
+    last, after any other lock that the transaction may have waited for. See "Who may see what" in
+    `docs/architecture.md`.
     """
     rights: dict[str, object] = {}
     if user.is_superuser:

@@ -107,7 +107,10 @@ def rows_of(source: Source, records: QuerySet, most: int, newest_first: bool = F
 
 
 def groups(sources: Iterable[Source], found: Iterable[list[Row]]) -> list[Group]:
-    """Pair each source with its list of rows in `found`, leaving out the sources that have no rows."""
+    """Return a `Group` of display rows for each source (a list on the start page or in the search) that has any.
+
+    `found` has one list of rows for each source, in the same order.
+    """
     return [Group(source, rows) for source, rows in zip(sources, found, strict=True) if rows]
 
 

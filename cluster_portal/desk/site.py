@@ -129,7 +129,7 @@ class CoordinatorSite(admin.AdminSite):
     def visible_sources(self, sources: Iterable[Source], request: HttpRequest) -> list[Source]:
         """Return the `sources` (lists of records for the start page or the search) that the user may see.
 
-        The user needs access to the source's model admin, or to the area of work that it names.
+        The user needs access to the source's model admin, or to the admin area, such as "news", in `source.area`.
         """
         url_name_prefixes = tuple(
             f"admin:{model._meta.app_label}_{model._meta.model_name}_" for model in self.visible_admins(request)
@@ -191,9 +191,10 @@ class CoordinatorSite(admin.AdminSite):
         messages.error(request, " ".join(str(error) for errors in form.errors.values() for error in errors))
 
     def snooze(self, request: HttpRequest) -> HttpResponse:
-        """Hide a to-do item from the user's start page until a date or until it changes, and redirect there.
+        """Hide the posted to-do item from the user's start page, and redirect to that page.
 
-        If the POST has `wake`, instead show again all items that the user has hidden until a date.
+        It is hidden until the posted date or, without a date, until its record changes. If the POST has `wake`, instead
+        show again all items that the user has hidden until a date.
         """
         user_pk = required(request.user.pk)
         form = start_page.SnoozeForm(request.POST)
@@ -243,11 +244,12 @@ class CoordinatorSite(admin.AdminSite):
         return redirect("admin:index")
 
     def admin_view(self, view: View, cacheable: bool = False) -> View:
-        """Wrap a view with the desk's access checks, and run each POST in a transaction.
+        """Wrap a view with the admin's access checks, and run each POST in a transaction.
 
-        A logged-in user who is not staff, or does not work on the view's area, gets 403 instead of another log-in form.
-        Staff must pass the checks in `entrance.py`. The rights are checked again at the end of a POST, because they may
-        have been revoked while it waited for a lock. The transaction is then rolled back.
+        A logged-in user who is not staff, or has no access to the view's model admin, gets 403 instead of another
+        log-in form. Staff must also pass the checks in `entrance.py`, such as two-factor authentication. The rights are
+        checked again at the end of a POST, because they may have been revoked while it waited for a lock. The
+        transaction is then rolled back.
         """
         inner = super().admin_view(view, cacheable)
         model_admin = page_of_view(view)
@@ -273,7 +275,10 @@ class CoordinatorSite(admin.AdminSite):
 
     @method_decorator(login_not_required)
     def login(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Redirect anonymous users to the portal's log-in page, which validates `next`, and staff to the start page."""
+        """Redirect anonymous users to the portal's log-in page, which validates `next`, and staff to the start page.
+
+        Other logged-in users get 403.
+        """
         if not request.user.is_authenticated:
             return redirect_to_login(request.GET.get("next") or reverse("admin:index"))
         if not self.has_permission(request):

@@ -74,7 +74,7 @@ PARTS: list[Part] = []
 
 
 def snooze_source_choices() -> list[tuple[str, str]]:
-    """Return the form choices for what can be snoozed: each source of to-do items, and the checklist."""
+    """Return the choices for what staff can hide from the start page: each to-do list and the checklist."""
     names = [source.name for source in WAITING] + [CHECKLIST_SNOOZED]
     return [(name, name) for name in names]
 
@@ -87,7 +87,10 @@ class SnoozeForm(Prompts, forms.Form):
     until = forms.DateField(required=False, error_messages={"invalid": _("Choose a day to snooze until.")})
 
     def clean_until(self) -> date | None:
-        """Accept a date from tomorrow to a year from now. An item that was hidden for longer would be forgotten."""
+        """Return the date until which the to-do item is hidden, or None. It must be from tomorrow to a year from now.
+
+        An item that was hidden for longer would be forgotten.
+        """
         until = self.cleaned_data["until"]
         today = timezone.localdate()
         if until and not today < until <= today + timedelta(days=366):
@@ -108,7 +111,10 @@ def checklist(person: Account) -> list[Item]:
 
 
 def waiting_for(person: Account, sources: list[Source]) -> list[Group]:
-    """Return the person's to-do items, grouped by source, oldest first and without the snoozed ones."""
+    """Return the to-do items for the person's start page, as one group for each list in `sources` that has any.
+
+    A group has its oldest WAITING_SHOWN items. Items that the person has hidden (snoozed) are left out.
+    """
     # Most sources have no snoozes. Checking for them in every source's query would take a third of the page's time.
     snoozed_sources = set(Snooze.objects.filter(person=person.pk).values_list("source", flat=True))
     rows_by_source = []
@@ -121,7 +127,10 @@ def waiting_for(person: Account, sources: list[Source]) -> list[Group]:
 
 
 def without_snoozed(records: QuerySet, source: Source, person: Account) -> QuerySet:
-    """Return the source's records without those that the person has snoozed or marked as seen."""
+    """Return the `records` of the to-do list `source`, without those that the person has hidden from the start page.
+
+    A record is hidden until a chosen date or, if it was marked as seen, until it changes.
+    """
     records = records.annotate(waiting_since=Cast(source.moment, DateTimeField()))
     snoozes = Snooze.objects.filter(person=person.pk, source=source.name, record=Cast(OuterRef("pk"), TextField()))
     until_later = Q(until__gt=timezone.localdate())

@@ -43,7 +43,7 @@ class Preview:
 
     @property
     def lines(self) -> "list[StrOrPromise]":
-        """Return the sentences without the doubled punctuation that an inserted name can cause."""
+        """Return the sentences that describe the action, with doubled quotation marks reduced to single ones."""
         return [single_marks(sentence) for sentence in self.sentences]
 
     @property
@@ -87,12 +87,12 @@ class Step(SeenForm, Generic[RecordT]):
 
     @classmethod
     def title_for(cls, record: RecordT) -> "StrOrPromise":
-        """Return the title of the step's page for this record."""
+        """Return the title of the page that confirms this action on the record. By default it is `cls.title`."""
         return cls.title
 
     @classmethod
     def obstacle(cls, record: RecordT) -> str:
-        """Return the reason why this form's action cannot be performed on the record, or "" if it can."""
+        """Return the reason why this form's action cannot be performed on the record, or "" if it can (the default)."""
         return ""
 
     def obstacles(self) -> list[str]:
@@ -115,16 +115,23 @@ class Step(SeenForm, Generic[RecordT]):
     def state(self) -> str:
         """Return a fingerprint of the displayed data that another user could change while the page is open.
 
-        If it differs when the form is submitted, the step is refused once with the message of `why_stale`.
+        If it differs when the form is submitted, the form is rejected once as out of date. The default, "", never
+        differs.
         """
         return ""
 
     def preview(self) -> Preview:
-        """Describe the action's effects for its confirmation page. It is called only if nothing blocks the action."""
+        """Describe the action's effects for its confirmation page. Subclasses must implement this.
+
+        It is called only if nothing blocks the action.
+        """
         raise NotImplementedError
 
     def take(self, by: "User") -> "StrOrPromise":
-        """Perform the action with the validated form data, and return the message to show. May raise StepRefused."""
+        """Perform the form's action as the user `by`, and return the message to show. Subclasses must implement this.
+
+        The form has been validated. Raise StepRefused if the action turns out to be impossible.
+        """
         raise NotImplementedError
 
     def back_url(self) -> str:
@@ -132,9 +139,12 @@ class Step(SeenForm, Generic[RecordT]):
         return Subject(type(self.record), self.record.pk).address
 
     def success_url(self) -> str:
-        """Return the URL to redirect to after the step has been taken."""
+        """Return the URL to redirect to after the action. By default it is that of the page's "go back" link."""
         return self.back_url()
 
     def extra_context(self) -> dict[str, Any]:
-        """Return additional template context. The key `also` lists further lines to show below the record's name."""
+        """Return extra template context for the confirmation page, which is empty by default.
+
+        A subclass may use the key `also` for a list of lines to show below the record's name.
+        """
         return {}

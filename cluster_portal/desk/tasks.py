@@ -10,9 +10,10 @@ from cluster_portal.desk.start_page import WAITING
 
 @shared_task
 def forget_snoozed() -> None:
-    """Delete the snoozes of to-do items that are done, so that an item appears again if it needs attention later.
+    """Delete the `Snooze` rows that hide to-do items which have since been completed.
 
-    The checklist is not a to-do item, and stays snoozed.
+    An item then appears on the start page again if it needs attention later. The setup checklist is not a to-do item,
+    and stays hidden.
     """
     sources = {source.name: source for source in WAITING}
     snoozes = Snooze.objects.filter(source__in=sources).select_related("person").order_by("source", "person")

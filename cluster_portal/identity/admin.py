@@ -25,7 +25,7 @@ Fieldset = tuple[str | Promise, dict[str, Any]]
 
 
 def language_pairs(*names: str) -> list[tuple[str, str]]:
-    """Return a fieldset row for each name, with its Lithuanian and English fields side by side."""
+    """Return the pair ("<name>_lt", "<name>_en") for each name, so that a fieldset shows the two side by side."""
     return [(f"{name}_lt", f"{name}_en") for name in names]
 
 
@@ -126,11 +126,11 @@ class IdentityAdmin(DeskAdmin):
         return redirect(request.get_full_path())
 
     def has_add_permission(self, request: HttpRequest, obj: Identity | None = None) -> bool:
-        """Return False, because the only row is created when the portal is set up."""
+        """Return False, because the only `Identity` row is created when the portal is set up."""
         return False
 
     def changelist_view(self, request: HttpRequest, extra_context: dict | None = None) -> HttpResponse:
-        """Redirect to the change page of the only row, keeping the query string."""
+        """Redirect to the change page of the cluster's single `Identity` row, keeping the query string."""
         url = reverse("admin:identity_identity_change", args=[1])
         query = request.GET.urlencode()
         if query:

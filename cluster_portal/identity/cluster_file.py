@@ -47,6 +47,7 @@ class Fault:
     message: str
 
     def __str__(self) -> str:
+        """Return the error's location in the TOML file and its message, as "place: message"."""
         return f"{self.place}: {self.message}"
 
 
@@ -166,7 +167,10 @@ class Table:
 
 
 def is_valid_key(text: str) -> bool:
-    """Return whether the text is a slug that may be used as a key in a cluster file."""
+    """Return whether the text may be a key in the TOML file that sets up a cluster.
+
+    It must be lower-case letters and digits, joined by single hyphens, and at most KEY_LENGTH characters long.
+    """
     return len(text) <= KEY_LENGTH and KEY.fullmatch(text) is not None
 
 
@@ -223,11 +227,11 @@ class IdentityTable(Table):
     fields = tuple(field.name for field in Identity._meta.concrete_fields if field.name not in ("id", "updated_at"))
 
     def entries(self, file: File) -> dict[str, dict[str, Any]]:
-        """Return the `[identity]` table as the only entry."""
+        """Return a dict with one item: the TOML file's top-level `key` and its `[identity]` table."""
         return {file["key"]: file.get("identity", {})}
 
     def place(self, key: str) -> str:
-        """Return the path for error messages, which is just "identity" because the table has one entry."""
+        """Return "identity" as the location in the TOML file for error messages, whatever the key."""
         return self.name
 
 
@@ -289,9 +293,10 @@ def load(file: File) -> dict[str, int]:
 
 
 def load_table(table: Table, file: File, loaded: dict[str, int]) -> int:
-    """Create records for the new entries of one table, and return how many were created.
+    """Create database records for the entries of one TOML table that were not loaded before, and return how many.
 
-    `loaded` maps "table.key" to the primary key of each entry loaded so far. The new entries are added to it.
+    `loaded` maps "table.key" to the primary key of each entry loaded so far. The new entries are added to it. Raise
+    FileRefused if an entry is invalid, or if it was added later to a table that may be loaded only once.
     """
     new = {key: entry for key, entry in table.entries(file).items() if f"{table.name}.{key}" not in loaded}
     was_loaded_before = any(place.startswith(f"{table.name}.") for place in loaded)
@@ -312,12 +317,18 @@ def load_table(table: Table, file: File, loaded: dict[str, int]) -> int:
 
 
 def record_of(table: str, key: str) -> int | None:
-    """Return the primary key of the record created from a cluster file entry, or None if it was never loaded."""
+    """Return the primary key of the record that was created from the entry `[table.key]` of the set-up TOML file.
+
+    Return None if that entry was never loaded. The record may have been deleted since.
+    """
     return LaidOut.objects.filter(table=table, key=key).values_list("record", flat=True).first()
 
 
 def validation_faults(error: ValidationError, place: str) -> Iterator[Fault]:
-    """Convert a model's ValidationError into one Fault per field, for the file entry at the dotted path `place`."""
+    """Yield a `Fault` (an error in the set-up TOML file) for each field in a model's ValidationError.
+
+    `place` is the dotted path of the invalid entry in the file, such as "founders.alfa".
+    """
     if not hasattr(error, "error_dict"):
         yield Fault(place, " ".join(error.messages))
         return

@@ -85,7 +85,7 @@ def primary_soft(primary: str) -> str:
 
 
 def lowest_contrasts(primary: str, signal: str) -> tuple[float, float]:
-    """Return the worst text contrast that pages would have with each of the two colours, in the same order.
+    """Return the lowest text contrast ratios that pages would have, as a pair: for `primary` and for `signal`.
 
     `primary` is the colour of links and buttons, and `signal` marks what needs action. Only these two need validation,
     because the derived colours are adjusted until they are readable.
@@ -102,7 +102,10 @@ def variables(primary: str, signal: str) -> dict[str, dict[str, str]]:
 
 
 def light_mode_variables(primary: str, signal: str) -> dict[str, str]:
-    """Return the CSS variables for light mode. The "band" is the dark strip at the bottom of a page."""
+    """Return light mode's CSS colour variables by name, derived from the cluster's main and highlight colours.
+
+    The "band" variables are for the dark strip at the bottom of a page.
+    """
     lightness = lightness_of(primary)
     strong = shade(primary, lightness=lightness * 0.7)
     band = readable_shade(primary, on=WHITE, ratio=10, start=min(lightness * 0.8, 0.3), step=DARKER)
@@ -129,7 +132,7 @@ def light_mode_variables(primary: str, signal: str) -> dict[str, str]:
 
 
 def dark_mode_variables(primary: str, signal: str) -> dict[str, str]:
-    """Return the CSS variables that dark mode overrides."""
+    """Return the CSS colour variables that dark mode overrides, derived from the main and highlight colours."""
     dark_primary = readable_shade(primary, on=LIGHTEST_DARK_PANEL, ratio=7, start=0.6, step=LIGHTER, saturation=0.7)
     lightness = lightness_of(dark_primary)
     strong = shade(dark_primary, lightness=lightness + (1 - lightness) * 0.4)

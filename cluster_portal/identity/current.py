@@ -59,7 +59,7 @@ def _read() -> Identity:
 
 
 def last_known() -> Identity:
-    """Return the `Identity` that this process read last, or a placeholder if it has read none.
+    """Return the cluster's `Identity` (names, texts and looks) as this process last read it, or else a placeholder.
 
     This never queries the database, so error pages can always use it.
     """
@@ -69,9 +69,10 @@ def last_known() -> Identity:
 
 
 def cached_identity() -> Identity:
-    """Return the cluster's `Identity` from the request's cache, else from the process's, else from the database.
+    """Return the cluster's `Identity` (names, texts and looks), querying only if no copy is in memory.
 
-    Templates use this, so that an error page can be rendered without the database.
+    The current request's copy is preferred to the one that this process read last, which may be out of date. Templates
+    use this, so that an error page can be rendered without the database.
     """
     cached = _cached.get()
     if cached:
@@ -83,7 +84,10 @@ def cached_identity() -> Identity:
 
 @contextmanager
 def read_once() -> Iterator[None]:
-    """Cache the result of `identity()` inside the `with` block, which spans a request or one run of a task."""
+    """Query the cluster's `Identity` row at most once inside the `with` block, by caching the result of `identity()`.
+
+    The block spans a request or one run of a task.
+    """
     if _cached.get() is not None:
         yield
         return

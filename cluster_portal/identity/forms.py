@@ -170,7 +170,7 @@ class SetUpForm(Prompts, forms.Form):
         return cleaned
 
     def as_cluster_file(self) -> File:
-        """Return the cleaned data in the structure of a parsed cluster file, ready for `cluster_file.load`."""
+        """Return the cleaned data as a dict shaped like a parsed set-up TOML file, ready for `cluster_file.load`."""
         data = self.cleaned_data
         founders = names_by_slug(data["founders"], fallback="founder")
         areas = names_by_slug(list(data["areas"]), fallback="area")

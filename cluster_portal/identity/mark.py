@@ -93,7 +93,10 @@ MAX_ASPECT_RATIO = 3
 
 
 def mark_from_upload(picture: bytes) -> str:
-    """Convert an uploaded logo to safe SVG text. Raise ValidationError if it is not a usable picture."""
+    """Convert an uploaded logo to safe SVG text. Raise ValidationError if it is not a usable picture.
+
+    An SVG of plain shapes is sanitised. Any other picture becomes a small PNG that is embedded in an SVG.
+    """
     small = redrawn(picture, bytes_max=0, side=PICTURE_SIDE)
     # An upload with <image> must not reach `clean_mark`, which accepts the PNG wrapper below without checking the PNG.
     if is_drawing(picture) and b"<image" not in picture:
@@ -109,9 +112,10 @@ def mark_from_upload(picture: bytes) -> str:
 
 
 def clean_mark(text: str) -> str:
-    """Return the SVG rebuilt from allowed shapes and attributes only.
+    """Sanitise a logo's SVG text by rebuilding it from allowed shapes and attributes only.
 
-    Raise ValidationError if the text is not an SVG, is too complex, uses unsupported elements or has no shapes.
+    An SVG that only wraps a PNG, as `mark_from_upload` writes it, is returned unchanged. Raise ValidationError if the
+    text is not an SVG, is too complex, uses unsupported elements or has no shapes.
     """
     if PICTURE.fullmatch(text):
         return text
@@ -153,7 +157,10 @@ def clean_mark(text: str) -> str:
 
 
 def clean_element(element: ElementTree.Element, depth: int = 1) -> str:
-    """Return the sanitised markup of an SVG element, or "" if it draws nothing (scripts, comments, metadata)."""
+    """Return the sanitised markup of an SVG element, or "" if it draws nothing (scripts, comments, metadata).
+
+    Raise ValidationError for an unsupported element, such as text or a gradient, or if groups are nested too deeply.
+    """
     namespace, _brace, name = str(element.tag).rpartition("}")
     if namespace != f"{{{SVG}":
         return ""

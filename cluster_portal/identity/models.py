@@ -221,6 +221,7 @@ class Identity(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the cluster's name in the current language."""
         return self.name
 
     @classmethod
@@ -262,7 +263,7 @@ class Identity(models.Model):
 
     @property
     def asks_second_factor(self) -> bool:
-        """Return whether two-factor authentication is required of staff and suggested to the founders' voters.
+        """Return whether two-factor authentication is required of staff and suggested to those who vote for a founder.
 
         It never is in a demo, whose accounts are open to everybody.
         """
@@ -299,7 +300,7 @@ class Identity(models.Model):
         return address("colours", colours.VERSION, self.primary_colour[1:], self.signal_colour[1:])
 
     def colour(self, name: str, mode: str = "light") -> str:
-        """Return a colour of the cluster's palette by its CSS variable name (see `colours.variables`)."""
+        """Return the value of a CSS variable, such as "primary", in the cluster's light or dark palette."""
         return colours.variables(self.primary_colour, self.signal_colour)[mode][name]
 
     def mark_in_page(self, size: int) -> SafeString:
@@ -347,4 +348,5 @@ class LaidOut(models.Model):
         constraints = [models.UniqueConstraint(fields=["table", "key"], name="laid_out_once")]
 
     def __str__(self) -> str:
+        """Return the loaded entry's path in the TOML file, as "table.key"."""
         return f"{self.table}.{self.key}"
