@@ -132,7 +132,7 @@ class OutgoingMailAdmin(StaffReads):
         ]
 
     def html_view(self, request: HttpRequest, pk: int) -> HttpResponseBase:
-        """Serve the email's HTML part for the iframe on its detail page."""
+        """Serve the email's HTML body for the iframe on its detail page. It is empty for a confidential email."""
         mail = self.get_object(request, str(pk))
         if mail is None:
             raise Http404
@@ -180,7 +180,7 @@ class OutgoingMailAdmin(StaffReads):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show one email, with whether it is out of date and whether the user may resend or discard it."""
+        """Show one email's admin page, adding `may_resend`, `may_discard` and `is_out_of_date` to its context."""
         this_mail = OutgoingMail.objects.none()
         if object_id.isdecimal():
             this_mail = OutgoingMail.objects.filter(pk=object_id)
@@ -238,7 +238,10 @@ class OutgoingMailAdmin(StaffReads):
         return chosen.exclude(status=OutgoingMail.Status.QUEUED, announcement="")
 
     def confirmation_page(self, request: HttpRequest, mails: QuerySet, verb: str) -> HttpResponse:
-        """Render the page that asks the user to confirm resending or discarding the emails."""
+        """Render the page that asks the user to confirm resending or discarding the emails.
+
+        `verb` is "resend" or "discard". Emails that the user may not act on are counted, but not listed.
+        """
         chosen = self.permitted_mails(request, mails, verb)
         pks = list(chosen.values_list("pk", flat=True))
         titles = {"resend": _("Send again"), "discard": _("Delete")}
@@ -297,7 +300,10 @@ class SubscriptionAdmin(StaffReads):
 
     @admin.action(description=gettext_lazy("End at the person’s request"))
     def leave(self, request: HttpRequest, subscriptions: QuerySet) -> None:
-        """Unsubscribe the selected email addresses at their holders' request."""
+        """Unsubscribe the selected email addresses at their holders' request.
+
+        Their unsent emails of the same category are cancelled too.
+        """
         count = len(subscriptions)
         for subscription in subscriptions:
             Subscription.objects.choose(
@@ -319,7 +325,7 @@ class WordingAdmin(StaffReads):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Redirect to `edit_view`, which handles both default and customised texts.
+        """Redirect to the page that edits this email text, instead of showing Django's change form.
 
         If the portal does not send this kind of email any more, show the read-only admin page instead.
         """
@@ -358,9 +364,9 @@ class WordingAdmin(StaffReads):
         return KINDS[template]
 
     def edit_view(self, request: HttpRequest, language: str, template: str) -> HttpResponse:
-        """Edit the subject and text of one kind of email in one language.
+        """Show the form for the subject and text of one kind of email in one language, and save it on POST.
 
-        A change applies to emails that are queued afterwards.
+        A change applies to emails that are queued afterwards. Saving the default text deletes the customised one.
         """
         kind = self.email_kind(template, language)
         data = None
@@ -395,7 +401,11 @@ class WordingAdmin(StaffReads):
         Wording.objects.filter(template=template, language=language).delete()
 
     def preview_view(self, request: HttpRequest, language: str, template: str) -> HttpResponseBase:
-        """Render the email with example values for an iframe: the posted text, or on GET the current one."""
+        """Serve a preview of the email, filled with example values, for the iframe on the edit page.
+
+        A POST previews the submitted text, and a GET the current one. If the text is invalid, its errors are shown
+        instead. `?part=text` serves plain text instead of HTML.
+        """
         kind = self.email_kind(template, language)
         submitted: Mapping[str, Any] = request.POST
         if request.method != "POST":

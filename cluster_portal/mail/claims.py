@@ -37,8 +37,8 @@ MAX_DELAY = timedelta(hours=5)
 def due() -> QuerySet[OutgoingMail]:
     """Return the queued emails that may be sent now.
 
-    This includes emails whose times lie in the future only because the clock was set back after they were queued or
-    postponed.
+    An email of a series is left out while an earlier one on the same topic to the same person is unsent. Emails whose
+    times lie in the future only because the clock was set back are included.
     """
     ready = Q(due_at__lte=Now()) | Q(created_at__gt=Now(), attempts=0) | Q(due_at__gt=Now() + MAX_DELAY)
     return OutgoingMail.objects.filter(ready, status=Status.QUEUED).in_turn()
@@ -54,8 +54,9 @@ def queue_age() -> timedelta:
 def others_at_work() -> bool:
     """Return whether another worker is sending emails right now.
 
-    It is if it has just claimed an email, or is waiting for its turn under MAIL_RATE. An email that a dead worker left
-    in the status `sending` does not count. Its claim is old, or lies in the future if the clock was set back.
+    A worker counts if it has just marked an email as `sending`, or is waiting for its turn under MAIL_RATE. An email
+    that a dead worker left as `sending` does not count, because its `claimed_at` is old, or lies in the future if the
+    clock was set back.
     """
     claimed = OutgoingMail.objects.filter(status=Status.SENDING, claimed_at__gt=Now() - AT_WORK, claimed_at__lte=Now())
     paced = Pace.objects.filter(next_at__gt=Now(), next_at__lte=latest_possible_slot())

@@ -164,10 +164,10 @@ _ABOUT_US = re.compile(r"\b(sender|sending|outgoing|outbound|relay(ing)? (denied
 
 
 def classify_refusal(about: About, code: int, answer: bytes) -> About:
-    """Return whether an SMTP error reply applies to the session, the recipient or the single email.
+    """Return what an SMTP error reply applies to: the whole session, the recipient or the single email.
 
-    `about` is what the rejected command suggests. The reply's codes and text can override it, because many servers
-    reject the sender or the client only at RCPT TO or after the message data.
+    `about` is the default for the command that was rejected. The reply's codes and text can override it, because many
+    servers reject the sender or the client only at RCPT TO or after the message data.
 
     Enhanced status codes are defined in RFC 3463: x.1 and x.2 concern the recipient, except that x.1.7 and x.1.8
     concern the sender. x.3 concerns the server and x.7 its policy.

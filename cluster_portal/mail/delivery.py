@@ -118,7 +118,11 @@ class DeliveryRun:
         self.urgent_in_a_row = Pace.objects.values_list("urgent_in_a_row", flat=True).first() or 0
 
     def run(self) -> int:
-        """Send emails until none is due or the time is up, and return how many were sent."""
+        """Send emails until none is due or the time is up, and return how many were sent.
+
+        The run ends early if the server cannot be reached or rejects everything. The SMTP connection is closed at the
+        end.
+        """
         sent = 0
         try:
             while time.monotonic() < self.deadline and self.ensure_connected():
@@ -238,9 +242,10 @@ class DeliveryRun:
         return mail
 
     def try_to_send(self, mail: OutgoingMail) -> Attempt:
-        """Send a claimed email and return the result, which is not saved yet.
+        """Send an email that this worker has reserved, and return the result, which is not saved yet.
 
-        The email is discarded instead if its recipient's account is closed or a later email has superseded it.
+        Nothing is sent, and the result is `discarded`, if the recipient's account is deactivated or a later email has
+        superseded this one.
         """
         if mail.to.lower() in self.closed_addresses or _is_overtaken(mail):
             return Attempt(mail, Status.DISCARDED)
@@ -263,7 +268,11 @@ class DeliveryRun:
         self.held_back.clear()
 
     def server_rejects_everything(self, attempt: Attempt) -> bool:
-        """Return whether, after this attempt, the server seems to reject all our emails."""
+        """Return whether, after this attempt, the mail server seems to reject all our emails.
+
+        That is so if it rejected the whole session. A permanent rejection that does not blame the recipient counts only
+        if it is the `MAX_HELD_BACK`th since the last success, or if an outage is already recorded.
+        """
         if attempt.refused is not About.MAIL:
             return attempt.refused is About.SESSION
         if len(self.held_back) >= MAX_HELD_BACK:
@@ -338,7 +347,11 @@ def _should_wipe_content(attempt: Attempt) -> bool:
 
 
 def send(mail: OutgoingMail, smtp: EmailBackend | None, meanwhile: Callable[[], None]) -> Attempt:
-    """Send one claimed email and return the result. `meanwhile` is called while the server's reply is pending."""
+    """Send one email over SMTP, and return its new status as an unsaved `Attempt`. SMTP errors are not raised.
+
+    `meanwhile` is called repeatedly while the server's reply is pending. If `smtp` is None, as in a demo, the email
+    counts as sent.
+    """
     try:
         if smtp:
             converse(smtp, mail, meanwhile)
@@ -367,7 +380,10 @@ def result_of_refusal(mail: OutgoingMail, refusal: Refusal) -> Attempt:
 
 
 def retry_later(mail: OutgoingMail, answer: str) -> Attempt:
-    """Return a result that requeues the email with exponential back-off, or fails it after `MAX_ATTEMPTS`."""
+    """Return an unsaved result that requeues the email with exponential back-off, or fails it after `MAX_ATTEMPTS`.
+
+    `answer` is the error text to store with the email.
+    """
     if mail.attempts >= MAX_ATTEMPTS:
         return Attempt(mail, Status.FAILED, {"error": answer})
     due_at = Now() + growing_pause(mail.attempts, LONGEST_RETRY)

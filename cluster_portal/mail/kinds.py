@@ -38,7 +38,10 @@ class Placeholder:
 
     @property
     def is_secret(self) -> bool:
-        """Whether only the recipient may see the value. This covers codes, links and text that people wrote."""
+        """Whether only the recipient may see the placeholder's value, so that it must stay out of the subject.
+
+        That applies to links and to required placeholders, such as codes and text that people wrote.
+        """
         return self.required or self.is_link
 
 

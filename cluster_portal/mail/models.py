@@ -59,6 +59,7 @@ class Content(models.Model):
         verbose_name_plural = _("email contents")
 
     def __str__(self) -> str:
+        """Return the first 60 characters of the plain-text body."""
         return self.text[:60]
 
     @property
@@ -85,7 +86,7 @@ def _of_same_topic_and_person() -> "OutgoingMailQuerySet":
 
 class OutgoingMailQuerySet(models.QuerySet):
     def recall(self) -> int:
-        """Cancel these emails because they are out of date, and return how many had not been sent.
+        """Cancel these emails because they are out of date, and return how many were not already sent or discarded.
 
         Queued and failed emails are discarded. An email that is being sent or may have arrived keeps its status, but is
         never tried again. A single UPDATE does both, so that an email cannot escape by changing its status meanwhile.
@@ -97,7 +98,10 @@ class OutgoingMailQuerySet(models.QuerySet):
         )
 
     def in_turn(self) -> "OutgoingMailQuerySet":
-        """Exclude emails that must wait for an earlier, unsent email on the same topic to the same recipient."""
+        """Exclude emails that must wait for an earlier, unsent email on the same topic to the same recipient.
+
+        Only emails whose `series` is set are kept in order like this. Others never wait.
+        """
         status = OutgoingMail.Status
         earlier = _of_same_topic_and_person().filter(pk__lt=OuterRef("pk"), status__in=[status.QUEUED, status.SENDING])
         return self.filter(models.Q(series="") | ~Exists(earlier))
@@ -198,6 +202,7 @@ class OutgoingMail(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the subject and the recipient, joined by an arrow."""
         return f"{self.subject} → {self.recipient}"
 
     @property
@@ -251,11 +256,11 @@ class OutgoingMail(models.Model):
 
 class SubscriptionQuerySet(models.QuerySet):
     def refused(self, announcement: str) -> set[str]:
-        """Return the lower-case email addresses that have opted out of this announcement."""
+        """Return the lower-case email addresses that have unsubscribed from the category of email `announcement`."""
         return set(self.filter(announcement=announcement, wanted=False).values_list("address", flat=True))
 
     def wanting(self, announcement: str) -> "SubscriptionQuerySet":
-        """Return the subscriptions that have opted in to this announcement, oldest first."""
+        """Return the subscriptions that have opted in to the category of email `announcement`, oldest first."""
         return self.filter(announcement=announcement, wanted=True).order_by("id")
 
     @transaction.atomic
@@ -305,6 +310,7 @@ class Subscription(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the email address and the category of email."""
         return f"{self.address}: {self.get_announcement_display()}"
 
 
@@ -322,6 +328,7 @@ class BadAddress(models.Model):
         constraints = [models.CheckConstraint(condition=models.Q(address=Lower("address")), name="bad_address_lower")]
 
     def __str__(self) -> str:
+        """Return the rejected email address."""
         return self.address
 
 
@@ -351,6 +358,7 @@ class Wording(models.Model):
         constraints = [models.UniqueConstraint(fields=["template", "language"], name="wording_once")]
 
     def __str__(self) -> str:
+        """Return the title of the kind of email (or its template name, if the kind is unknown) and the language."""
         language = self.get_language_display()
         if self.template in KINDS:
             return f"{KINDS[self.template].title} ({language})"
@@ -370,6 +378,7 @@ class Pace(models.Model):
         verbose_name = verbose_name_plural = _("sending rate")
 
     def __str__(self) -> str:
+        """Return the time at which the next email may be sent, in ISO format."""
         return self.next_at.isoformat()
 
 
@@ -384,6 +393,7 @@ class Stoppage(models.Model):
         verbose_name = verbose_name_plural = _("mail stopped")
 
     def __str__(self) -> str:
+        """Return the mail server's error reply."""
         return self.answer
 
     @property

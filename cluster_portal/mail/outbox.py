@@ -106,6 +106,8 @@ def queue_mails(
 ) -> None:
     """Render an email in each recipient's language and queue it in the current transaction.
 
+    Deactivated accounts and people who have unsubscribed from this category of email are skipped.
+
     Arguments:
         key: Identifies the occasion. No email address gets two emails with the same key. It is also stored in the
             column `occasion`.
@@ -313,7 +315,10 @@ def discardable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
 
 
 def resend(mails: QuerySet[OutgoingMail]) -> int:
-    """Requeue the resendable emails for immediate delivery with the same Message-ID, and return how many."""
+    """Requeue the failed, uncertain or queued ones among `mails` for immediate delivery, and return how many.
+
+    Emails that were cancelled or superseded, or whose body is deleted, are skipped. The Message-ID stays the same.
+    """
     with transaction.atomic():
         count = resendable(mails).update(
             status=Status.QUEUED, due_at=timezone.now(), attempts=0, claim=None, claimed_at=None
@@ -324,7 +329,7 @@ def resend(mails: QuerySet[OutgoingMail]) -> int:
 
 
 def discard(mails: QuerySet[OutgoingMail]) -> int:
-    """Mark the discardable emails as discarded, so that they are never sent, and return how many."""
+    """Discard the failed, uncertain or queued ones among `mails`, so that they are never sent, and return how many."""
     return discardable(mails).update(status=Status.DISCARDED, claim=None)
 
 

@@ -16,7 +16,10 @@ LABEL = Concat(F("subject"), Value(" → "), F("to"), output_field=TextField())
 
 
 def search_emails(query: str) -> QuerySet:
-    """Return the emails whose subject (ignoring diacritics) or recipient contains `query`, except erased ones."""
+    """Return the emails whose subject (ignoring diacritics) or recipient contains `query`.
+
+    Emails whose recipient has been erased are left out.
+    """
     emails = OutgoingMail.objects.exclude(to__endswith=f"@{erased.DOMAIN}").annotate(plain=unaccented(F("subject")))
     return emails.filter(Q(plain__icontains=unaccented(Value(query))) | Q(to__icontains=query))
 

@@ -76,7 +76,7 @@ def framed(request: HttpRequest, body: str, content_type: str = "text/html") -> 
 
 
 def framed_faults(request: HttpRequest, form: BaseForm) -> HttpResponseBase:
-    """Return a response that lists the form's errors in the iframe, in place of the email's preview."""
+    """Return an HTML list of the form's errors, to be shown in the preview iframe instead of the email."""
     faults = []
     for name, errors in form.errors.items():
         if name in form.fields:
@@ -100,10 +100,10 @@ def chosen_mail(request: HttpRequest) -> OutgoingMail | None:
 @by_emailed_link
 @require_http_methods(["GET", "HEAD", "POST"])
 def leave(request: HttpRequest, token: str) -> HttpResponseBase:
-    """Unsubscribe from an announcement, or subscribe again, by a signed link. Only a POST changes anything.
+    """Show the page behind an email's unsubscribe link, and on POST unsubscribe or subscribe again.
 
-    The URL has no language prefix. The page uses the language of the email that contained the link, or the browser's
-    language if the token is invalid.
+    The signed `token` names the email address and the category of email. The URL has no language prefix. The page uses
+    the language of the email that contained the link, or the browser's language if the token is invalid.
     """
     try:
         address, announcement, language = signing.Signer(salt=LEAVE_SALT).unsign_object(token)

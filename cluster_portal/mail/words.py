@@ -157,9 +157,10 @@ def _is_part_of_url(name: str, text: str) -> bool:
 
 
 def compose(kind: EmailKind, language: str, context: Context, words: Words | None = None) -> dict[str, str]:
-    """Render an email, and return its `language`, `subject`, `text` and `html`.
+    """Render an email, and return a dict with the keys `language`, `subject`, `text` and `html`.
 
-    `words`, if given, replaces the kind's current subject and text.
+    The placeholders take their values from `context`. `words`, if given, replaces the current subject and text of this
+    kind of email.
     """
     with translation.override(language):
         words = words or sendable(kind, [language])[language]
@@ -221,7 +222,7 @@ def _has_greeting(text: str, values: Mapping[str, str]) -> bool:
 def example(kind: EmailKind, language: str, words: Words) -> dict[str, str]:
     """Render a preview of an email from the subject and text `words`, with example values in its placeholders.
 
-    Return its `language`, `subject`, `text` and `html`.
+    Return a dict with the keys `language`, `subject`, `text` and `html`.
     """
     with translation.override(language):
         examples = {placeholder.name: str(placeholder.example) for placeholder in kind.placeholders}
