@@ -86,7 +86,7 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         js = [Script("js/post.js", defer=True), Script("js/forms.js", defer=True)]
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """Allow the query parameters that the reports' links use, in addition to those of the filters."""
+        """Return the query parameters that may filter the list of posts, adding those that the reports' links use."""
         return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
 
     def get_fieldsets(self, request: HttpRequest, obj: Post | None = None) -> list[tuple[Any, Any]]:
@@ -224,9 +224,10 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
     def get_deleted_objects(
         self, objs: object, request: HttpRequest
     ) -> tuple[list[str], dict[str, int], set[str], list[str]]:
-        """Skip Django's check of related objects: a draft's registrations are deleted with it.
+        """Return empty results, so that the delete page neither lists nor checks the post's related objects.
 
-        The check would refuse, because nobody has the permission to delete a registration by itself.
+        A draft's registrations are deleted with it. Django's check would refuse that, because nobody has the permission
+        to delete a registration by itself.
         """
         return [], {}, set(), []
 
@@ -236,7 +237,10 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         remove_unshown([obj.body_lt, obj.body_en])
 
     def preview(self, request: HttpRequest, record: Post) -> HttpResponse:
-        """Render the unsaved post's page in the language of the pressed button, without newly chosen uploads."""
+        """Render a preview of the post's public page from the edit form's unsaved values, without new uploads.
+
+        The preview button that the user pressed decides the language.
+        """
         if "picture" in request.FILES:
             messages.info(request, gettext("The chosen picture is put into the text once the post is saved."))
         if "new_files" in request.FILES:

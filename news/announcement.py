@@ -68,7 +68,7 @@ def escape_markdown(text: str) -> str:
 
 
 def tags_as_markdown(tags: list[str]) -> str:
-    """Return the names of offers or needs in the active language, as Markdown separated by commas.
+    """Return a member's `tags` (what it offers or seeks) in the active language, as comma-separated Markdown.
 
     A name that exists only in the other language is wrapped in a span with a `lang` attribute.
     """

@@ -46,7 +46,7 @@ class PostList(Schema):
 
 
 def post_fields(post: Post) -> dict[str, Any]:
-    """Return the values of `PostOut` for a post, in the current language."""
+    """Return a post's fields for the news API (the schema `PostOut`), in the current language."""
     member_slug = None
     if post.member and post.member.status == Member.Status.ACTIVE:
         member_slug = post.member.slug
@@ -108,7 +108,7 @@ class EventList(Schema):
 
 
 def event_fields(post: Post) -> dict[str, Any]:
-    """Return the values of `EventOut` for an event, in the current language."""
+    """Return an event's fields for the events API (the schema `EventOut`), in the current language."""
     return {
         "slug": post.slug,
         "title": post.title,

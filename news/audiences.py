@@ -27,7 +27,10 @@ class Audience:
 
 
 def subscribers(post: Post) -> Audience:
-    """Return the news subscribers who may read the post. Those who have an account get it in the account's language."""
+    """Return the news subscribers who may read the post, as the audience to email it to.
+
+    A subscriber who has an account is emailed in the account's language.
+    """
     languages = dict(Subscription.objects.wanting(Announcement.NEWS).values_list("address", "language"))
     languages |= dict(User.objects.filter(email__in=languages).values_list("email", "language"))
     people = [Recipient(address, language) for address, language in languages.items()]
@@ -46,9 +49,10 @@ def all_members(post: Post, ordered_by: User) -> Audience:
 
 
 def matching_members(post: Post) -> Audience:
-    """Return the people to email at the members whose offers match a call for partners.
+    """Return the people to email at the members that offer something that a call for partners seeks.
 
-    The audience is empty for a closed call and for other kinds of post.
+    People who already have the email and members that have answered are left out. The audience is empty for a closed
+    call and for other kinds of post.
     """
     members = post.kind.matching_members()
     if members is None:
@@ -81,7 +85,7 @@ def goes_to_everybody(post: Post) -> bool:
 
 
 def split_by_email(post: Post, people: list[Recipient]) -> tuple[list[Recipient], list[Recipient]]:
-    """Split the people into those who get a personal invitation and those who get the ordinary news email.
+    """Return two lists: the people who get a personal invitation, and those who get the ordinary news email.
 
     People are invited if they may register for the event or answer the call. People who have already been sent their
     email are in neither list.
@@ -97,7 +101,11 @@ def split_by_email(post: Post, people: list[Recipient]) -> tuple[list[Recipient]
 
 
 def count_recipients(post: Post, *, to_subscribers: bool, to_members: bool, to_matching: bool = False) -> int:
-    """Return how many people of the selected audiences will get an email when the post appears."""
+    """Return how many different people will be emailed the post when it is published.
+
+    The arguments select the news subscribers, all members, and the members that offer what a call seeks. People who
+    already have the email are not counted, and a cancelled event has no recipients.
+    """
     if post.cancelled_at:
         return 0
     people: list[Recipient] = []

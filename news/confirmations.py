@@ -37,7 +37,11 @@ def confirmation_mails() -> OutgoingMailQuerySet:
 
 
 def allow_confirmation_request(client: str) -> bool:
-    """Count a client's request for a confirmation email against the rate limits, and return whether it is allowed."""
+    """Return whether a visitor may be sent another email that confirms a subscription or registration.
+
+    `client` is the visitor's IP address, against whose hourly limit this call counts. The portal as a whole has an
+    hourly limit too.
+    """
     hour_ago = timezone.now() - timedelta(hours=1)
     sent = confirmation_mails().filter(created_at__gte=hour_ago).count()
     if sent >= HOURLY:

@@ -16,9 +16,9 @@ ATTENDEES = ("Rūta", "Jonas", "Eglė", "Tomas", "Ieva", "Šarūnas", "Austėja"
 
 
 def example_news(examples: dict[str, Any], members: dict[str, Member]) -> None:
-    """Create all example posts. `members` maps slugs to members.
+    """Create the demo's posts, events and calls from `examples`, the data in `seed_demo.toml`.
 
-    Only the open call is emailed, so that its personal link can be tried out.
+    `members` maps slugs to members. Only the open call is emailed, so that its personal link can be tried out.
     """
     for slug, entry in examples["posts"].items():
         example_post(slug=slug, member=members.get(entry.pop("member", "")), **entry)
@@ -40,7 +40,10 @@ def example_post(days_ago: int, **fields: Any) -> Post:
 
 
 def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -> None:
-    """Create a call with its answers, and email it to the matching members if it is open."""
+    """Create a demo call for partners with its answers, from its `entry` in `seed_demo.toml`.
+
+    An open call is emailed to the members that offer what it seeks. `members` maps slugs to members.
+    """
     answers = entry.pop("answers")
     last_day = timezone.localdate() + timedelta(days=entry.pop("in_days"))
     post = example_post(slug=slug, is_call=True, answer_by=last_day, mailed_at=timezone.now(), **entry)

@@ -64,7 +64,10 @@ def messages_naming_file(error: ValidationError, file_name: str) -> list[str]:
 
 
 def as_choice(file: Document) -> SafeString:
-    """Return the label of a file's checkbox: a link and the upload time, which tells files of one name apart."""
+    """Return the HTML label of the checkbox that removes an attached file: a link to it and its upload time.
+
+    The time distinguishes files that have the same name.
+    """
     moment = short_date(file.uploaded_at)
     return format_html('<span><a href="{}">{}</a> <small>{}</small></span>', file.get_absolute_url(), file.name, moment)
 

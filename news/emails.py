@@ -86,7 +86,10 @@ def queue_invitations(
 
 
 def _mailing_fields(post: Post) -> dict[str, str]:
-    """Return the news email as the subject and text fields of a `Mailing`, in each language that the post has."""
+    """Return the post's news email as values for a `Mailing`: `subject_lt`, `text_lt`, `subject_en`, `text_en`.
+
+    A language in which the post has no title is left out.
+    """
     kind = KINDS[NEWS_POST]
     context = {"post": post, "link": post.emailed_link}
     fields = {}
@@ -146,7 +149,10 @@ def recall(post: Post) -> int:
 
 
 def recall_from_outsiders(post: Post) -> int:
-    """Cancel the unsent emails about a members-only post to subscribers without access, and return how many."""
+    """Cancel the post's unsent emails to news subscribers who represent no active member, and return how many.
+
+    Call it when the post has become members-only.
+    """
     mails = mails_about(post).filter(announcement=Announcement.NEWS).alias(address=Lower("to"))
     return recall_and_free_keys(mails.exclude(address__in=members_addresses()))
 

@@ -39,7 +39,7 @@ def old_answers(retention: timedelta) -> QuerySet[CallAnswer]:
 
 
 def count_old(retention: timedelta) -> int:
-    """Return how many registrations and answers `erase_old` would erase."""
+    """Return how many event registrations and answers to calls hold personal data older than `retention`."""
     return old_registrations(retention).count() + old_answers(retention).count()
 
 
@@ -54,9 +54,10 @@ def erase_old(retention: timedelta) -> int:
 
 
 def forget(address: str) -> int:
-    """Erase the registrations and answers of an email address, and return how many there were.
+    """Erase the personal data in an email address's event registrations and answers to calls, and return how many.
 
-    This serves a guest or a member's contact person, who has no account that could be erased.
+    This serves a guest or a member's contact person, who has no account that could be erased. Their places at coming
+    events go to the waiting list. Colleagues whom they registered stay registered.
     """
     person = Respondent(address.lower())
     registrations = forgetting.forget([person.email], person.known_name())

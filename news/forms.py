@@ -133,7 +133,10 @@ class PostForm(EditForm):
     }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Make the slug optional, validate the texts' pictures, and set up the fields that add and remove files."""
+        """Build the post's form with an optional slug, validators for the texts' pictures, and the file fields.
+
+        The field for removing files is left out if the post has none.
+        """
         super().__init__(*args, **kwargs)
         self.fields["slug"].required = False
         for name in ("body_lt", "body_en"):
@@ -210,7 +213,7 @@ class PostForm(EditForm):
         return cleaned
 
     def check_kind(self, data: dict[str, Any]) -> None:
-        """Check that the post is not both an event and a call, and add the errors in the fields of either kind."""
+        """Add form errors if the post is both an event and a call, or if its event or call fields are invalid."""
         ticked = [kind for kind in registered_kinds() if data[kind.flag]]
         if len(ticked) > 1:
             self.add_error(ticked[-1].flag, gettext("A post is either an event or a call. Untick one of the two."))
@@ -248,7 +251,10 @@ class PostForm(EditForm):
             self.add_error("new_files", error)
 
     def save_files(self) -> bool:
-        """Add and remove the post's files, and return whether there were any. The post must be saved first."""
+        """Store the uploaded files, delete the ticked ones, and return whether anything changed.
+
+        The post must be saved first.
+        """
         data = self.cleaned_data
         removed = [document for document in self.documents if document.pk in data.get("removed_files", [])]
         for document in removed:

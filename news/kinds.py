@@ -65,11 +65,18 @@ class PostKind:
 
     @classmethod
     def finish_cleaning(cls, form: "PostForm") -> None:
-        """Adjust the form's cleaned data or ask for a confirmation, after all other validation has run."""
+        """Let a subclass adjust the post form's cleaned data or ask for a confirmation. The default does nothing.
+
+        It runs after all other validation, for every post, whichever kind the post has.
+        """
 
     @classmethod
     def after_edit(cls, request: HttpRequest, post: "Post", before: "Post", *, has_changed: bool) -> None:
-        """React to the saving of an existing post at the desk. `before` is the post as it was stored until then."""
+        """Let a subclass react after a post is edited in the admin, such as by emailing. The default does nothing.
+
+        It runs for every post, whichever kind the post has. `before` is the post as it was before the edit, and
+        `has_changed` is whether the form changed anything.
+        """
 
     # The rest of the desk
 
@@ -206,9 +213,9 @@ def registered_kinds() -> list[type[PostKind]]:
 
 
 def flag_fields() -> list[str]:
-    """Return the names of the kinds' flags.
+    """Return the names of the boolean fields that mark a post's kind, such as `is_event` and `is_call`.
 
-    A query that uses `only()` must include them. Otherwise `post.kind` and `post.get_absolute_url()` load each flag
+    A query that uses `only()` must include them. Otherwise `post.kind` and `post.get_absolute_url()` load each of them
     with a further query for every post.
     """
     return [kind.flag for kind in registered_kinds()]

@@ -13,7 +13,10 @@ LINK = context_value("link")
 
 
 def post_summary(context: Context) -> str:
-    """Return the post's summary, or the beginning of its text. For a members-only post, add how to read the rest."""
+    """Return the post's summary for an email, or the beginning of its text if it has no summary.
+
+    For a members-only post, a sentence is added that asks the reader to log in for the rest.
+    """
     post = context["post"]
     summary = post.summary or post.beginning
     if post.members_only:

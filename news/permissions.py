@@ -17,7 +17,10 @@ from news.respondents import Respondent
 
 
 def readable_posts(user: User | AnonymousUser) -> PostQuerySet:
-    """Return the posts that the user may read. Members-only posts are for members' people and the desk's staff."""
+    """Return the published posts that the user may read.
+
+    Members-only posts are included only for the coordinator's staff and for people who represent an active member.
+    """
     return Post.objects.visible_to(user)
 
 
@@ -37,9 +40,10 @@ def may_use_link(person: Respondent, post: Post) -> bool:
 
 
 def may_read_call_results(user: User | AnonymousUser) -> bool:
-    """Return whether the user may read the shared answers and the outcome of a call.
+    """Return whether the user may read the shared answers and the outcome of a call for partners.
 
-    This needs a log-in. An emailed link is not enough, because it can be forwarded.
+    The coordinator's staff and the representatives of active members may, once logged in. An emailed link is not
+    enough, because it can be forwarded.
     """
     if not user.is_authenticated:
         return False
@@ -47,7 +51,10 @@ def may_read_call_results(user: User | AnonymousUser) -> bool:
 
 
 def may_choose_member(user: User | AnonymousUser) -> bool:
-    """Return whether the user may choose the member that a post is about. That field searches the register."""
+    """Return whether the user may choose the member that a post is about.
+
+    That needs the permission to manage members, because the form field searches all member records.
+    """
     return works_on(user, DeskArea.MEMBERS)
 
 

@@ -17,7 +17,8 @@ def publish(posts: PostQuerySet, at: datetime | None = None, is_mailed: bool = T
     """Publish the drafts and scheduled posts among `posts`, at once or at the time `at`, and return them.
 
     When they appear, `tasks.mail_new_posts` emails the subscribers if `is_mailed` is true. A members-only post stays
-    members-only. Raises ValidationError if `at` is too late for an event or a call among them.
+    members-only. Raises ValidationError if an event or a call among them would be closed for responses by the time
+    `at`.
     """
     hidden = list(posts.hidden().select_for_update(of=("self",)))
     if at and at > timezone.now():

@@ -58,7 +58,7 @@ class PublishingPages(DeskAdmin):
         return _redirect_to_step(UNPUBLISH_URL_NAME, posts)
 
     def publish_view(self, request: HttpRequest) -> HttpResponse:
-        """Show the publishing step on GET. On POST, publish the posts or send the user a test email."""
+        """Show the confirmation page for publishing the posts. On POST, publish them or send the user a test email."""
         posts = _selected_posts(request)
         step = PublishStep(submitted_data(request), posts, may_email_all=may_email_all_members(request.user))
         if TEST_BUTTON in request.POST:
@@ -66,12 +66,12 @@ class PublishingPages(DeskAdmin):
         return self.run_step(request, step)
 
     def unpublish_view(self, request: HttpRequest) -> HttpResponse:
-        """Show the unpublishing step on GET, and unpublish the posts on POST."""
+        """Show the confirmation page for unpublishing the posts, and unpublish them on POST."""
         return self.run_step(request, UnpublishStep(submitted_data(request), _selected_posts(request)))
 
 
 def _redirect_to_step(url_name: str, posts: Iterable[Post]) -> HttpResponse:
-    """Redirect to a step's page, with the primary keys of the posts in the query string."""
+    """Redirect to the confirmation page `url_name`, with the primary keys of the posts in the query string."""
     return redirect(reverse(url_name, query={"post": [post.pk for post in posts]}))
 
 
@@ -89,7 +89,7 @@ def _selected_posts(request: HttpRequest) -> PostQuerySet:
 
 
 def _send_test_emails(request: HttpRequest, posts: PostQuerySet) -> None:
-    """Send the email about each post to the logged-in user alone."""
+    """Email the logged-in user a test of each post's email in both languages, and show a success message."""
     user = signed_in(request)
     for post in posts:
         emails.send_test(post, user)

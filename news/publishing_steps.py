@@ -49,7 +49,7 @@ class PostsStep(Step[Post]):
         return super().back_url()
 
     def extra_context(self) -> dict[str, Any]:
-        """Give the template the posts after the first one, as `also`."""
+        """Return the confirmation page's extra context: `also`, the selected posts other than the first."""
         return {"also": list(self.posts)[1:]}
 
 
@@ -88,14 +88,21 @@ class PublishStep(PostsStep):
         self.set_up_members_field()
 
     def initial_choices(self) -> dict[str, object]:
-        """Return the form's initial values: those of the first scheduled post, or else the usual ones."""
+        """Return the publishing form's initial values: when to publish, and whom to email.
+
+        If one of the posts is already scheduled, its earlier choices are repeated. Otherwise the only value is whether
+        "email all members" is ticked by default.
+        """
         for post in self.unpublished:
             if post.status != Post.Status.DRAFT:
                 return {"at": post.published_at, "is_mailed": post.is_mailed, "to_members": bool(post.to_members_by)}
         return {"to_members": any(is_usually_sent_to_all_members(post) for post in self.emailed)}
 
     def set_up_subscribers_field(self) -> None:
-        """Put the number of subscribers into the label of their checkbox, or remove it if there are none."""
+        """Put the number of recipients into the label of the "email subscribers" checkbox.
+
+        The checkbox is removed if no subscriber would be emailed.
+        """
         count = sum(audiences.count_recipients(post, to_subscribers=True, to_members=False) for post in self.emailed)
         if not count:
             del self.fields["is_mailed"]
@@ -104,7 +111,10 @@ class PublishStep(PostsStep):
         self.fields["is_mailed"].label = label % {"count": count}
 
     def set_up_members_field(self) -> None:
-        """Say in the label of the members' checkbox who would be emailed, or remove it if the user may not do that."""
+        """Label the "email all members" checkbox with who would be emailed, and how many.
+
+        The checkbox is removed if the user may not email all members, or if none of the posts can be emailed.
+        """
         if not self.may_email_all or not self.emailed:
             del self.fields["to_members"]
             return
@@ -123,7 +133,10 @@ class PublishStep(PostsStep):
         return json.dumps(digests(shown))
 
     def obstacles(self) -> list[str]:
-        """Refuse the step if all the posts have appeared already."""
+        """Return a list with one error message if all the posts are already published, or else an empty list.
+
+        A valid submit gets no error, so that submitting twice is harmless.
+        """
         if self.unpublished:
             return []
         # A valid submit is not refused, so that repeating it is harmless. `take` reports that nothing was published.
@@ -132,7 +145,11 @@ class PublishStep(PostsStep):
         return [gettext("It is published already.")]
 
     def clean_at(self) -> datetime | None:
-        """Return the time for which the posts are scheduled, or None to publish them at once."""
+        """Return the time for which the posts are scheduled, or None to publish them at once.
+
+        Raise ValidationError if the time does not fit the pressed button, has passed, or is after an event or call has
+        closed.
+        """
         at: datetime | None = self.cleaned_data["at"]
         if at is None:
             if SCHEDULE_BUTTON in self.data:
@@ -186,11 +203,14 @@ class PublishStep(PostsStep):
         return any(is_usually_sent_to_all_members(post) and not post.to_members_by for post in self.emailed)
 
     def extra_context(self) -> dict[str, Any]:
-        """Add to the template's context which members would be emailed the posts, as `reaches`."""
+        """Return the publishing page's extra context, adding `reaches`: the groups of members that can be emailed."""
         return {**super().extra_context(), "reaches": self.reaches()}
 
     def reaches(self) -> list[tuple[str, Reach]]:
-        """Return a caption and the recipients for each group of members that a post is, or can be, emailed to."""
+        """Return (caption, recipients) pairs that show on the publishing page which members can be emailed.
+
+        Each post has up to two pairs: the members that offer what a call seeks, and all members.
+        """
         reaches = []
         for post in self.emailed:
             groups = {}
@@ -207,7 +227,7 @@ class PublishStep(PostsStep):
         return reaches
 
     def take(self, by: User) -> str:
-        """Publish or schedule the posts, and return the message that reports it."""
+        """Publish or schedule the posts, store whom to email when they appear, and return the result message."""
         data = self.cleaned_data
         published = publishing.publish(self.posts, at=data["at"], is_mailed=data.get("is_mailed", True))
         # The field is missing for staff who may not email all members. A colleague's earlier choice then stays.
@@ -224,7 +244,11 @@ class UnpublishStep(PostsStep):
     title = _("Unpublish")
 
     def obstacles(self) -> list[str]:
-        """Refuse the step if the posts are drafts already, or if people have registered for one of them."""
+        """Return the error messages that prevent unpublishing, or an empty list.
+
+        There is one for each coming event that has registered people. Before the form is submitted, there is also one
+        if all the posts are drafts already.
+        """
         published = self.posts.exclude(status=Post.Status.DRAFT)
         # A submit is not refused, so that repeating it is harmless. `take` reports that nothing was unpublished.
         if not published and not self.is_bound:
@@ -249,7 +273,7 @@ class UnpublishStep(PostsStep):
         return Preview(sentences)
 
     def take(self, by: User) -> str:
-        """Unpublish the posts, and return the message that reports it."""
+        """Turn the posts into drafts, cancel their unsent emails, and return the result message."""
         drafts, cancelled_emails = publishing.take_back(self.posts)
         if not drafts:
             self.message_level = messages.WARNING
@@ -264,7 +288,8 @@ class UnpublishStep(PostsStep):
 def is_usually_sent_to_all_members(post: Post) -> bool:
     """Return whether the post should be emailed to all members by default.
 
-    That holds for an invitation and for a members-only post, unless the post singles out members that match it.
+    That is so for a members-only post, and for an event or call that is open for responses. The exception is an open
+    call that seeks something that some members offer, which goes only to them.
     """
     matching = post.kind.matching_members()
     if matching is not None:
@@ -273,7 +298,10 @@ def is_usually_sent_to_all_members(post: Post) -> bool:
 
 
 def notes_by_kind(posts: Sequence[Post]) -> list[str]:
-    """Return what the posts' kinds want the coordinator to read before publishing, grouped by kind."""
+    """Return the notes that the publishing page shows on these posts, such as an event's time or a call's last day.
+
+    The notes on events come first, then those on calls.
+    """
     notes = []
     for kind in [*registered_kinds(), NewsKind]:
         for post in posts:

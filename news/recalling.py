@@ -13,8 +13,8 @@ from news.models import Post
 def recall_mails_for_members(loss: Loss) -> None:
     """Cancel the unsent members-only emails and mailings to people who are losing their access to a member.
 
-    `loss` has the member and their email addresses. People who still represent another member keep their emails. Emails
-    to an event's participants are handled by `events/freeing.py` instead.
+    `loss` names the member and these people's email addresses. People who still represent another member keep their
+    emails. Emails to an event's participants are handled by `events/freeing.py` instead.
     """
     without_access = []
     for address in loss.addresses:

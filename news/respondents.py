@@ -40,7 +40,7 @@ class Respondent(NamedTuple):
         return members.filter(representatives__user__email__iexact=self.email).first() or members.first()
 
     def known_name(self) -> str:
-        """Return the name to prefill in the form: that of their account or of a member's contact person, if any."""
+        """Return this person's name from their account, or else from a member that lists them as its contact, or ""."""
         account = self.account()
         if account and account.get_full_name():
             return account.get_full_name()

@@ -19,7 +19,11 @@ FRESH = timedelta(days=7)
 
 @shared_task
 def mail_new_posts() -> int:
-    """Email each newly appeared post once to its chosen recipients, and return the number of posts."""
+    """Email each newly published post once to its chosen recipients, and return the number of posts.
+
+    A call for partners always goes to the members that offer what it seeks. Cancelled events and posts published more
+    than `FRESH` ago are skipped.
+    """
     has_recipients = Q(is_mailed=True) | Q(to_members_by__isnull=False)
     for kind in registered_kinds():
         if kind.emails_matching_members:
@@ -49,20 +53,24 @@ def remind_of_events() -> None:
 
 @shared_task
 def free_places_left_over() -> None:
-    """Cancel the registrations for coming member events that people still have after losing their member access.
+    """Cancel the leftover registrations of people who have lost member access, at coming events without guests.
 
-    They remain if the access was ended by an earlier version of the portal or directly in the database.
+    The people are emailed, and their places go to the waiting list. Such registrations exist only if the access was
+    ended by an earlier version of the portal or directly in the database.
     """
     freeing.free_places_left_over()
 
 
 @shared_task
 def remind_of_calls() -> None:
-    """Remind the staff who work on the news of the calls that close in a week."""
+    """Email the staff who manage the news a reminder of each call for partners that closes within a week."""
     call_emails.remind()
 
 
 @shared_task
 def forget_unconfirmed() -> int:
-    """Erase the email addresses that asked for the news or a registration and never confirmed it."""
+    """Delete the expired emails that asked to confirm a subscription or a registration, and return how many.
+
+    This erases the email addresses of visitors who never confirmed.
+    """
     return confirmations.forget_unconfirmed()

@@ -30,9 +30,10 @@ MARKDOWN_PICTURE = re.compile(r"!\[([^\[\]]*)\]\(\s*<?(\S?\S?)")
 
 
 def drop_foreign_pictures(element: str, attribute: str, value: str) -> str | None:
-    """Remove the `src` of a picture that is not a path on this site. This is an attribute filter for nh3.
+    """Return None to drop an `img` tag's `src` that is not a path on this site, and any other `value` unchanged.
 
-    "//host" is another host. So is "/" followed by a tab and "/host", because browsers ignore the tab.
+    This is an attribute filter for the HTML sanitiser nh3. "//host" is another host. So is "/" followed by a tab and
+    "/host", because browsers ignore the tab.
     """
     if element == "img" and attribute == "src" and not re.fullmatch(r"/(?![/\\])\S*", value):
         return None

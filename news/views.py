@@ -59,7 +59,7 @@ def post_detail(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @asks_staff
 def post_file(request: HttpRequest, pk: int) -> HttpResponseBase:
-    """Serve a file that is attached to a post."""
+    """Serve a file that is attached to a post, or answer 404 if the user may not download it."""
     file = get_object_or_404(downloadable_files(request.user), pk=pk)
     return attachment_response(request, file)
 
@@ -84,7 +84,7 @@ def post_context(post: Post, user: User | AnonymousUser) -> dict[str, Any]:
 
 
 def neighbours(post: Post, user: User | AnonymousUser) -> dict[str, Post | None]:
-    """Return the next newer and the next older post in the user's list of news."""
+    """Return `{"newer": ..., "older": ...}`: the posts next to this one in the user's list of news, or None."""
     if not post.kind.is_news:
         return {"newer": None, "older": None}
     posts = readable_posts(user).in_news()
@@ -100,7 +100,10 @@ def neighbours(post: Post, user: User | AnonymousUser) -> dict[str, Post | None]
 
 
 def linked_data(post: Post, member: Member | None) -> list[dict[str, Any]]:
-    """Return the schema.org objects of a post's page: the article, those of its kind, and the breadcrumbs."""
+    """Return the schema.org objects for a post's page: the article, the event if it is one, and the breadcrumbs.
+
+    `member` is the member that the article is about, if any.
+    """
     page_url = settings.SITE_URL + post.get_absolute_url()
     properties = {
         "@type": "NewsArticle",

@@ -21,9 +21,10 @@ class WriteToRespondents(Step):
     text = forms.CharField(label=_("Text"), max_length=5000, widget=forms.Textarea(attrs={"rows": 8}))
 
     def send(self, recipients: list[Recipient], template: str, series: str) -> str:
-        """Queue the entered text for the recipients, and return the message to show to the user.
+        """Email the entered text to the recipients, and return the result message for the user.
 
-        Nobody gets the same text twice in one day, however often the form is submitted.
+        `template` is the kind of email, and `series` is the label shared by the emails about the event or call, such as
+        "event:12". Nobody gets the same text twice in one day, however often the form is submitted.
         """
         post = self.record
         text = self.cleaned_data["text"]

@@ -270,8 +270,8 @@ class DeliveryRun:
     def server_rejects_everything(self, attempt: Attempt) -> bool:
         """Return whether, after this attempt, the mail server seems to reject all our emails.
 
-        That is so if it rejected the whole session. A permanent rejection that does not blame the recipient counts only
-        if it is the `MAX_HELD_BACK`th since the last success, or if an outage is already recorded.
+        That is so if it rejected the whole session. It is also so after `MAX_HELD_BACK` permanent rejections that do
+        not blame the recipient, with no success in between. During a recorded outage, one such rejection is enough.
         """
         if attempt.refused is not About.MAIL:
             return attempt.refused is About.SESSION

@@ -109,7 +109,7 @@ def panel(
 
 @unsent.keeps_typed
 def from_page(request: HttpRequest, slug: str) -> HttpResponseBase:
-    """Handle the answer form that a logged-in user submits on the call's page."""
+    """Show the logged-in user's page for answering a call for partners, or on POST save or withdraw their answer."""
     post = find_post(readable_posts(request.user).filter(is_call=True), slug)
     return answer(request, post, required(logged_in(request.user)), redirect(post), unsent.typed(request))
 

@@ -25,7 +25,11 @@ TERMS = ("answer_by", "offers", "shares_answers")
 
 
 def answers(post: Post) -> dict[str, Any] | None:
-    """Return the context for the list of answers, or None for a post that is not a call or has not appeared yet."""
+    """Return the admin page's context for a call's answers, or None if there is no list to show.
+
+    `standing` and `withdrawn` list the current and the withdrawn answers, and `emailed` counts the emails about the
+    call. The result is None if the post is not a call, or is a draft or scheduled post without answers.
+    """
     if not post.is_call:
         return None
     rows = list(post.answers.select_related("member"))
@@ -39,7 +43,11 @@ def answers(post: Post) -> dict[str, Any] | None:
 
 
 def as_called(post: Post) -> list[str]:
-    """Return the sentences that describe a call's deadline and recipients on the publishing page."""
+    """Return the publishing page's notes on a call for partners, as a list of sentences.
+
+    They give its deadline, the members who will be emailed, and what it seeks that no member offers. A closed call gets
+    only a warning.
+    """
     if not post.takes_answers:
         return [gettext("The call is closed, so nobody can answer. Check its last day.")]
     deadline = date_format(required(post.answer_by), "DATE_FORMAT")
@@ -63,9 +71,10 @@ def _shortened_names(members: Iterable[Member]) -> str:
 
 
 def keep_emails_true(post: Post, before: Post) -> None:
-    """Recall or rewrite the unsent emails about a call that an edit has made out of date.
+    """Cancel or replace the unsent emails about a call for partners that an edit has made out of date.
 
-    `before` is the post as it was before the edit.
+    Closing the call cancels its invitations. Changing its deadline, offers or sharing of answers queues them again with
+    the new details. `before` is the post as it was before the edit.
     """
     if not post.takes_answers or post.answer_by != before.answer_by:
         OutgoingMail.objects.filter(topic=post.topic, kind="closes").recall()

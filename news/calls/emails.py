@@ -30,9 +30,10 @@ def key_of(post: Post) -> str:
 
 
 def interested(post: Post) -> Reach:
-    """Return one recipient for each member that answered the call.
+    """Return whom to email about a call: one recipient for each member that answered it and has not withdrawn.
 
-    That is the person who answered, or a colleague if that person cannot be emailed.
+    That is the person who answered, or a colleague if that person cannot be emailed. Members that are not active get no
+    email, and are listed in the result's `left_out`.
     """
     answered_by = dict(post.answers.standing().values_list("member", "email"))
     people = people_by_member(Member.objects.filter(pk__in=answered_by))
@@ -46,9 +47,10 @@ def interested(post: Post) -> Reach:
 
 @transaction.atomic
 def remind() -> None:
-    """Remind the staff who work on news of each call that closes within a week.
+    """Email the staff who manage the news a reminder of each call for partners that closes within a week.
 
-    The reminder is sent again if the last day is moved. A call that was published within that last week gets none.
+    Each call gets one reminder, and another if its last day is moved. A call that was published within that last week
+    gets none.
     """
     for post in Post.objects.live().open_calls().filter(answer_by__lte=timezone.localdate() + NOTICE):
         remind_at = datetime.combine(post.answer_by - NOTICE, MORNING, timezone.get_default_timezone())

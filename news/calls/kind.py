@@ -51,13 +51,19 @@ class CallKind(PostKind):
 
     @classmethod
     def finish_cleaning(cls, form: "PostForm") -> None:
-        """Close the call when its outcome is written, and reopen it when its last day is moved."""
+        """Update `is_closed_early` in the form's cleaned data, if the call's last day has not passed.
+
+        Writing the call's outcome closes it. Changing the last day reopens a call that was closed early.
+        """
         if "is_closed_early" in form.cleaned_data:
             form.cleaned_data["is_closed_early"] = checks.is_closed_early(form.cleaned_data, form.instance)
 
     @classmethod
     def after_edit(cls, request: HttpRequest, post: Post, before: Post, *, has_changed: bool) -> None:
-        """Bring the calendar entry and the unsent emails of an edited call up to date."""
+        """After a call is edited, raise its calendar entry's version and cancel or replace its outdated unsent emails.
+
+        `before` is the post as it was before the edit.
+        """
         if before.is_call:
             post.raise_sequence()
             desk.keep_emails_true(post, before)
@@ -69,7 +75,7 @@ class CallKind(PostKind):
     desk_section_template = "admin/news/post/answers.html"
 
     def desk_context(self) -> dict[str, Any]:
-        """Return the template context with the call and its answers for the post's admin page."""
+        """Return the extra context of the call's admin page: the post as `call`, and its answers as `answers`."""
         return {"call": self.post, "answers": desk.answers(self.post)}
 
     def desk_summary(self) -> str:
@@ -83,11 +89,11 @@ class CallKind(PostKind):
     # Publishing
 
     def publishing_notes(self) -> list[str]:
-        """Return sentences for the publishing page on the call's last day and the members whose offers match."""
+        """Return the publishing page's notes on the call: its last day, and which members offer what it seeks."""
         return desk.as_called(self.post)
 
     def why_too_late(self, at: datetime) -> str:
-        """Return an error message if the call would be closed at the publication time `at`."""
+        """Return an error message if the call would be closed at the publication time `at`, or else an empty string."""
         if at < required(self.post.closes_at):
             return ""
         message = gettext(
@@ -118,7 +124,7 @@ class CallKind(PostKind):
         return edited_at
 
     def api_fields(self) -> dict[str, Any]:
-        """Return the `call` object of the post in the news API."""
+        """Return the call's extra field in the news API: `{"call": {"last_day": ..., "is_open": ...}}`."""
         return {"call": {"last_day": self.post.answer_by, "is_open": self.post.takes_answers}}
 
     def calendar_entry(self) -> icalendar.Event:
@@ -144,13 +150,16 @@ class CallKind(PostKind):
         return f"{self.post.topic}:call"
 
     def matching_members(self) -> QuerySet[Member] | None:
-        """Return the members whose offers match the call, or None if it is closed."""
+        """Return the members that offer something that the call seeks, or None if the call is closed."""
         if not self.post.takes_answers:
             return None
         return self.post.matching_members()
 
     def responded_member_ids(self) -> Iterable[int]:
-        """Return the primary keys of the members that have answered the open call, even if they withdrew."""
+        """Return the primary keys of the members that have answered the call, even if they withdrew.
+
+        The result is empty if the call is closed.
+        """
         if not self.post.takes_answers:
             return []
         return self.post.answers.values_list("member", flat=True)

@@ -12,7 +12,7 @@ ANSWERED = _("You received this email because your organisation responded to thi
 
 
 def wanted_offers(context: Context) -> str:
-    """Return a line listing the offers that the call is looking for, or an empty string if it names none."""
+    """Return an email's line "Wanted: …" with the products or services that a call seeks, or "" if it names none."""
     names = ", ".join(map(str, context["post"].tags()))
     if not names:
         return ""

@@ -9,7 +9,7 @@ from news.models import Post
 
 
 def figures(year: int) -> list[ReportRow]:
-    """Return the report's row with the number of calls published in the year."""
+    """Return a list with one row for the yearly report: the number of calls for partners published in `year`."""
     calls = Post.objects.live().filter(is_call=True, published_at__year=year)
     count, url = listed(calls, id__in=list(calls.values_list("pk", flat=True)))
     return [ReportRow(_("Calls for partners published"), [count], url)]

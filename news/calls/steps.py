@@ -43,7 +43,10 @@ class SendCall(CallStep):
     to = forms.ChoiceField(label=_("Who gets it"), widget=forms.RadioSelect)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Offer the matching members and all members as audiences, each with its count. An empty one is left out."""
+        """Build the form's choice of who gets the call: the members that offer what it seeks, or all members.
+
+        Each option shows its number of recipients. An option without recipients is left out.
+        """
         super().__init__(*args, **kwargs)
         choices = [
             ("matching", gettext("Members whose offers match (recipients: %(count)d)")),
@@ -59,7 +62,10 @@ class SendCall(CallStep):
         field.initial = "matching" if counts["matching"] else "all"
 
     def reaches(self) -> list[tuple[str, Reach]]:
-        """Return a caption and the recipients for each choice, for the step's template."""
+        """Return two (caption, recipients) pairs for the confirmation page: the matching members, and all members.
+
+        The matching members are those that offer something that the call seeks.
+        """
         return [
             (gettext("Members whose offers match"), self.reach["matching"]),
             (gettext("All members"), self.reach["all"]),
@@ -67,7 +73,10 @@ class SendCall(CallStep):
 
     @classmethod
     def obstacle(cls, record: Post) -> str:
-        """Return why the call cannot be emailed, or an empty string. It must be published, open and new to somebody."""
+        """Return why the call cannot be emailed to more members, or an empty string if it can.
+
+        The call must be published and open, and at least one person must still be due to get it.
+        """
         if why := super().obstacle(record):
             return why
         if not record.takes_answers:
@@ -86,7 +95,7 @@ class SendCall(CallStep):
     def take(self, by: User) -> str:
         """Email the call to the chosen members, and return a message with the number of emails.
 
-        Raise StepRefused if all members were chosen and the user `by` does not work on members.
+        Raise StepRefused if all members were chosen and the user `by` lacks the permission to email them all.
         """
         if self.cleaned_data["to"] == "all" and not may_email_all_members(by):
             raise StepRefused(gettext("Only a colleague who works on the members can email all of them."))
@@ -138,7 +147,7 @@ class RemoveAnswer(Step[Post]):
     from_address = ("who",)
 
     def answer(self) -> CallAnswer:
-        """Return the answer to delete. Raise StepRefused if it no longer exists."""
+        """Return the answer named by the query parameter `who`. Raise StepRefused if it has been deleted."""
         found = self.record.answers.filter(pk=parse_pk(CallAnswer, self.initial.get("who", ""))).first()
         if found is None:
             raise StepRefused(gettext("This answer has been removed already."))
@@ -167,7 +176,10 @@ class WriteToInterested(WriteToRespondents):
         return ""
 
     def reaches(self) -> list[tuple[str, Reach]]:
-        """Return the recipients, without a caption, for the step's template."""
+        """Return who will get the email, for the confirmation page, as a list of one ("", recipients) pair.
+
+        The empty string is the group's caption. There is one recipient for each member that answered the call.
+        """
         return [("", emails.interested(self.record))]
 
     def preview(self) -> Preview:

@@ -75,7 +75,7 @@ class RegistrationAdmin(DeskAdmin):
     readonly_fields = ["email", "status", "created_at"]
 
     def lookups(self, request: HttpRequest) -> set[str]:
-        """Also allow the `post__in` filter, which the links in the yearly report use."""
+        """Return the query parameters that may filter the list, adding `post__in` for the yearly report's links."""
         return super().lookups(request) | {"post__in"}
 
     def has_add_permission(self, request: HttpRequest, obj: Registration | None = None) -> bool:

@@ -169,7 +169,10 @@ def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
 
 
 def _why_no_link(address: str, ip_address: str) -> str:
-    """Count a request for a link against the rate limits, and return why it is refused, or an empty string."""
+    """Return why a visitor may not be emailed another registration link, or an empty string if they may.
+
+    Calling this counts the request against the rate limits of the email address and the IP address.
+    """
     last_hour = confirmation_mails().filter(created_at__gte=timezone.now() - timedelta(hours=1))
     if last_hour.count() >= BUSY and not allow_confirmation_request(ip_address):
         return gettext("Too many emails have been asked for. Please try again in an hour.")
@@ -206,7 +209,11 @@ def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: Htt
 
 
 def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> None:
-    """Cancel the registration whose primary key was posted as `cancel`, if this person made it."""
+    """Cancel the registration whose primary key was posted as `cancel`, if this person made it.
+
+    The person is emailed, and the place goes to the waiting list. Raise RegistrationRefused if the event has started or
+    was cancelled.
+    """
     theirs = post.registrations.filter(email=person.email)
     if row := theirs.filter(pk=parse_pk(Registration, request.POST["cancel"])).first():
         registering.cancel(post, row.pk)
@@ -216,7 +223,10 @@ def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> N
 def take_registration(
     request: HttpRequest, post: Post, person: Respondent, names: list[str], organisation: str = ""
 ) -> None:
-    """Register the named people and add messages about the result. Raise RegistrationRefused if that is not allowed."""
+    """Register the named people for the event, email `person` a confirmation, and report the result in messages.
+
+    Raise RegistrationRefused if `person` may not register them or has exceeded the hourly rate limit.
+    """
     if not count_and_allow("registrations", person.email, HOURLY, HOUR):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     theirs = post.registrations.active().filter(email=person.email)

@@ -18,10 +18,10 @@ CANCELLED = "CANCELLED"
 
 
 def for_attendee(post: Post, status: str) -> bytes:
-    """Return the calendar file that is emailed to a participant. It has the link to join unless it is a cancellation.
+    """Return the iCalendar file that is emailed to a participant. `status` is CONFIRMED or CANCELLED.
 
-    The method is PUBLISH, not REQUEST. With REQUEST, mail programs would offer a "decline" button whose reply the
-    portal never reads.
+    Only a confirmed entry includes the link for joining online. Its method is PUBLISH, not REQUEST. With REQUEST, mail
+    programs would offer a "decline" button whose reply the portal never reads.
     """
     if status == CANCELLED:
         event = entry(post, status)
@@ -34,7 +34,7 @@ def for_attendee(post: Post, status: str) -> bytes:
 
 
 def for_everybody(posts: Sequence[Post]) -> bytes:
-    """Return the public calendar file with an entry for each of these posts that has one."""
+    """Return the public iCalendar feed, with an entry for each event and each call's deadline among `posts`."""
     entries = [post.kind.calendar_entry() for post in posts]
     events = [event for event in entries if event is not None]
     return calendar_of(events, **{"name": identity().name, "x-wr-calname": identity().name})
@@ -58,7 +58,10 @@ def entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
 
 
 def _title(post: Post, status: str) -> str:
-    """Return the entry's title. Outlook ignores STATUS, so a cancellation has to be stated in the title."""
+    """Return the title of the event's calendar entry, with a prefix if the event or the registration is cancelled.
+
+    The prefix is needed because Outlook ignores STATUS.
+    """
     if post.cancelled_at:
         return _("Cancelled: %(title)s") % {"title": post.title}
     if status == CANCELLED:

@@ -56,7 +56,10 @@ def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
 
 
 def _fields_with_distant_years(typed: dict[str, Any], stored: Post) -> list[str]:
-    """Return the names of the date fields that were changed to more than ten years from now, probably by a typo."""
+    """Return the names of the date fields whose new value is over ten years in the past or future, a likely typo.
+
+    `typed` is the form's cleaned data, and `stored` is the post before the edit.
+    """
     names = []
     for name in ("starts_at", "ends_at", "last_day"):
         value = typed[name]
@@ -66,7 +69,10 @@ def _fields_with_distant_years(typed: dict[str, Any], stored: Post) -> list[str]
 
 
 def _schedule_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
-    """Return error messages for the dates that will have passed by the time a scheduled post appears."""
+    """Return error messages by field name for the event's dates that precede the post's scheduled publication.
+
+    `typed` is the form's cleaned data, and `stored` is the post before the edit.
+    """
     faults = {}
     if stored.is_scheduled and typed["starts_at"] and typed["starts_at"] <= stored.published_at:
         faults["starts_at"] = passes_before_publication(stored)
@@ -84,7 +90,10 @@ def passes_before_publication(post: Post) -> str:
 
 
 def stays_closed(typed: dict[str, Any], stored: Post) -> bool:
-    """Return whether the edit postpones the event but keeps a registration deadline that has already passed."""
+    """Return whether the edit postpones the event but keeps a registration deadline that has already passed.
+
+    `typed` is the form's cleaned data, and `stored` is the post before the edit.
+    """
     if not (stored.is_event and typed.get("is_event") and typed.get("starts_at")) or stored.cancelled_at:
         return False
     new_day = timezone.localdate(typed["starts_at"])
@@ -94,7 +103,11 @@ def stays_closed(typed: dict[str, Any], stored: Post) -> bool:
 
 
 def warnings_after_change(post: Post, before: Post) -> list[str]:
-    """Return warnings about effects of the new dates on registration that the coordinator may not have intended."""
+    """Return a list of at most one warning about an event whose dates the coordinator has just changed.
+
+    It says that nobody can register any more, or that the event was postponed without moving its last day to register.
+    `before` is the post as it was before the edit.
+    """
     is_moved = post.starts_at != before.starts_at
     if post.cancelled_at or not (is_moved or post.last_day != before.last_day):
         return []

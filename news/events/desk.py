@@ -32,12 +32,18 @@ def by_name(rows: RegistrationQuerySet) -> list[Registration]:
 
 
 def takes_attendance(post: Post) -> bool:
-    """Return whether attendance can be marked. That begins on the event's first day, since people arrive early."""
+    """Return whether staff can mark who attended: the event is not cancelled, and its first day has come.
+
+    The start time does not matter, because people arrive early.
+    """
     return not post.cancelled_at and timezone.localdate(post.starts_at) <= timezone.localdate()
 
 
 def attendees(post: Post) -> dict[str, Any] | None:
-    """Return the context for the list of participants, or None for a post that is not an event or has not appeared."""
+    """Return the admin page's context for an event's participants, waiting list, cancellations and attendance.
+
+    The result is None if the post is not an event, or is a draft or scheduled post without registrations.
+    """
     rows = post.registrations
     if not post.is_event or (post.is_hidden and not rows.exists()):
         return None
@@ -56,7 +62,10 @@ def attendees(post: Post) -> dict[str, Any] | None:
 
 
 def as_announced(post: Post) -> str:
-    """Return the text that describes an event's time, place and terms on the publishing page."""
+    """Return the publishing page's note on an event: its time, its venue, and who may register until when.
+
+    If registration is closed, a warning replaces the last part.
+    """
     if post.is_open:
         terms = post.terms
     else:
@@ -106,13 +115,16 @@ def _attendance_label(row: Registration, post: Post) -> str:
 
 
 def _keys(values: list[str]) -> set[int]:
-    """Read primary keys from a form. One field may hold several, separated by spaces."""
+    """Return the valid registration primary keys in posted values. A value may hold several, separated by spaces."""
     keys = [parse_pk(Registration, word) for word in " ".join(values).split()]
     return {key for key in keys if key is not None}
 
 
 def notify_of_change(request: HttpRequest, post: Post, before: Post) -> None:
-    """Email the registered people whom a saved edit affects, and report the result to the coordinator."""
+    """Email the registered people whom a saved edit of the event affects, and report the result to the coordinator.
+
+    Places that the edit added are given to the waiting list. `before` is the post as it was before the edit.
+    """
     concerned, moved_up = registering.changed(post, before)
     if count := len(recipients(concerned)):
         messages.success(request, gettext("Emails about the change being sent: %(count)d.") % {"count": count})

@@ -147,16 +147,20 @@ def _missed_entry(post: Post, address: str) -> str:
 
 
 def moved_up(post: Post, rows: list[Registration]) -> None:
-    """Email these people that they have moved from the waiting list to a place, and cancel unsent waiting notices."""
+    """Email these people that they have moved from the waiting list to a place, attaching the calendar entry.
+
+    Their unsent emails about being on the waiting list are cancelled.
+    """
     addresses = {row.email for row in rows}
     mails_to_registered(post).filter(to__in=addresses, kind="waiting").recall()
     notify_participants(post, "moved_up", addresses, CONFIRMED, moved_up=rows)
 
 
 def registration_cancelled(post: Post, row: Registration) -> None:
-    """Email that a registration has been cancelled. `row` must have the values from before the cancellation.
+    """Email the person that a registration has been cancelled. `row` must have the values from before that.
 
-    If it was the last place of that email address, the email also removes the event from the recipient's calendar.
+    If it was the last place of that email address, the email also removes the event from the recipient's calendar. If
+    the email address has no active registration left, most of its unsent emails about the event are cancelled.
     """
     was_last = row.status == Registration.State.COMING and row.email not in addresses_with_a_place(post)
     if not post.registrations.active().filter(email=row.email).exists():
@@ -209,9 +213,10 @@ def _link_change(before: Post, post: Post) -> str:
 
 
 def event_changed(post: Post, before: Post) -> list[Registration]:
-    """Email the people affected by a change to the event, and return their registrations.
+    """Email the registered people that the event's time, venue or link has changed, and return their registrations.
 
-    If only the online link changed, the waiting list is not emailed.
+    If only the online link changed, the waiting list is neither emailed nor returned. Unsent reminders are cancelled.
+    `before` is the post as it was before the edit.
     """
     # The text is lazy, so that it is rendered in each recipient's language.
     changes = lazy(lambda: "\n".join(differences(before, post)), str)()
@@ -225,6 +230,10 @@ def event_changed(post: Post, before: Post) -> list[Registration]:
 
 
 def event_cancelled(post: Post, reason: str) -> None:
-    """Email all participants and the waiting list that the event is cancelled, replacing most unsent emails."""
+    """Email all participants and the waiting list that the event is cancelled, giving the coordinator's `reason`.
+
+    Their unsent emails about the event are cancelled, except personally written messages and notices of a cancelled
+    registration.
+    """
     mails_to_registered(post).exclude(kind__in=_NEVER_REPLACED).recall()
     notify_everybody(post, "event_cancelled", CANCELLED, reason=reason)

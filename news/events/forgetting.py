@@ -33,7 +33,11 @@ def colleagues_of(addresses: Collection[str], name: str) -> dict[Post, list[Regi
 
 
 def effects(addresses: Collection[str], name: str) -> list[str]:
-    """Return sentences for the preview of an erasure, naming the colleagues whose registrations stay."""
+    """Return a sentence for each event, naming the colleagues who stay registered if a person's data is erased.
+
+    These are the colleagues whom the person registered. `addresses` and `name` are the person's email addresses and
+    name.
+    """
     return [colleagues_stay(post, rows) for post, rows in colleagues_of(addresses, name).items()]
 
 
@@ -48,9 +52,10 @@ def colleagues_stay(post: Post, rows: list[Registration]) -> str:
 
 @transaction.atomic
 def forget(addresses: Collection[str], name: str) -> int:
-    """Erase a person's own registrations and return their number.
+    """Erase the personal data in a person's own event registrations, and return their number.
 
-    The registrations that they made for colleagues stay, but lose the person's email address.
+    `addresses` and `name` identify the person. Their places at coming events go to the waiting list. The registrations
+    that they made for colleagues stay, but lose the person's email address.
     """
     theirs = Registration.objects.filter(email__in=addresses)
     registering.locked_for(theirs)

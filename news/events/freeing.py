@@ -79,9 +79,10 @@ def free_places(loss: Loss) -> None:
 
 
 def free_places_left_over() -> None:
-    """Cancel the registrations for coming member events that people still have after losing their member access.
+    """Cancel the leftover registrations of people who have lost member access, at coming events without guests.
 
-    They remain if the access was ended by an earlier version of the portal or directly in the database.
+    The people are emailed, and their places go to the waiting list. Such registrations exist only if the access was
+    ended by an earlier version of the portal or directly in the database.
     """
     if not _losses_left_over():
         return

@@ -35,7 +35,10 @@ class EventKind(PostKind):
 
     @classmethod
     def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
-        """Return error messages by field name for the event's times, places and guests."""
+        """Validate the event's times, places and guest setting, and return error messages by field name.
+
+        `data` is the form's cleaned data, and `stored` is the post before the edit.
+        """
         return checks.event_faults(data, stored)
 
     @classmethod
@@ -50,7 +53,11 @@ class EventKind(PostKind):
 
     @classmethod
     def after_edit(cls, request: HttpRequest, post: Post, before: Post, *, has_changed: bool) -> None:
-        """Email the registered people whom the edit affects, and warn the coordinator of its side effects."""
+        """After an event is edited, email the registered people affected and give added places to the waiting list.
+
+        The coordinator is warned of side effects, such as guests who stay registered for a members-only event. `before`
+        is the post as it was before the edit.
+        """
         if not post.is_event:
             return
         if post.members_only and not before.members_only and not post.is_hidden:
@@ -66,7 +73,7 @@ class EventKind(PostKind):
     desk_section_template = "admin/news/post/attendees.html"
 
     def desk_context(self) -> dict[str, Any]:
-        """Return the template context with the event and its participants for the post's admin page."""
+        """Return the extra context of the event's admin page: the post as `event`, and its people as `attendees`."""
         return {"event": self.post, "attendees": desk.attendees(self.post)}
 
     def desk_summary(self) -> str | datetime | None:
@@ -78,11 +85,11 @@ class EventKind(PostKind):
     # Publishing
 
     def publishing_notes(self) -> list[str]:
-        """Return the event's time, venue and terms, for a last check before it is published."""
+        """Return a list of one note for the publishing page: the event's time, venue and conditions of registration."""
         return [desk.as_announced(self.post)]
 
     def why_too_late(self, at: datetime) -> str:
-        """Return an error message if registration would be closed at the publication time `at`."""
+        """Return an error message if registration would be closed at the publication time `at`, or else ""."""
         post = self.post
         if at >= required(post.starts_at):
             message = gettext(
@@ -114,7 +121,7 @@ class EventKind(PostKind):
         return answering.panel(self.post, person)
 
     def linked_data(self) -> list[dict[str, Any]]:
-        """Return the event as a schema.org object."""
+        """Return a list of one item: the event as a schema.org object for the page's JSON-LD."""
         return [views.linked_data(self.post)]
 
     def listed_at(self) -> datetime:

@@ -16,13 +16,16 @@ NEW_ENTRY = _("Open the attached file to update your calendar. If it then shows 
 
 
 def registered_people(context: Context) -> str:
-    """List the people registered with the recipient's email address and their statuses, except cancelled ones."""
+    """Return a line with the name and status of each person that the email's recipient has registered.
+
+    Cancelled registrations are left out.
+    """
     rows = [row for row in context["people"] if row.status != Registration.State.CANCELLED]
     return "\n".join(f"{row} – {row.get_status_display()}" for row in rows)
 
 
 def names_moved_up(context: Context) -> str:
-    """Return the names of the recipient's people who have just moved from the waiting list to a place."""
+    """Return the names of those who have just got a place, among the people that the email's recipient registered."""
     return ", ".join(row.name for row in context["people"] if row in context["moved_up"])
 
 

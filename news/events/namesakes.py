@@ -31,9 +31,10 @@ def without_repeats(names: Iterable[str]) -> list[str]:
 
 
 def find_namesake(post: Post, row: Registration, members: Collection[int] = ()) -> Registration | None:
-    """Return another registration of the same person, preferring one under the same email address.
+    """Return another uncancelled registration for the event that is for the same person as `row`, or None.
 
-    `members` contains the primary keys of further members that the person may have been registered for.
+    The names must match, and so must the email address (preferred) or the organisation, as far as that is known. A
+    registration for any member whose primary key is in `members` also counts as the same organisation.
     """
     listed = post.registrations.listed().exclude(pk=row.pk).select_related("member")
     same_name = [other for other in listed if is_same_name(row.name, other.name)]
@@ -60,7 +61,7 @@ def _is_from_same_place(row: Registration, other: Registration) -> bool:
 
 
 def is_same_organisation(row: Registration, other: Registration) -> bool:
-    """Compare the names of two registrations' organisations, regardless of legal forms and spelling."""
+    """Return whether two registrations name the same organisation, ignoring legal forms, case and diacritics."""
     return _organisation(row) == _organisation(other)
 
 
@@ -70,7 +71,7 @@ def _organisation(row: Registration) -> list[str]:
 
 
 def named_like(name: str, rows: list[Registration]) -> list[Registration]:
-    """Return the registrations that fit a name best.
+    """Return the registrations among `rows` whose name matches `name` best, or an empty list if none matches.
 
     Best is the same name. Next is a shorter or longer form, such as “O. Onaitė” for “Ona Onaitė”. Last is the earliest
     registration that shares a word with it, because people use pet names and change their surnames.

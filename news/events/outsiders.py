@@ -12,10 +12,10 @@ from news.models import Post, Registration
 
 
 def registrations_of_outsiders(post: Post) -> list[Registration]:
-    """Return the event's registrations whose member is no longer active, or whose maker was removed from the member.
+    """Return the event's registrations that were made for a member by people who have since lost member access.
 
-    The list is empty if the event admits guests. It leaves out registrations that have no member, and those whose email
-    address still represents another member.
+    Either the member is no longer active, or the person was removed from it. The list is empty if the event admits
+    guests. It leaves out registrations whose email address still represents another member.
     """
     if post.admits_guests:
         return []
@@ -25,5 +25,8 @@ def registrations_of_outsiders(post: Post) -> list[Registration]:
 
 
 def addresses_of_outsiders(post: Post) -> set[str]:
-    """Return the email addresses of people who are registered for the event although they have lost access."""
+    """Return the email addresses that are registered for the event but no longer represent an active member.
+
+    The set is empty if the event admits guests.
+    """
     return {row.email for row in registrations_of_outsiders(post) if row.email}

@@ -69,7 +69,14 @@ def register(
 ) -> list[Registration]:
     """Give the named people places, or put them on the waiting list, and return the new registrations.
 
-    Somebody who is already on the list keeps that registration and gets no second one. Raises RegistrationRefused.
+    `person` is the one who registers them, and is emailed a confirmation in `language`. `organisation` is stored only
+    if `person` acts for no member.
+
+    Somebody who is already on the list gets no second registration. Their existing one may move to `person`'s email
+    address, for example if it had none, and is not returned.
+
+    Raises RegistrationRefused if registration is closed, `person` may not register, or the email address would have
+    more than `NAMES_MAX` registrations.
     """
     # Lock the members before the post. A loss of access locks them in this order, so the two cannot deadlock.
     lock_for_share(represented_by(person.email))
@@ -128,7 +135,11 @@ def _may_take_over(person: Respondent, members: set[int], typed: Registration, k
 
 @transaction.atomic
 def add_by_hand(post: Post, row: Registration) -> Registration:
-    """Save a registration that the coordinator has entered. Anybody may be added, even after the deadline.
+    """Save and return a registration that the coordinator has entered, even after the deadline.
+
+    The person gets a place or joins the waiting list, and is emailed a confirmation. Once the event has begun, they are
+    marked as present instead. At an event without guests, a person who was removed from the chosen member is
+    saved without that member.
 
     Raises RegistrationRefused if the person is already on the list.
     """
@@ -143,10 +154,11 @@ def add_by_hand(post: Post, row: Registration) -> Registration:
 
 
 def enter(post: Post, rows: list[Registration]) -> list[Registration]:
-    """Save new registrations that share one email address, and send the confirmation.
+    """Save and return new registrations that share one email address, and email it a confirmation.
 
     They get the free places in order, and the rest join the waiting list. If the event has begun, all of them are
-    marked as present instead. The caller must hold the post's row lock.
+    marked as present instead, and the email is sent only if the link for joining online is still of use. The caller
+    must hold the post's row lock.
     """
     has_begun = post.has_begun
     free = post.free_places()
@@ -168,14 +180,17 @@ def enter(post: Post, rows: list[Registration]) -> list[Registration]:
 
 
 def in_line(post: Post) -> RegistrationQuerySet:
-    """Return the waiting list in its order, without the people who have lost access."""
+    """Return the event's waiting list in order, without people who no longer represent an active member.
+
+    If the event admits guests, nobody is left out.
+    """
     return post.registrations.waiting().exclude(pk__in=[row.pk for row in registrations_of_outsiders(post)])
 
 
 def fill_places(post: Post) -> list[Registration]:
     """Give the free places to the people who have waited longest, email them, and return their registrations.
 
-    The caller must hold the post's row lock.
+    No place is given if the event has started or was cancelled. The caller must hold the post's row lock.
     """
     next_ones = []
     if post.is_ahead:
@@ -186,7 +201,10 @@ def fill_places(post: Post) -> list[Registration]:
 
 
 def set_status(rows: Sequence[Registration], status: str) -> None:
-    """Store a new status for these registrations. The instances in `rows` are not updated."""
+    """Store a new status for these registrations, without emailing anybody. Cancelling also clears `attended`.
+
+    The instances in `rows` are not updated.
+    """
     values = {"status": status, "changed_at": timezone.now()}
     if status == State.CANCELLED:
         # A person who cancels did not attend, even if somebody ticked their name that morning.
@@ -195,7 +213,7 @@ def set_status(rows: Sequence[Registration], status: str) -> None:
 
 
 def give_extra_place(post: Post, row: Registration) -> None:
-    """Add a place to the event and give it to a waiting person out of turn, such as a speaker.
+    """Add a place to the event, give it to a waiting person out of turn (such as a speaker), and email them.
 
     The caller must hold the post's row lock.
     """
@@ -209,7 +227,8 @@ def give_extra_place(post: Post, row: Registration) -> None:
 def cancel(post: Post, key: int) -> None:
     """Cancel the registration with the primary key `key`, and give its place to the next person waiting.
 
-    Cancelling twice changes nothing. Raises RegistrationRefused if the event has started or was cancelled.
+    Both people are emailed. Cancelling twice changes nothing. Raises RegistrationRefused if the event has started or
+    was cancelled.
     """
     post = locked(post.pk)
     if not post.is_ahead:
@@ -225,8 +244,9 @@ def cancel(post: Post, key: int) -> None:
 def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registration]]:
     """Email the people whom an edit of the event affects, and fill any places that it added.
 
-    `before` is the post as it was before the edit. Returns the registrations that were notified of a new time, venue or
-    link, and those that got a place. The caller must hold the post's row lock.
+    Unsent invitations are replaced if their details have changed. `before` is the post as it was before the edit.
+    Returns two lists of registrations: those that were notified of a new time, venue or link, and those that got a
+    place. The caller must hold the post's row lock.
     """
     post.raise_sequence()
     concerned = []
@@ -241,7 +261,10 @@ def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registra
 
 @transaction.atomic
 def call_off(post: Post, reason: str) -> None:
-    """Cancel the event for good and email the registered people. Its page and its registrations remain."""
+    """Cancel the event for good, email `reason` to the registered people, and cancel the unsent invitations.
+
+    The event's page and its registrations remain.
+    """
     post = locked(post.pk)
     post.cancelled_at = timezone.now()
     post.save()
@@ -289,7 +312,11 @@ def erase(rows: QuerySet[Registration]) -> int:
 
 @transaction.atomic
 def change_address(old: str, new: str) -> None:
-    """Move the registrations of the email address `old` to `new`. Cancel any that `new` has made as well."""
+    """Move the event registrations of the email address `old` to `new`.
+
+    If `new` has already registered the same name for an event, the duplicate from `old` is cancelled, and its place
+    goes to the waiting list.
+    """
     rows = Registration.objects.filter(email=old.lower()).exclude(email=new.lower())
     for post in locked_for(rows):
         known = post.registrations.listed().filter(email=new.lower()).values_list("name", flat=True)

@@ -23,7 +23,10 @@ from news.writing import WriteToRespondents
 
 
 def recipients(rows: Iterable[Registration]) -> list[Recipient]:
-    """Return one recipient for each deliverable email address, labelled with the people that it has registered."""
+    """Return one email recipient for each email address in these registrations, except deactivated accounts.
+
+    A recipient's `name` lists all the people who were registered from that email address.
+    """
     people = []
     for email, registrations in emails.by_address(rows).items():
         people.append(Recipient(email, registrations[-1].language, ", ".join(map(str, registrations))))
@@ -120,14 +123,17 @@ class RegistrationStep(EventStep):
         return ""
 
     def row(self, among: RegistrationQuerySet) -> Registration:
-        """Return the step's registration. Raise StepRefused if it is not in the queryset `among`."""
+        """Return the registration named by the query parameter `who`. Raise StepRefused if it is not in `among`."""
         row = among.filter(pk=parse_pk(Registration, self.initial.get("who", ""))).first()
         if row is None:
             raise StepRefused(gettext("This registration has changed in the meantime. Look at the list again."))
         return row
 
     def successor(self, row: Registration) -> list[str]:
-        """Return sentences that say who will get this registration's place, if anybody will."""
+        """Return sentences that name the waiting person who gets the place if the registration `row` is cancelled.
+
+        A second sentence warns if that person cannot be emailed. The list is empty if nobody gets a place.
+        """
         if not self.record.is_ahead or row.status != Registration.State.COMING:
             return []
         first = list(registering.in_line(self.record)[:1])
@@ -243,7 +249,7 @@ class WriteToAttendees(WriteToRespondents):
         return self.send(people, "news/emails/event_message", emails.key_of(self.record))
 
     def _addressed(self) -> RegistrationQuerySet:
-        """Return the event's registrations without those of people who have lost access."""
+        """Return the event's registrations, without those of people who have lost member access to the event."""
         outsiders = [row.pk for row in registrations_of_outsiders(self.record)]
         return self.record.registrations.exclude(pk__in=outsiders)
 

@@ -28,7 +28,10 @@ IN_CALENDAR = 200
 @require_safe
 @public_page("page")
 def event_list(request: HttpRequest) -> HttpResponse:
-    """List the calls, then the coming events from the nearest on, then the past events from the latest back."""
+    """Show the public list of events: the coming ones, soonest first, then the past ones, latest first.
+
+    The first page also lists the open calls for partners and the latest closed ones.
+    """
     posts = readable_posts(request.user)
     page = Paginator(posts.agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
     calls = []

@@ -42,4 +42,5 @@ class CallAnswer(models.Model):
         constraints = [UniqueConstraint(fields=["post", "member"], name="member_answers_once")]
 
     def __str__(self) -> str:
+        """Return the name of the member that answered."""
         return self.member.name

@@ -76,5 +76,5 @@ class CallDetails(models.Model):
         return list({tag.name_lt: tag for tag in tags}.values())
 
     def matching_members(self) -> models.QuerySet[Member]:
-        """Return the public members that offer at least one of the things that the call concerns."""
+        """Return the active members that offer at least one of the products or services that the call seeks."""
         return Member.objects.public().filter(offers__overlap=[tag.name_lt for tag in self.tags()])

@@ -70,11 +70,14 @@ class PostQuerySet(SearchQuerySet):
         return self.live().filter(models.Q(members_only=False) | Exists(represented_by(user.email)))
 
     def with_files_for(self, user: User | AnonymousUser) -> "PostQuerySet":
-        """Return the posts whose pictures and files the user may open, including drafts for their editors."""
+        """Return the posts whose pictures and files the user may open.
+
+        These are the posts that the user may read, or all posts, even drafts, for staff who manage the news.
+        """
         return self.all() if works_on(user, DeskArea.NEWS) else self.visible_to(user)
 
     def in_news(self) -> "PostQuerySet":
-        """Leave out the kinds of post that do not belong in lists of news, the feed or emails."""
+        """Exclude the kinds of post that stay out of news lists, the feed and emails (`is_news = False`)."""
         return self.filter(**{kind.flag: False for kind in registered_kinds() if not kind.is_news})
 
     def formerly_at(self, slug: str) -> "PostQuerySet":
@@ -117,7 +120,7 @@ class PostQuerySet(SearchQuerySet):
         return self.filter(models.Q(is_event=True) | models.Q(is_call=True))
 
     def joint_projects(self) -> "PostQuerySet":
-        """Return the calls that have appeared and have a recorded outcome."""
+        """Return the published calls for partners for which an outcome, such as a joint project, has been recorded."""
         return self.live().filter(is_call=True).exclude(outcome="")
 
     def hidden(self) -> "PostQuerySet":
@@ -261,10 +264,11 @@ class Post(EventDetails, CallDetails):
         ]
 
     def __str__(self) -> str:
+        """Return the title in the current language."""
         return self.title
 
     def save(self, *args: Any, **kwargs: Any) -> None:
-        """Save the post. Unless it is a draft, first make its status agree with `members_only`."""
+        """Save the post. Unless it is a draft, its status becomes FOR_MEMBERS if members-only, or else PUBLISHED."""
         if self.status in (self.Status.PUBLISHED, self.Status.FOR_MEMBERS):
             self.status = self.Status.FOR_MEMBERS if self.members_only else self.Status.PUBLISHED
         super().save(*args, **kwargs)
@@ -275,7 +279,7 @@ class Post(EventDetails, CallDetails):
 
     @property
     def kind(self) -> PostKind:
-        """Return the object that supplies the behaviour of this kind of post (see `news.kinds`)."""
+        """Return the object that supplies the post's behaviour as plain news, an event or a call for partners."""
         return kind_of(self)
 
     @property
@@ -292,7 +296,7 @@ class Post(EventDetails, CallDetails):
         return self.url_by_log_in if self.members_only else self.get_absolute_url()
 
     def emailed_link(self) -> str:
-        """Return `url_for_readers` as an absolute URL."""
+        """Return the post's absolute URL for emails. For a members-only post it leads through the log-in page."""
         return settings.SITE_URL + self.url_for_readers
 
     @property
@@ -402,6 +406,7 @@ class Picture(models.Model):
         ordering = ["-created_at", "-pk"]
 
     def __str__(self) -> str:
+        """Return the picture's Lithuanian description."""
         return self.alt_lt
 
     @property

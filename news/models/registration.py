@@ -28,7 +28,7 @@ class RegistrationQuerySet(models.QuerySet["Registration"]):
         return self.filter(status=Registration.State.WAITING)
 
     def participants(self) -> "RegistrationQuerySet":
-        """Return the people who have a place, and those who attended without one."""
+        """Return the registrations of the people who have a place, and of those who attended without one."""
         return self.listed().exclude(status=Registration.State.WAITING, attended=False)
 
     def listed(self) -> "RegistrationQuerySet":
@@ -101,6 +101,7 @@ class Registration(models.Model):
         ]
 
     def __str__(self) -> str:
+        """Return the person's name, or "Name erased" if their data has been erased."""
         return self.name or gettext("Name erased")
 
     @property
