@@ -315,7 +315,7 @@ def discardable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
 
 
 def resend(mails: QuerySet[OutgoingMail]) -> int:
-    """Requeue the failed, uncertain or queued ones among `mails` for immediate delivery, and return how many.
+    """Requeue the failed, uncertain or queued ones of these emails for immediate delivery, and return how many.
 
     Emails that were cancelled or superseded, or whose body is deleted, are skipped. The Message-ID stays the same.
     """
@@ -329,7 +329,7 @@ def resend(mails: QuerySet[OutgoingMail]) -> int:
 
 
 def discard(mails: QuerySet[OutgoingMail]) -> int:
-    """Discard the failed, uncertain or queued ones among `mails`, so that they are never sent, and return how many."""
+    """Discard the failed, uncertain or queued ones of these emails, so they are never sent, and return how many."""
     return discardable(mails).update(status=Status.DISCARDED, claim=None)
 
 
