@@ -217,7 +217,6 @@ class PostForm(EditForm):
         ticked = [kind for kind in registered_kinds() if data[kind.flag]]
         if len(ticked) > 1:
             self.add_error(ticked[-1].flag, gettext("A post is either an event or a call. Untick one of the two."))
-            return
         for kind in registered_kinds():
             if self.errors.keys().isdisjoint(kind.form_fields):
                 for name, message in kind.validate(data, self.instance).items():

@@ -20,6 +20,7 @@ from kombu import Connection
 from cluster_portal.base.requests.messages import MessagesCookie
 from cluster_portal.local_services.folder import ROOT
 from tests import factories
+from tests.markup import markup
 
 PRODUCTION = {
     "SECRET_KEY": "".join(chr(33 + number % 90) for number in range(0, 360, 5)),
@@ -262,4 +263,4 @@ def test_what_took_too_long_is_told_in_a_readable_page(client: Client, monkeypat
     monkeypatch.setattr("members.directory.views.commonest", slow)
     client.raise_request_exception = False
     response = client.get("/nariai/?q=metalas")
-    assert (response.status_code, "Pabandykite dar kartą" in response.content.decode()) == (503, True)
+    assert (response.status_code, "Pabandykite dar kartą" in markup(response)) == (503, True)

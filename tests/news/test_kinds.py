@@ -34,7 +34,8 @@ def test_each_post_has_the_kind_of_its_flag():
 
 def test_a_post_cannot_be_both_an_event_and_a_call(desk):
     data = {"title_lt": "Abu", "body_lt": "Tekstas", "is_event": "on", "is_call": "on"}
-    assert "is_call" in desk.post(ADD, data).context["adminform"].form.errors
+    errors = desk.post(ADD, data).context["adminform"].form.errors
+    assert set(errors) == {"is_call", "starts_at", "ends_at"}
     call = factories.call()
     with pytest.raises(IntegrityError, match="call_has_last_day"), transaction.atomic():
         factories.event(is_call=True, answer_by=call.answer_by)

@@ -26,7 +26,6 @@ from cluster_portal.page_cache import generation, pages
 from members.models import Area, Member, Municipality, Tag
 from news.models import Post
 from tests import factories
-from tests.markup import markup
 from tests.processes import broker_at, database_url, free_port
 from tests.test_permissions import addresses
 
@@ -89,7 +88,7 @@ def text(path: str, **headers: str) -> str:
     """Return the HTML that an anonymous visitor gets at `path`."""
     response = Client(headers=headers).get(path)
     assert response.status_code == 200, path
-    return markup(response)
+    return response.content.decode()
 
 
 def is_kept(path: str, client: Client | None = None) -> bool:
