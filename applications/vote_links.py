@@ -91,8 +91,8 @@ class VoteLink:
     def is_spent(self, ballot: Ballot) -> bool:
         """Return whether the link can no longer be used.
 
-        That is so if the founder has voted or recused itself since the link was created, or the ballot is in another
-        round.
+        That is so if the ballot is in another round, or if a vote or recusal of the founder was made, withdrawn or set
+        aside after the link was created. A vote that the coordinator recorded from a meeting or a paper does not count.
         """
         if ballot.pk != self.ballot_id or ballot.round != self.round:
             return True

@@ -252,7 +252,10 @@ class DeliveryRun:
         return send(mail, self.smtp, self.send_urgent_meanwhile)
 
     def hold_back(self, attempt: Attempt) -> None:
-        """Postpone a rejected email instead of failing it, until it is known whether the server accepts others."""
+        """Postpone a rejected email instead of failing it, because the fault may be the mail server's.
+
+        If the rejection turns out to be specific to this email, `fail_held_back` marks it as failed after all.
+        """
         self.held_back.append(attempt)
         postponed = retry_later(attempt.mail, attempt.fields["error"])
         postponed.fields["due_at"] = Now() + HOLD_BACK_DELAY

@@ -134,10 +134,9 @@ class MemberQuerySet(SearchQuerySet):
         return self.filter(is_founder=True).exclude(Exists(acting.filter(role=Representative.Role.VOTER)))
 
     def rewrite_tags(self, names: list[str]) -> None:
-        """Replace the tag `names` in these members' offers and needs with the tags' current names.
+        """Update these members' offers and needs after tags were renamed or merged. `names` are the tags' old names.
 
-        Use it after renaming or merging tags. The update only touches the rows, and a database trigger rewrites the
-        names.
+        The update itself only clears the search vector. That fires the database trigger that writes the current names.
         """
         self.filter(Q(offers__overlap=names) | Q(seeks__overlap=names)).update(search_vector=None)
 

@@ -176,9 +176,9 @@ class WriteToInterested(WriteToRespondents):
         return ""
 
     def reaches(self) -> list[tuple[str, Reach]]:
-        """Return who will get the email, for the confirmation page, as a list of one ("", recipients) pair.
+        """Return the recipients for the confirmation page to show: one person of each member that answered the call.
 
-        The empty string is the group's caption. There is one recipient for each member that answered the call.
+        The template takes a list of (caption, recipients) pairs. This step has a single pair, with an empty caption.
         """
         return [("", emails.interested(self.record))]
 
