@@ -14,6 +14,7 @@ from django.db.models.functions import Lower
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
+from phonenumber_field.modelfields import PhoneNumberField
 
 from cluster_portal.base import erased
 from cluster_portal.base.dates import short_date
@@ -45,7 +46,7 @@ class UserManager(BaseUserManager["User"]):
 @pghistory.track(
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
-    # Only permissions are tracked. A user's name and email address must be erasable, and history rows are not.
+    # Only permissions are tracked. A user's name and contact details must be erasable, and history rows are not.
     fields=["is_active", "is_staff", "is_superuser", "desk_areas", "desk_until"],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
     model_name="UserEvent",
@@ -55,6 +56,8 @@ class User(AbstractBaseUser, PermissionsMixin):
 
     first_name = LineField(_("first name"), max_length=150, blank=True)
     last_name = LineField(_("last name"), max_length=150, blank=True)
+    job_title = LineField(_("job title"), max_length=100, blank=True, db_default="", default="")
+    phone = PhoneNumberField(_("phone"), blank=True, db_default="", default="")
     is_staff = models.BooleanField(_("staff status"), default=False)
     desk_areas = ArrayField(
         models.CharField(max_length=12, choices=DeskArea), verbose_name=_("works on"), default=list, blank=True

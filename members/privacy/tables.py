@@ -115,6 +115,8 @@ def close_account(user: User) -> None:
     user.email = stand_in(user.pk)
     user.first_name = ""
     user.last_name = ""
+    user.job_title = ""
+    user.phone = ""
     user.is_active = False
     user.last_login = None
     user.set_unusable_password()
@@ -185,7 +187,8 @@ TABLES = [
         key="account",
         model="members.User",
         title=_("Account"),
-        fields="email first_name last_name language date_joined last_login is_active is_staff desk_areas desk_until",
+        fields="email first_name last_name job_title phone language date_joined last_login is_active is_staff"
+        " desk_areas desk_until",
         of="pk",
         erase=close_account,
     ),
