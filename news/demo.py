@@ -12,7 +12,26 @@ from members.models import Member
 from news import audiences, emails
 from news.models import CallAnswer, Document, Post, Registration
 
-ATTENDEES = ("Rūta", "Jonas", "Eglė", "Tomas", "Ieva", "Šarūnas", "Austėja", "Mantas")
+ATTENDEES = (
+    "Eglė Šilaitė",
+    "Andrius Klevinis",
+    "Austėja Rūtenė",
+    "Jonas Ąžuolinis",
+    "Ieva Dobilaitė",
+    "Tomas Beržinis",
+    "Rūta Nendrytė",
+    "Mantas Skroblas",
+    "Agnė Liepaitė",
+    "Darius Uosinis",
+    "Laura Meldaitė",
+    "Gediminas Alksnis",
+    "Ona Smilgytė",
+    "Karolis Viržys",
+    "Marius Eglinis",
+    "Indrė Vingytė",
+    "Rokas Šaltinis",
+    "Nojus Šermukšnis",
+)
 
 
 def example_news(examples: dict[str, Any], members: dict[str, Member]) -> None:
@@ -53,7 +72,7 @@ def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -
             post=post,
             member=members[member],
             text=text,
-            name=f"{name} (pavyzdys)",
+            name=name,
             email=f"{member}@example.org",
             is_shared=post.shares_answers,
             changed_at=post.published_at,
@@ -65,20 +84,26 @@ def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -
 def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> None:
     """Create an event with registrations from one guest and from the people of `members`.
 
-    Those who exceed the number of places are on the waiting list. If the event is over, all but one have attended.
+    Those who exceed the number of places are on the waiting list, and those who have cancelled come last.
     """
-    today_at_ten = timezone.localtime().replace(hour=10, minute=0, second=0, microsecond=0)
-    start = today_at_ten + timedelta(days=entry.pop("in_days"))
+    registered = entry.pop("registered")
+    cancelled = entry.pop("cancelled", 0)
+    present = entry.pop("present", 0)
+    in_days = entry.pop("in_days")
+    start = timezone.localtime().replace(minute=0, second=0, microsecond=0)
+    # Today's event starts at the present hour, so that it is under way whenever the demo is created.
+    if in_days:
+        start = start.replace(hour=10) + timedelta(days=in_days)
     post = example_post(slug=slug, is_event=True, starts_at=start, ends_at=start + timedelta(hours=3), **entry)
     registrations = []
-    for position, name in enumerate(ATTENDEES):
+    for position, name in enumerate(ATTENDEES[: registered + cancelled]):
         registration = Registration(
             post=post,
-            name=f"{name} (pavyzdys)",
+            name=name,
             email=f"dalyvis{position}@example.org",
             language="lt",
             status=Registration.State.COMING,
-            attended=post.is_over and position != 1,
+            attended=position < present,
             created_at=post.published_at,
             changed_at=post.published_at,
         )
@@ -86,7 +111,9 @@ def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> No
             registration.organisation = "Pavyzdinė kolegija"
         else:
             registration.member = members[position % len(members)]
-        if post.places and position >= post.places:
+        if position >= registered:
+            registration.status = Registration.State.CANCELLED
+        elif post.places and position >= post.places:
             registration.status = Registration.State.WAITING
         registrations.append(registration)
     Registration.objects.bulk_create(registrations)

@@ -81,6 +81,11 @@ def test_made_up_members_and_posts_say_so_and_find_one_another():
     assert mail_new_posts() == 0
 
 
+def test_an_event_is_under_way_with_people_present_and_waiting():
+    event = Post.objects.held().upcoming().get()
+    assert (event.registrations.filter(attended=True).count(), event.registrations.waiting().count()) == (6, 3)
+
+
 def test_the_demo_created_again_stays_as_people_have_made_it():
     founders = Member.objects.founders().order_by("number")
     Representative.objects.filter(member=founders[0]).update(member=founders[1])
