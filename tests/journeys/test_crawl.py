@@ -17,6 +17,7 @@ from django.utils import translation
 
 from applications.models import Application, Colleague, Status
 from applications.workflow.transitions import guard_lifted
+from cluster_portal.desk.navigation import Subject
 from members.models import Member, MemberInvitation, RecordChange, User, YearlyConfirmation
 from members.organisation.confirming import link
 from members.people.invitations import ask_for_access, invite, token_of
@@ -85,7 +86,7 @@ def beginnings() -> dict[str, list[str]]:
     members, applications = reverse("members:list"), Application.objects.order_by("pk")
     invitation = reverse("invitation", args=[token_of(MemberInvitation.objects.get())])
     owner = User.objects.get(email="member@example.org")
-    training, visit = Post.objects.agenda()
+    today, training, _seminar, visit = Post.objects.agenda()
     attendee = Respondent(f"info@{ADDRESS}").token(training)
     call, for_members = Post.objects.open_calls().get(), Post.objects.get(members_only=True)
     return {
@@ -127,6 +128,7 @@ def beginnings() -> dict[str, list[str]]:
             reverse("admin:password_change"),
             f"{reverse('admin:members_member_changelist')}?q=niekaip",
             reverse("admin:news_registration_changelist"),
+            Subject(Post, today.pk).address,
             *(reverse("admin:news_post_change", args=[post.pk]) for post in (training, visit, call, for_members)),
             *(
                 reverse("admin:applications_application_change", args=[one.pk])
