@@ -35,7 +35,7 @@ LOG_INS_A_PAGE = 25
 
 @transaction.atomic
 def my_details(request: HttpRequest) -> HttpResponse:
-    """Let the user edit their name and language. allauth's pages change the email address and password."""
+    """Let the user edit their own details. allauth's pages change the email address and password."""
     user = signed_in(request)
     if request.method == "POST":
         user = get_object_or_404(User.objects.select_for_update(), pk=user.pk, is_active=True)

@@ -12,6 +12,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import URLPattern, path, reverse
 from django.utils import translation
+from django.utils.html import format_html
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
@@ -25,7 +26,6 @@ from members import emails
 from members.desk.account_steps import ErasePerson, GrantSuperuser, ResetSecondFactor, RevokeSuperuser
 from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
 from members.desk.representatives import RepresentativeInline, show_consequences
-from members.desk.start_page import search_people
 from members.models import Member, Representative, User
 from members.people.addresses import may_be_corrected
 from members.people.forms import PersonForm
@@ -57,10 +57,10 @@ class UserAdmin(DeskAdmin):
     list_title = _("People")
     add_title = _("New person")
     change_title = _("The person’s account")
-    list_display = ["shown_address", "first_name", "last_name", "acts_for", "last_login"]
+    list_display = ["shown_address", "first_name", "last_name", "job_title", "shown_phone", "acts_for", "last_login"]
     list_filter = [RoleFilter, MemberFilter, LastLogInFilter, "is_active", "is_staff"]
     search_fields = ["email", "first_name", "last_name"]  # This only turns the search box on. See `get_search_results`.
-    search_help_text = _("Search by name or email address")
+    search_help_text = _("Search by name, email address or phone number")
     ordering = ["email"]
     inlines = [RoleInline]
 
@@ -93,6 +93,13 @@ class UserAdmin(DeskAdmin):
         """Return the person's email address, or a placeholder if their data were erased."""
         return person.address or str(person)
 
+    @admin.display(description=_("phone"))
+    def shown_phone(self, person: User) -> str:
+        """Return the person's phone number as a link that dials it, or an empty string."""
+        if not person.phone:
+            return ""
+        return format_html('<a class="nowrap" href="{}">{}</a>', person.phone.as_rfc3966, person.phone)
+
     def label(self, record: User) -> str:
         """Return the person's label for autocomplete fields: "Name (email address)", or `str(record)` without both."""
         name = record.get_full_name()
@@ -103,22 +110,22 @@ class UserAdmin(DeskAdmin):
     def get_search_results(
         self, request: HttpRequest, queryset: QuerySet[User], search_term: str
     ) -> tuple[QuerySet[User], bool]:
-        """Search by any part of a name (ignoring diacritics) or of an email address."""
+        """Search by any part of a name (ignoring diacritics), of an email address or of a phone number."""
         text, _too_long = searched(search_term)
         if not text:
             return queryset, False
         if not query_words(text):
             return queryset.none(), False
-        return queryset.filter(pk__in=search_people(text).values("pk")), False
+        return queryset.filter(pk__in=User.objects.sought(text).values("pk")), False
 
     def get_fieldsets(self, request: HttpRequest, obj: User | None = None) -> list[tuple[Any, Any]]:
-        """Return the name, email and language fields, plus a collapsed "Account" section for an existing user.
+        """Return the fields of the person's details, plus a collapsed "Account" section for an existing user.
 
         An erased account only shows its language, whether it is active, and when it was created.
         """
         if obj and obj.is_erased:
             return [(None, {"fields": ["language", "is_active", "date_joined"]})]
-        person = (None, {"fields": ["email", ("first_name", "last_name"), "language"]})
+        person = (None, {"fields": ["email", ("first_name", "last_name"), "job_title", "phone", "language"]})
         if obj is None:
             return [person]
         account = ["is_active", "date_joined", "last_login"]

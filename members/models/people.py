@@ -1,5 +1,6 @@
 """User accounts, changes to their credentials, and requests to erase them."""
 
+import re
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -9,7 +10,7 @@ from django.conf import settings
 from django.contrib.auth.models import AbstractBaseUser, BaseUserManager, PermissionsMixin
 from django.contrib.postgres.fields import ArrayField
 from django.db import models, transaction
-from django.db.models import CheckConstraint, F, Q, UniqueConstraint
+from django.db.models import CheckConstraint, F, Q, QuerySet, UniqueConstraint, Value
 from django.db.models.functions import Lower
 from django.utils import timezone
 from django.utils.translation import gettext
@@ -19,11 +20,16 @@ from phonenumber_field.modelfields import PhoneNumberField
 from cluster_portal.base import erased
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.text.cleaning import AddressField, LineField
+from cluster_portal.country.lt.search import bare
 from cluster_portal.desk.permissions import DeskArea, is_coordinator
+
+PART_OF_A_PHONE_NUMBER = re.compile(r"\+?([ ()-]*[0-9]){5,}")
+# The number of digits in a Lithuanian phone number without its prefix, which people write as +370, 0 or 8.
+SIGNIFICANT_DIGITS = 8
 
 
 class UserManager(BaseUserManager["User"]):
-    """Creates users, who are identified by their email address in lower case."""
+    """Creates and finds users, who are identified by their email address in lower case."""
 
     def create_user(self, email: str, password: str | None = None, **fields: Any) -> "User":
         """Create and return a user with the email address in lower case, and no usable password unless given one."""
@@ -42,6 +48,19 @@ class UserManager(BaseUserManager["User"]):
         EmailAddress.objects.create(user=user, email=user.email, verified=True, primary=True)
         return user
 
+    def sought(self, text: str) -> QuerySet["User"]:
+        """Return the people whose name, email address or phone number contains the text of a search at the desk.
+
+        People whose data were erased are left out.
+        """
+        matches = Q(names__contains=bare(Value(text))) | Q(email__icontains=text)
+        if PART_OF_A_PHONE_NUMBER.fullmatch(text):
+            digits = re.findall("[0-9]", text)[-SIGNIFICANT_DIGITS:]
+            # Numbers are stored with separators between groups of digits.
+            matches |= Q(phone__regex="[ -]?".join(digits))
+        people = self.exclude(email__endswith=f"@{erased.DOMAIN}")
+        return people.alias(names=bare("first_name", "last_name")).filter(matches)
+
 
 @pghistory.track(
     pghistory.InsertEvent(),
@@ -56,6 +75,8 @@ class User(AbstractBaseUser, PermissionsMixin):
 
     first_name = LineField(_("first name"), max_length=150, blank=True)
     last_name = LineField(_("last name"), max_length=150, blank=True)
+    # Only the person and the coordinator's staff see these two. Because they have a `default`, a model form leaves them
+    # unchanged if a request omits them.
     job_title = LineField(_("job title"), max_length=100, blank=True, db_default="", default="")
     phone = PhoneNumberField(_("phone"), blank=True, db_default="", default="")
     is_staff = models.BooleanField(_("staff status"), default=False)

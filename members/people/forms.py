@@ -18,16 +18,22 @@ from members.people.voters import ask_about_voters, left_without_voter
 
 
 class DetailsForm(EditForm):
-    """The user's own name and language."""
+    """The user's own name, job title, phone number and language."""
 
     class Meta:
         model = User
-        fields = ("first_name", "last_name", "language")
+        fields = ("first_name", "last_name", "job_title", "phone", "language")
+        labels = {"job_title": _("Job title (optional)"), "phone": _("Phone (optional)")}
         widgets = {
             "first_name": forms.TextInput(attrs={"autocomplete": "given-name"}),
             "last_name": forms.TextInput(attrs={"autocomplete": "family-name"}),
+            "job_title": forms.TextInput(attrs={"autocomplete": "organization-title"}),
+            "phone": forms.TextInput(attrs={"autocomplete": "tel", "inputmode": "tel"}),
         }
-        help_texts = {"language": _("The portal writes its emails to you in this language.")}
+        help_texts = {
+            "phone": _("Only the coordinator’s staff see your job title and phone number."),
+            "language": _("The portal writes its emails to you in this language."),
+        }
 
     prompts = {
         "first_name": _("Enter your first name."),
@@ -36,7 +42,7 @@ class DetailsForm(EditForm):
     }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Build the form for the user's name and language, with the first and last name required."""
+        """Build the form for the user's details, with the first and last name required."""
         super().__init__(*args, **kwargs)
         self.fields["first_name"].required = True
         self.fields["last_name"].required = True
@@ -173,9 +179,10 @@ class PersonForm(EditForm):
 
     class Meta:
         model = User
-        fields = ("email", "first_name", "last_name", "language", "is_active")
+        fields = ("email", "first_name", "last_name", "job_title", "phone", "language", "is_active")
         labels = {"is_active": _("The account is active")}
         help_texts = {
+            "phone": _("Only the person and the coordinator’s staff see the job title and the phone number."),
             "is_active": _(
                 "Without it the person cannot log in, gets no email and loses the role of voter. They are no longer a "
                 "member’s contact person, and lose their places at coming events that admit no guests."

@@ -1,6 +1,6 @@
 """Erasure of a user's personal data. Users request it, and the coordinator carries it out.
 
-The account's names and email addresses are removed. The record of what the account did remains.
+The account's names and contact details are removed. The record of what the account did remains.
 """
 
 from calendar import monthrange
@@ -69,7 +69,8 @@ def obstacles(user: User) -> list[str]:
 def effects(user: User) -> list[str]:
     """Return sentences that describe what erasing the user will do. They are shown to the user and to staff."""
     sentences = [
-        _("The name, the email addresses, the password and the two-factor authentication are erased."),
+        _("The name, the job title, the phone number and the email addresses are erased."),
+        _("The password and the two-factor authentication are erased."),
         _("The record of log-ins is erased, and so is what the coordinator’s staff has noted about the account."),
         _("Emails that were sent to these addresses keep their subject and time, not the address and text."),
         _("The account is closed: nobody can log in to it again."),

@@ -112,12 +112,14 @@ def test_every_value_has_a_lithuanian_label():
 
 NAME = "Nepakartojama"
 ADDRESS = "zygimante@example.org"
+JOB_TITLE = "Vyriausioji metrologė"
+PHONE = "+370 698 76543"
 
 
 @pytest.fixture
 def somebody(db, coordinator, founders):
     """Return a person whose data is in many tables."""
-    person = factories.person(ADDRESS, first_name="Žygimantė", last_name=NAME)
+    person = factories.person(ADDRESS, first_name="Žygimantė", last_name=NAME, job_title=JOB_TITLE, phone=PHONE)
     contact = {"contact_name": f"Žygimantė {NAME}", "contact_email": ADDRESS, "contact_phone": "+37061234567"}
     member = factories.member("Alfa", **contact)
     Representative.objects.create(member=member, user=person, role="owner")
@@ -143,7 +145,7 @@ def test_one_press_gives_all_that_is_kept(client, somebody):
     data, pdf = downloaded(client)
     assert pdf.startswith(b"%PDF")
     person, (organisation,) = data["person"], data["organisations"]
-    assert person["account"][0]["last_name"] == NAME
+    assert [person["account"][0][one] for one in ("last_name", "job_title", "phone")] == [NAME, JOB_TITLE, PHONE]
     assert [note["text"] for note in person["notes"]] == [f"{NAME} prašė paskambinti."]
     assert [role["member_name"] for role in person["roles"]] == ["Alfa"]
     assert [one["name"] for one in person["contact_of_members"]] == ["Alfa"]
@@ -201,12 +203,12 @@ def test_nothing_in_the_database_names_an_erased_person(somebody):
 
 
 def named_in() -> set[str]:
-    """Return the tables that contain the person's name or email address in any column."""
+    """Return the tables that contain the person's name, email address, job title or phone in any column."""
     found = set()
     with connection.cursor() as cursor:
         for table in connection.introspection.table_names(cursor):
             query = f'SELECT EXISTS (SELECT FROM "{table}" AS r WHERE r::text ILIKE ANY (%s))'
-            cursor.execute(query, [[f"%{NAME}%", f"%{ADDRESS}%"]])
+            cursor.execute(query, [[f"%{text}%" for text in (NAME, ADDRESS, JOB_TITLE, PHONE)]])
             if cursor.fetchone()[0]:
                 found.add(table)
     return found

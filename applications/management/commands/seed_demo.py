@@ -37,6 +37,8 @@ from members.permissions import founder_of
 from news.demo import example_news
 
 PASSWORD = "klasteris-2020"
+# The phone number of the example people. The voters of the real founders get none.
+PHONE = "+370 600 00000"
 # In the approved example one founder recuses itself and one objects, and the application must still pass.
 VOTERS_MIN = 3
 # The voter of the founder at this position (counted from 1) reads English, so the demo has emails in both languages.
@@ -97,8 +99,11 @@ def load(file: File) -> None:
     for number, (local_part, founder) in enumerate(zip(accounts.values(), founders, strict=True), start=1):
         language = "en" if number == ENGLISH else "lt"
         voters.append(demo_user(local_part, hashed, founder.name, language=language))
-    owner = demo_user("member", hashed, "Narys")
-    applicants = [demo_user(f"example{number}", hashed, "Pavyzdys") for number in range(1, len(EXAMPLES) + 1)]
+    owner = demo_user("member", hashed, "Narys", job_title="Gamybos vadovas", phone=PHONE)
+    applicants = [
+        demo_user(f"example{number}", hashed, "Pavyzdys", job_title="Direktorius", phone=PHONE)
+        for number in range(1, len(EXAMPLES) + 1)
+    ]
     people = [coordinator, demo_user("applicant", hashed, "Pareiškėja"), *voters, owner, *applicants]
     User.objects.bulk_create(people)
     EmailAddress.objects.bulk_create(
@@ -183,6 +188,7 @@ def example(applicant: User, name: str, code: str) -> Application:
         motivation="Norime bendrų projektų su kitomis gamybos įmonėmis.",
         contact_name=str(applicant),
         contact_email=applicant.email,
+        contact_phone=applicant.phone,
         offers=["gamybos pajėgumai"],
         seeks=["partneriai eksportui"],
         consented_at=timezone.now(),
