@@ -134,12 +134,12 @@ def _may_take_over(person: Respondent, members: set[int], typed: Registration, k
 
 
 @transaction.atomic
-def add_by_hand(post: Post, row: Registration) -> Registration:
+def add_by_hand(post: Post, row: Registration, *, is_here: bool = False) -> Registration:
     """Save and return a registration that the coordinator has entered, even after the deadline.
 
-    The person gets a place or joins the waiting list, and is emailed a confirmation. Once the event has begun, they are
-    marked as present instead. At an event without guests, a person who was removed from the chosen member is
-    saved without that member.
+    The person gets a place or joins the waiting list, and is emailed a confirmation. If the event has begun, or the
+    person `is_here` before its start, they are marked as present instead. At an event without guests, a person who was
+    removed from the chosen member is saved without that member.
 
     Raises RegistrationRefused if the person is already on the list.
     """
@@ -150,31 +150,31 @@ def add_by_hand(post: Post, row: Registration) -> Registration:
         # In the member's name the registration would be cancelled again, so the person comes as a guest.
         row.organisation = row.member.name
         row.member = None
-    return enter(post, [row])[0]
+    return enter(post, [row], are_here=is_here)[0]
 
 
-def enter(post: Post, rows: list[Registration]) -> list[Registration]:
+def enter(post: Post, rows: list[Registration], *, are_here: bool = False) -> list[Registration]:
     """Save and return new registrations that share one email address, and email it a confirmation.
 
-    They get the free places in order, and the rest join the waiting list. If the event has begun, all of them are
-    marked as present instead, and the email is sent only if the link for joining online is still of use. The caller
-    must hold the post's row lock.
+    They get the free places in order, and the rest join the waiting list. If the event has begun, or the people
+    `are_here` before its start, all of them are marked as present instead, even if it is full. The email is then sent
+    only if the link for joining online is still of use. The caller must hold the post's row lock.
     """
-    has_begun = post.has_begun
+    are_walk_ins = are_here or post.has_begun
     free = post.free_places()
     for turn, row in enumerate(rows):
-        if has_begun:
+        if are_walk_ins:
             row.status = State.WALK_IN
         elif free is None or turn < free:
             row.status = State.COMING
         else:
             row.status = State.WAITING
         row.post = post
-        row.attended = has_begun
+        row.attended = are_walk_ins
         row.changed_at = timezone.now()
         row.save()
     # Somebody who is added while an online event is under way still needs its link.
-    if not has_begun or (post.online_url and not post.is_over):
+    if not are_walk_ins or (post.online_url and not post.is_over):
         emails.registered(post, rows)
     return rows
 

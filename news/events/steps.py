@@ -72,6 +72,13 @@ class AddAttendee(EventStep):
     member = forms.ModelChoiceField(Member.objects.public(), label=_("Member"), required=False)
     organisation = forms.CharField(label=_("A guest’s organisation"), max_length=200, required=False)
     email = forms.EmailField(label=_("Email address"), max_length=254, required=False)
+    is_here = forms.BooleanField(label=_("Is already here"), required=False, initial=True)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Ask whether the person is here only on the event's day before its start, when both answers are possible."""
+        super().__init__(*args, **kwargs)
+        if self.record.has_begun or not self.record.takes_attendance:
+            del self.fields["is_here"]
 
     def preview(self) -> Preview:
         """Say whether the added person will get a place, wait or be marked as present, and whether they are emailed."""
@@ -80,6 +87,12 @@ class AddAttendee(EventStep):
             return Preview([message])
         if self.record.has_begun:
             return Preview([_("The event has started, so the person is marked as present and gets no email.")])
+        if "is_here" in self.fields:
+            message = _(
+                "Somebody who is here is marked as present, even if the event is full. "
+                "Anybody else is registered as usual."
+            )
+            return Preview([message])
         if self.record.free_places() == 0:
             place = _("The event is full, so the person joins the waiting list. You can then give them an extra place.")
         else:
@@ -104,7 +117,7 @@ class AddAttendee(EventStep):
             row.language = account.language
         if row.member is None:
             row.organisation = clean_line(typed["organisation"])
-        row = registering.add_by_hand(self.record, row)
+        row = registering.add_by_hand(self.record, row, is_here=typed.get("is_here", False))
         return f"{row}: {row.get_status_display()}."
 
 

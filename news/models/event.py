@@ -78,6 +78,16 @@ class EventDetails(models.Model):
         return self.is_ahead and (self.last_day is None or timezone.localdate() <= self.last_day)
 
     @property
+    def takes_attendance(self) -> bool:
+        """Return whether staff can mark who attended: the event is not cancelled, and its first day has come.
+
+        The start time does not matter, because people arrive early.
+        """
+        if self.cancelled_at or self.starts_at is None:
+            return False
+        return timezone.localdate(self.starts_at) <= timezone.localdate()
+
+    @property
     def when(self) -> str:
         """Return the event's day and hours in the current language, or an empty string if the post has no times.
 

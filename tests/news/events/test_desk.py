@@ -104,6 +104,20 @@ def test_somebody_added_by_hand_takes_their_turn_and_at_the_door_is_present(desk
     assert (ruta.status, ruta.attended, ruta.member.name) == ("walk_in", True, "Alfa")
 
 
+@pytest.mark.parametrize(
+    ("day", "sent", "expected"),
+    [
+        (14, {"is_here": "on"}, ("walk_in", True)),
+        (14, {}, ("waiting", False)),
+        (13, {"is_here": "on"}, ("waiting", False)),
+    ],
+)
+def test_somebody_who_is_here_on_the_day_is_present_before_a_full_event_starts(desk, event, clock, day, sent, expected):
+    clock(at(day, 9, 45))
+    desk.post(step(event, "add-person/"), {"name": "Petras", **sent})
+    assert event.registrations.values_list("status", "attended").get(name="Petras") == expected
+
+
 def test_the_coordinator_cancels_a_registration_after_reading_who_gets_the_place(desk, event):
     cancel = step(event, f"cancel-registration/?who={event.registrations.get(name='Ona').pk}")
     assert "Vietą gaus pirmasis laukiančiųjų sąraše: Jonas." in desk.get(cancel).text
