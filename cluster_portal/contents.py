@@ -225,7 +225,7 @@ def register_member_hooks() -> None:
     """Register the other apps' checks and clean-ups for when a member is renamed, merged or removed as a mistake."""
     members.desk.renaming.TITLED += news.start_page.SEARCHED
     members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
-    members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer]
+    members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer, news.calls.upkeep.keep_one_partnership]
     members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
     members.desk.mistakes.EFFECTS += [news.mistakes.effects]
     members.desk.mistakes.DETACHERS += [news.mistakes.detach]
@@ -308,7 +308,7 @@ def register_personal_data() -> None:
     """Register the tables with personal data, for download and erasure, and the rules for how long it is stored."""
     members.privacy.erasure.HOOKS += applications.erasure.HOOKS
     members.privacy.tables.TABLES += [*applications.erasure.TABLES, *news.erasure.TABLES]
-    members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER, news.erasure.OF_MEMBER]
+    members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER, *news.erasure.OF_MEMBER]
     members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
         **applications.erasure.WITHOUT_PERSONAL_DATA,
         **news.erasure.WITHOUT_PERSONAL_DATA,

@@ -83,13 +83,22 @@ TABLES = [
         erase=lambda user: upkeep.erase(CallAnswer.objects.filter(addressed("email")(user))),
     ),
 ]
-OF_MEMBER = Excerpt(
-    key="call_answers",
-    model="news.CallAnswer",
-    title=_("Answers to calls"),
-    fields="changed_at post__title_lt text is_shared is_withdrawn",
-    of="member",
-)
+OF_MEMBER = [
+    Excerpt(
+        key="call_answers",
+        model="news.CallAnswer",
+        title=_("Answers to calls"),
+        fields="changed_at post__title_lt text is_shared is_withdrawn",
+        of="member",
+    ),
+    Excerpt(
+        key="call_outcomes",
+        model="news.CallPartner",
+        title=_("Outcomes of calls in which the member took part"),
+        fields="post__outcome_on post__title_lt post__outcome post__is_joint_project",
+        of="member",
+    ),
+]
 WITHOUT_PERSONAL_DATA = {
     "news.Post": "`to_members_by` names a user only until the post has been emailed to the members.",
     "news.PostEvent": "The history of posts does not record `to_members_by`.",

@@ -16,11 +16,13 @@ def effects(member: Member) -> list[str]:
         sentences.append(_("At events that admit guests, its participants stay on the list as guests."))
     if member.call_answers.standing().exists():
         sentences.append(_("Its answers to partner searches are withdrawn."))
+    if member.partnerships.exists():
+        sentences.append(_("It is removed from the outcomes of partner searches."))
     return sentences
 
 
 def detach(member: Member) -> None:
-    """Unlink a member that was entered by mistake from its posts, and withdraw its answers to calls.
+    """Unlink a member that was entered by mistake from its posts and from outcomes, and withdraw its answers to calls.
 
     At events that admit guests, its registered people become guests.
     """
@@ -29,3 +31,4 @@ def detach(member: Member) -> None:
     # At events without guests the registrations keep their member, which is how its people are recognised as excluded.
     member.registrations.filter(post__admits_guests=True).update(member=None, organisation=member.name)
     member.call_answers.standing().update(is_withdrawn=True, changed_at=now)
+    member.partnerships.all().delete()

@@ -25,3 +25,8 @@ def keep_one_answer(kept: Member, other: Member) -> None:
         both = CallAnswer.objects.filter(post=post, member__in=[kept, other])
         _preferred, surplus = both.order_by("is_withdrawn", "-changed_at", "-pk")
         surplus.delete()
+
+
+def keep_one_partnership(kept: Member, other: Member) -> None:
+    """Before two members are merged, list only `kept` in the outcome of each call that lists both."""
+    other.partnerships.filter(post__in=kept.partnerships.values("post")).delete()

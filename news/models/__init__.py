@@ -2,7 +2,7 @@
 
 from django.db.models import Model
 
-from news.models.answer import CallAnswer
+from news.models.answer import CallAnswer, CallPartner
 from news.models.document import Document
 from news.models.post import TEXTS, Picture, Post, PostQuerySet
 from news.models.registration import Registration
@@ -10,4 +10,4 @@ from news.models.registration import Registration
 # pghistory creates the model of the posts' history and adds it to this module.
 PostEvent: type[Model]
 
-__all__ = ["TEXTS", "CallAnswer", "Document", "Picture", "Post", "PostQuerySet", "Registration"]
+__all__ = ["TEXTS", "CallAnswer", "CallPartner", "Document", "Picture", "Post", "PostQuerySet", "Registration"]

@@ -1,4 +1,4 @@
-"""The answers of members to calls for partners."""
+"""The answers of members to calls for partners, and the members that took part in their outcomes."""
 
 from django.db import models
 from django.db.models import UniqueConstraint
@@ -43,4 +43,21 @@ class CallAnswer(models.Model):
 
     def __str__(self) -> str:
         """Return the name of the member that answered."""
+        return self.member.name
+
+
+class CallPartner(models.Model):
+    """A member that took part in the outcome of a call. It need not have answered the call."""
+
+    post = models.ForeignKey("news.Post", models.CASCADE, related_name="partners", verbose_name=_("call for partners"))
+    member = models.ForeignKey(Member, models.CASCADE, related_name="partnerships", verbose_name=_("member"))
+
+    class Meta:
+        verbose_name = _("part in the outcome of a call")
+        verbose_name_plural = _("parts in the outcomes of calls")
+        ordering = ["pk"]
+        constraints = [UniqueConstraint(fields=["post", "member"], name="member_takes_part_once")]
+
+    def __str__(self) -> str:
+        """Return the name of the member that took part."""
         return self.member.name

@@ -2,6 +2,7 @@
 
 from datetime import datetime, time, timedelta
 
+import pgtrigger
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.db.models import CheckConstraint, Q
@@ -35,6 +36,9 @@ class CallDetails(models.Model):
     shares_answers = models.BooleanField(_("members see each other’s answers"), default=False, db_default=False)
     is_closed_early = models.BooleanField(_("closed early"), default=False, db_default=False)
     outcome = LongTextField(_("what came of it"), max_length=1000, blank=True, default="", db_default="")
+    # The yearly report counts a joint project in the year of this date. It is set exactly if there is an outcome.
+    outcome_on = models.DateField(_("date of the outcome"), null=True, blank=True)
+    is_joint_project = models.BooleanField(_("the outcome is a joint project"), default=True, db_default=True)
 
     class Meta:
         abstract = True
@@ -44,6 +48,29 @@ class CallDetails(models.Model):
                 condition=Q(is_call=False) | Q(answer_by__isnull=False, is_event=False), name="call_has_last_day"
             )
         ]
+        triggers = [
+            # This does the work of `date_outcome` for writes that bypass `save()`.
+            pgtrigger.Trigger(
+                name="outcome_has_date",
+                when=pgtrigger.Before,
+                operation=pgtrigger.Insert | pgtrigger.Update,
+                func="""
+                    IF NEW.outcome = '' THEN
+                        NEW.outcome_on := NULL;
+                    ELSIF NEW.outcome_on IS NULL THEN
+                        NEW.outcome_on := (now() AT TIME ZONE 'Europe/Vilnius')::date;
+                    END IF;
+                    RETURN NEW;
+                """,
+            )
+        ]
+
+    def date_outcome(self) -> None:
+        """Give an outcome without a date today's date, and clear the date if there is no outcome."""
+        if not self.outcome:
+            self.outcome_on = None
+        elif self.outcome_on is None:
+            self.outcome_on = timezone.localdate()
 
     @property
     def takes_answers(self) -> bool:

@@ -120,8 +120,8 @@ class PostQuerySet(SearchQuerySet):
         return self.filter(models.Q(is_event=True) | models.Q(is_call=True))
 
     def joint_projects(self) -> "PostQuerySet":
-        """Return the published calls for partners for which an outcome, such as a joint project, has been recorded."""
-        return self.live().filter(is_call=True).exclude(outcome="")
+        """Return the published calls for partners whose recorded outcome is a joint project."""
+        return self.live().filter(is_call=True, is_joint_project=True).exclude(outcome="")
 
     def hidden(self) -> "PostQuerySet":
         """Return the drafts and the posts whose publication time is still in the future."""
@@ -262,13 +262,18 @@ class Post(EventDetails, CallDetails):
             *EventDetails.Meta.constraints,
             *CallDetails.Meta.constraints,
         ]
+        triggers = [*CallDetails.Meta.triggers]
 
     def __str__(self) -> str:
         """Return the title in the current language."""
         return self.title
 
     def save(self, *args: Any, **kwargs: Any) -> None:
-        """Save the post. Unless it is a draft, its status becomes FOR_MEMBERS if members-only, or else PUBLISHED."""
+        """Save the post, and date a new outcome.
+
+        Unless the post is a draft, its status becomes FOR_MEMBERS if it is members-only, or else PUBLISHED.
+        """
+        self.date_outcome()
         if self.status in (self.Status.PUBLISHED, self.Status.FOR_MEMBERS):
             self.status = self.Status.FOR_MEMBERS if self.members_only else self.Status.PUBLISHED
         super().save(*args, **kwargs)
