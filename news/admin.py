@@ -1,17 +1,14 @@
-"""Posts at the desk: their list, the page on which one is edited, and its preview."""
+"""Posts at the desk: their list and their steps, and what happens when one is saved or deleted."""
 
 from datetime import datetime
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, cast
 
 from django.contrib import admin, messages
-from django.contrib.auth.models import AnonymousUser
 from django.db.models import QuerySet
-from django.forms.widgets import Script
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import render
 from django.urls import URLPattern, path
-from django.utils import timezone, translation
+from django.utils import translation
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
@@ -19,13 +16,12 @@ from cluster_portal.desk.steps import Step
 from news import emails
 from news.calls.desk import CallPages
 from news.events.desk import EventPages
+from news.form_page import FormPage
 from news.forms import PostForm
 from news.kinds import registered_kinds
 from news.models import Post, PostQuerySet
-from news.permissions import may_choose_member
 from news.pictures import remove_unshown
 from news.publishing_desk import PublishingPages
-from news.views import post_context
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -67,60 +63,20 @@ class StateFilter(admin.SimpleListFilter):
 
 
 @admin.register(Post)
-class PostAdmin(PublishingPages, EventPages, CallPages):
+class PostAdmin(PublishingPages, FormPage, EventPages, CallPages):
     """The desk's pages for posts. A post is written as a draft, then published or unpublished by a step."""
 
     section = "news"
-    form = PostForm
     list_title = _("News posts")
-    add_title = _("New post")
-    change_title = _("Edit the news post")
     list_display = ["title_lt", "state", "public_from", "event_day", "member"]
     list_filter = [StateFilter]
     list_select_related = ["member"]
     search_fields = ["title_lt", "title_en"]
     search_help_text = _("Search by title")
-    autocomplete_fields = ["member"]
-
-    class Media:
-        js = [Script("js/post.js", defer=True), Script("js/forms.js", defer=True)]
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the query parameters that may filter the list of posts, adding those that the reports' links use."""
         return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
-
-    def get_fieldsets(self, request: HttpRequest, obj: Post | None = None) -> list[tuple[Any, Any]]:
-        """Return the sections of the post's form. The correction fields appear only once the post has been visible."""
-        has_appeared = obj is not None and self.may_have_been_read(obj)
-
-        main_fields = ["title_lt", "summary_lt", "body_lt", "picture", "picture_alt_lt"]
-        if obj and obj.documents.exists():
-            main_fields.append("removed_files")
-        main_fields += ["new_files", "members_only"]
-        fieldsets: list[tuple[Any, Any]] = [(None, {"fields": main_fields})]
-
-        for kind in registered_kinds():
-            fields = list(kind.form_fields)
-            has_later_values = obj is not None and any(getattr(obj, name) for name in kind.later_form_fields)
-            if has_appeared or has_later_values:
-                fields += kind.later_form_fields
-            fieldsets.append((None, {"fields": fields, "classes": [f"desk-{kind.name}"]}))
-
-        english_fields = ["title_en", "summary_en", "body_en", "picture_alt_en"]
-        fieldsets.append((_("English"), {"fields": english_fields, "classes": ["collapse"]}))
-        if has_appeared:
-            correction_fields = ["corrections_lt", "corrections_en"]
-            fieldsets.append((_("Corrections"), {"fields": correction_fields, "classes": ["collapse"]}))
-
-        more_fields = ["slug"]
-        if may_choose_member(request.user):
-            more_fields.insert(0, "member")
-        fieldsets.append((_("More"), {"fields": more_fields, "classes": ["collapse"]}))
-        return fieldsets
-
-    def may_have_been_read(self, post: Post) -> bool:
-        """Return whether readers can see the saved post now, or it has corrections, which show that they once could."""
-        return bool(post.corrections_lt) or Post.objects.live().filter(pk=post.pk).exists()
 
     def has_delete_permission(self, request: HttpRequest, obj: Post | None = None) -> bool:
         """Allow only drafts to be deleted. A published post must be unpublished first."""
@@ -148,25 +104,13 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         return None if post.is_hidden else post.get_absolute_url()
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs of a saved post's preview and of the coordinator's actions on events and calls."""
+        """Add the URLs of the coordinator's actions on events and calls."""
         wrap = self.admin_site.admin_view
-        urls = [path("<int:pk>/look/<slug:language>/", wrap(self.preview_saved), name="news_post_look")]
+        urls = []
         for kind in registered_kinds():
             for name, step in kind.steps.items():
                 urls.append(path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, name=f"news_post_{name}"))
         return urls + super().get_urls()
-
-    def render_change_form(
-        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
-    ) -> HttpResponse:
-        """Render the post's edit page with the extra context of its kind: an event's participants or a call's answers.
-
-        The post is loaded again, because an invalid form has written its values into `context["original"]`.
-        """
-        if context["original"]:
-            stored = Post.objects.get(pk=context["original"].pk)
-            context |= {"post_kind": stored.kind, **stored.kind.desk_context()}
-        return super().render_change_form(request, context, *args, **kwargs)
 
     def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
         """Show the confirmation page of an action on the post, or run the action on POST and log who ran it.
@@ -235,28 +179,3 @@ class PostAdmin(PublishingPages, EventPages, CallPages):
         """Delete the post, and those of its pictures that no other post shows."""
         super().delete_model(request, obj)
         remove_unshown([obj.body_lt, obj.body_en])
-
-    def preview(self, request: HttpRequest, record: Post) -> HttpResponse:
-        """Render a preview of the post's public page from the edit form's unsaved values, without new uploads.
-
-        The preview button that the user pressed decides the language.
-        """
-        if "picture" in request.FILES:
-            messages.info(request, gettext("The chosen picture is put into the text once the post is saved."))
-        if "new_files" in request.FILES:
-            messages.info(request, gettext("The chosen files are listed once the post is saved."))
-        # The page needs this time, which is otherwise set by saving.
-        record.updated_at = timezone.now()
-        return self.render_preview(request, record, request.POST["_preview"])
-
-    def preview_saved(self, request: HttpRequest, pk: int, language: str) -> HttpResponse:
-        """Render the page of the post as it is saved, whether or not it is published."""
-        return self.render_preview(request, self.get_editable_or_404(request, pk), language, is_saved=True)
-
-    def render_preview(self, request: HttpRequest, post: Post, language: str, is_saved: bool = False) -> HttpResponse:
-        """Render the post's page as an anonymous visitor would see it. An unknown language means Lithuanian."""
-        if language != "en":
-            language = "lt"
-        with translation.override(language):
-            context = {**post_context(post, AnonymousUser()), "is_preview": True, "is_saved": is_saved}
-            return render(request, "news/preview.html", context)

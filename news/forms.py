@@ -1,7 +1,7 @@
 """The desk's form for a post: its texts, its picture, its files and the fields of each kind."""
 
 import re
-from typing import Any, cast
+from typing import Any, ClassVar, cast
 
 from django import forms
 from django.conf import settings
@@ -18,7 +18,7 @@ from cluster_portal.base.uploads.attachments import size_limit
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.organisation.forms import TagsField
 from news.documents import DocumentsField, as_choice, refuse_too_many
-from news.kinds import registered_kinds
+from news.kinds import PostKind, registered_kinds
 from news.models import Document, Post
 from news.pictures import insert_picture, refuse_missing, resize_upload, store_picture
 from news.text import refuse_foreign_pictures
@@ -40,6 +40,9 @@ class PostForm(EditForm):
 
     An empty slug is generated from the Lithuanian title.
     """
+
+    # The kind of post that the form is for. If it is None, the user chooses the kind by ticking its flag.
+    only_kind: ClassVar[type[PostKind] | None] = None
 
     picture = forms.FileField(
         label=_("Picture"),
@@ -138,6 +141,9 @@ class PostForm(EditForm):
         The field for removing files is left out if the post has none.
         """
         super().__init__(*args, **kwargs)
+        self.kinds = [kind for kind in registered_kinds() if kind.flag in self.fields]
+        if self.only_kind and self.kinds:
+            self.fix_flag(self.only_kind.flag)
         self.fields["slug"].required = False
         for name in ("body_lt", "body_en"):
             self.fields[name].validators += [refuse_foreign_pictures, refuse_missing]
@@ -158,6 +164,13 @@ class PostForm(EditForm):
             removed_files.choices = [(document.pk, as_choice(document)) for document in self.documents]
         else:
             del self.fields["removed_files"]
+
+    def fix_flag(self, flag: str) -> None:
+        """Set the flag of the form's only kind, and hide its checkbox."""
+        self.initial[flag] = True
+        self.fields[flag].widget = forms.HiddenInput()
+        # A new post gets the flag whatever is sent. The form of a stored post sends it to show that the kind stays.
+        self.fields[flag].disabled = self.instance.pk is None
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
         """Mark the post's `stored` values as seen by the user, so that submitting again overwrites a colleague's edit.
@@ -214,10 +227,10 @@ class PostForm(EditForm):
 
     def check_kind(self, data: dict[str, Any]) -> None:
         """Add form errors if the post is both an event and a call, or if its event or call fields are invalid."""
-        ticked = [kind for kind in registered_kinds() if data[kind.flag]]
+        ticked = [kind for kind in self.kinds if data[kind.flag]]
         if len(ticked) > 1:
             self.add_error(ticked[-1].flag, gettext("A post is either an event or a call. Untick one of the two."))
-        for kind in registered_kinds():
+        for kind in self.kinds:
             if self.errors.keys().isdisjoint(kind.form_fields):
                 for name, message in kind.validate(data, self.instance).items():
                     self.add_error(name, message)

@@ -49,9 +49,11 @@ class PostKind:
 
     # The form at the desk
 
-    # The fields of the kind's section of the form, beginning with its flag.
+    add_title: ClassVar["StrOrPromise"] = _("New post")
+    change_title: ClassVar["StrOrPromise"] = _("Edit the news post")
+    # The kind's own fields in the form, beginning with its flag.
     form_fields: ClassVar[tuple[str, ...]] = ()
-    # Further fields of that section, which are shown only once the post has appeared.
+    # Further fields, which are shown only once the post has appeared.
     later_form_fields: ClassVar[tuple[str, ...]] = ()
 
     @classmethod
@@ -59,7 +61,7 @@ class PostKind:
         """Validate the form fields of this kind of post, and return error messages by field name.
 
         `data` is the form's cleaned data. `stored` is the post before the edit, and its row is locked. The method is
-        not called if one of `form_fields` already has an error.
+        not called if the form lacks `form_fields`, or if one of them already has an error.
         """
         return {}
 
@@ -210,6 +212,14 @@ class NewsKind(PostKind):
 def registered_kinds() -> list[type[PostKind]]:
     """Return the classes of the special kinds of post, such as events and calls. Plain news is not among them."""
     return [import_string(path) for path in KINDS]
+
+
+def kind_named(name: str) -> type[PostKind] | None:
+    """Return the kind with this name, such as "news" or "event", or None if there is none."""
+    for kind in [NewsKind, *registered_kinds()]:
+        if kind.name == name:
+            return kind
+    return None
 
 
 def flag_fields() -> list[str]:

@@ -37,6 +37,8 @@ class CallKind(PostKind):
 
     # The form at the desk
 
+    add_title = _("New call")
+    change_title = _("Edit the call")
     form_fields = ("is_call", "answer_by", "offers", "shares_answers")
     later_form_fields = ("is_closed_early", "outcome")
 

@@ -31,6 +31,8 @@ class EventKind(PostKind):
 
     # The form at the desk
 
+    add_title = _("New event")
+    change_title = _("Edit the event")
     form_fields = ("is_event", "starts_at", "ends_at", "venue", "online_url", "places", "last_day", "admits_guests")
 
     @classmethod
