@@ -22,6 +22,17 @@ def short_date(value: date | None) -> str:
     return date_format(value, "SHORT_DATE_FORMAT")
 
 
+def day_in_words(value: date | None) -> str:
+    """Return a date, or a datetime's local day, as "18 February". The year is added unless it is the current one."""
+    if not value:
+        return ""
+    if isinstance(value, datetime):
+        value = timezone.localdate(value)
+    if value.year == timezone.localdate().year:
+        return date_format(value, "MONTH_DAY_FORMAT")
+    return date_format(value, "DATE_FORMAT")
+
+
 def localize_stored_date(text: str) -> str:
     """Reformat the ISO date in a text like "2021-03-05: …" or "… (2021-03-05 14:05)" for the current language.
 

@@ -1,15 +1,16 @@
 """The desk's menu: its sections and their pages, which `contents.py` lists.
 
-Settings are rarely needed, so their section leads to a page that lists them.
+Settings are rarely needed, so their section is an icon at the right of the bar, which leads to a page that lists them.
 """
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
 
 from django.db.models import Model
 from django.http import HttpRequest
-from django.urls import reverse
+from django.urls import NoReverseMatch, reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
@@ -41,13 +42,32 @@ class Subject(NamedTuple):
 
     @property
     def address(self) -> str:
-        """Return the URL of the record's admin change page."""
-        return reverse(f"admin:{self.model._meta.app_label}_{self.model._meta.model_name}_change", args=[self.key])
+        """Return the URL of the record's page: its overview if it has one, and otherwise its change form."""
+        return self.overview or self._url("change")
+
+    @property
+    def overview(self) -> str:
+        """Return the URL of the record's overview, or "" if its model has no overviews."""
+        try:
+            return self._url("overview")
+        except NoReverseMatch:
+            return ""
+
+    def _url(self, page: str) -> str:
+        """Return the URL of one of the record's admin pages, such as "change"."""
+        return reverse(f"admin:{self.model._meta.app_label}_{self.model._meta.model_name}_{page}", args=[self.key])
 
     @property
     def log(self) -> str:
         """Return the URL of the audit log, filtered to this model or record."""
         return f"{reverse('admin:log')}?of={self}"
+
+
+class Link(NamedTuple):
+    """The text and the URL of a link."""
+
+    title: str | Promise
+    address: str
 
 
 @dataclass(frozen=True)
@@ -79,6 +99,7 @@ class MenuSection:
     pages: list[Page]
     is_current: bool
     current: str
+    request: HttpRequest
 
     @property
     def title(self) -> str | Promise:
@@ -92,11 +113,27 @@ class MenuSection:
             return reverse("admin:settings")
         return self.pages[0].address
 
+    @property
+    def shows_tabs(self) -> bool:
+        """Return whether the requested page is one of several pages of this section, which then appear as tabs."""
+        if self.name == "settings" or len(self.pages) < 2:
+            return False
+        return any(page.address == self.request.path for page in self.pages)
+
+    @cached_property
+    def badge(self) -> int:
+        """Return how many records of this section wait for the user's decision."""
+        if self.name not in BADGES:
+            return 0
+        return BADGES[self.name](self.request)
+
 
 # The pages of each section. A model stands for its admin's list page.
 MENU: dict[str, list[Page | type[Model]]] = {}
 # The sections of other pages, by URL name. A model admin declares its own in `DeskAdmin.section`.
 SECTION_OF_PAGE = {"admin:settings": "settings"}
+# Functions that count what waits for the user's decision, by section. They run on every page, so they must be quick.
+BADGES: dict[str, Callable[[HttpRequest], int]] = {}
 # The template of each section's part of the help page.
 HELP: dict[str, str] = {}
 
@@ -117,10 +154,34 @@ def navigation(request: HttpRequest, admins: "Mapping[type[Model], DeskAdmin]") 
     current_url = max((url for url in section_by_url if request.path.startswith(url)), key=len, default="")
     current_section = section_by_url.get(current_url)
     return [
-        MenuSection(name=section, pages=pages, is_current=section == current_section, current=current_url)
+        MenuSection(
+            name=section, pages=pages, is_current=section == current_section, current=current_url, request=request
+        )
         for section, pages in menu.items()
         if pages
     ]
+
+
+def way_back(request: HttpRequest, menu: list[MenuSection], edited: Model | None) -> Link | None:
+    """Return the link to the page above the requested one, or None for a page that the bar links to.
+
+    The form of the record `edited` leads back to its overview. Other pages lead to the menu entry that they belong to,
+    and a page of the settings leads to the list of settings.
+    """
+    if edited and (overview := Subject(type(edited), edited.pk).overview):
+        return Link(str(edited), overview)
+    section = next((section for section in menu if section.is_current), None)
+    if section is None:
+        return None
+    page = next((page for page in section.pages if page.address == section.current), None)
+    if page and page.address != request.path:
+        # Django passes the list's search and filters on to the pages of its rows.
+        if filters := request.GET.get("_changelist_filters"):
+            return Link(page.title, f"{page.address}?{filters}")
+        return Link(page.title, page.address)
+    if request.path == section.address or section.shows_tabs:
+        return None
+    return Link(section.title, section.address)
 
 
 def _list_page(model_admin: "DeskAdmin") -> Page:

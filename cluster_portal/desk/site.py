@@ -243,16 +243,18 @@ class CoordinatorSite(admin.AdminSite):
         """Redirect to the start page. The desk is organised by sections, not by Django apps."""
         return redirect("admin:index")
 
-    def admin_view(self, view: View, cacheable: bool = False) -> View:
+    def admin_view(self, view: View, cacheable: bool = False, part_of: DeskAdmin | None = None) -> View:
         """Wrap a view with the admin's access checks, and run each POST in a transaction.
 
         A logged-in user who is not staff, or has no access to the view's model admin, gets 403 instead of another
         log-in form. Staff must also pass the checks in `entrance.py`, such as two-factor authentication. The rights are
         checked again at the end of a POST, because they may have been revoked while it waited for a lock. The
         transaction is then rolled back.
+
+        A view that is a method of a model admin belongs to that admin. For a plain function, name it in `part_of`.
         """
         inner = super().admin_view(view, cacheable)
-        model_admin = page_of_view(view)
+        model_admin = part_of or page_of_view(view)
 
         def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
             """Check the user's access and call the view. Roll back a POST if that access was revoked meanwhile."""

@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.navigation import SECTIONS, Link
 from cluster_portal.identity.cluster_file import FileRefused, load
 from cluster_portal.identity.current import previewing
 from cluster_portal.identity.forms import IdentityForm, SetUpForm
@@ -119,6 +120,8 @@ class IdentityAdmin(DeskAdmin):
         """Render the form with links to the other settings pages and buttons that preview the public pages."""
         part = self.current_part(request)
         context |= {"parts": PARTS, "present": part, "pages": PARTS[part].shown_on, "show_save_and_continue": False}
+        # This admin has no list to go back to.
+        context["back_link"] = Link(SECTIONS["settings"], reverse("admin:settings"))
         return super().render_change_form(request, context, *args, **kwargs)
 
     def response_post_save_change(self, request: HttpRequest, obj: Identity) -> HttpResponseRedirect:

@@ -37,3 +37,17 @@ if (document.activeElement === document.body)
     .querySelector("#content .errorlist:not(.nonfield)")
     ?.parentElement.querySelector("input:not([type=hidden]), select, textarea")
     ?.focus();
+// A menu is a <details> element, which works without scripts. With them, Escape or leaving the menu closes it.
+const closeMenusOutside = (event) => {
+  for (const menu of document.querySelectorAll("details.menu[open]")) {
+    if (!menu.contains(event.target)) menu.open = false;
+  }
+};
+document.addEventListener("click", closeMenusOutside);
+document.addEventListener("focusin", closeMenusOutside);
+document.addEventListener("keydown", (event) => {
+  const menu = event.target.closest?.("details.menu[open]");
+  if (event.key !== "Escape" || !menu) return;
+  menu.open = false;
+  menu.querySelector("summary").focus();
+});

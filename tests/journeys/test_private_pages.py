@@ -66,8 +66,9 @@ def test_back_after_the_log_out_shows_nothing_of_the_desk(person, coordinator):
     page.goto("/admin/")
     expect(page.locator("body")).to_contain_text("Slapta įmonė")
     page.goto("/admin/applications/application/")
-    page.locator("#user-tools form button").click()
-    expect(page.locator("#user-tools")).to_have_count(0)
+    page.locator(".bar .tools summary").click()
+    page.get_by_role("button", name="Atsijungti").click()
+    expect(page.locator(".bar")).to_have_count(0)
     for _page in range(2):
         assert not go_back(page)
         expect(page).to_have_url(re.compile("/paskyra/login/"))

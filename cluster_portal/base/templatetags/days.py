@@ -7,9 +7,10 @@ from django import template
 from django.utils.html import conditional_escape
 from django.utils.safestring import SafeString, mark_safe
 
-from cluster_portal.base.dates import localize_stored_date
+from cluster_portal.base.dates import day_in_words, localize_stored_date
 
 register = template.Library()
+register.filter(day_in_words)
 register.filter(localize_stored_date)
 DAY = re.compile(r"\d{4}-\d\d-\d\d(?: \d\d:\d\d)?")
 

@@ -1,0 +1,57 @@
+"""The base of the admins whose records open as an overview. Django's change form is behind its "Edit" button."""
+
+from typing import Generic, TypeVar
+
+from django.contrib.admin.views.main import ChangeList
+from django.db.models import Model
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
+from django.urls import URLPattern, path
+
+from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.navigation import Subject
+
+RecordT = TypeVar("RecordT", bound=Model)
+
+
+class OverviewChangeList(ChangeList):
+    """A list whose rows link to their overviews."""
+
+    def url_for_result(self, result: Model) -> str:
+        """Return the URL of the record's overview."""
+        return Subject(self.model, result.pk).address
+
+
+class AdminWithOverview(DeskAdmin, Generic[RecordT]):
+    """An admin that serves each record's overview at `<pk>/`, under the URL name `admin:<app>_<model>_overview`.
+
+    The rows of the list, saved forms, steps and `Subject.address` all lead to the overview.
+    """
+
+    def overview(self, request: HttpRequest, record: RecordT) -> HttpResponse:
+        """Render the record's overview, with a template that extends `admin/overview.html`.
+
+        Subclasses must implement this, usually by calling a plain view in a module of its own.
+        """
+        raise NotImplementedError
+
+    def overview_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Show the overview of the record with this primary key, or raise Http404."""
+        record = self.get_object(request, str(pk))
+        if record is None:
+            raise Http404
+        return self.overview(request, record)
+
+    def get_urls(self) -> list[URLPattern]:
+        """Add the overview's URL, which Django would redirect to the change form."""
+        name = f"{self.opts.app_label}_{self.opts.model_name}_overview"
+        return [path("<int:pk>/", self.admin_site.admin_view(self.overview_view), name=name), *super().get_urls()]
+
+    def get_changelist(self, request: HttpRequest, **kwargs: object) -> type[ChangeList]:
+        """Link the rows of the list to their overviews."""
+        return OverviewChangeList
+
+    def response_post_save_change(self, request: HttpRequest, obj: RecordT) -> HttpResponseRedirect:
+        """Redirect to the overview of the saved record."""
+        return HttpResponseRedirect(Subject(self.model, obj.pk).address)
+
+    response_post_save_add = response_post_save_change

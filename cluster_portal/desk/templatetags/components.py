@@ -1,0 +1,69 @@
+"""Template tags for the components that the desk's pages share. Their styles are in `static/css/components.css`."""
+
+from datetime import date, datetime
+from functools import cache
+
+from django import template
+from django.template import RequestContext
+from django.utils import timezone
+from django.utils.functional import Promise
+from django.utils.safestring import SafeString
+from lucide.templatetags.lucide import lucide
+
+from cluster_portal.desk.navigation import Link, way_back
+
+register = template.Library()
+STATUS_ICONS = {"good": "check", "neutral": "circle", "decide": "circle-alert", "late": "triangle-alert"}
+
+
+@register.simple_tag
+@cache
+def icon(name: str) -> SafeString:
+    """Render the Lucide icon with this name. Screen readers skip it, so the text beside it must carry the meaning."""
+    return SafeString(lucide(name, size=None, aria_hidden="true", **{"class": "i"}))
+
+
+@register.inclusion_tag("admin/components/status.html")
+def status(word: str | Promise, tone: str = "neutral", shape: str = "") -> dict[str, object]:
+    """Render a record's state as a word, a shape and a colour.
+
+    `tone` is "good", "neutral", "late", or "decide" for a state that waits for the coordinator's decision. `shape`
+    names an icon that replaces the tone's usual one.
+    """
+    return {"word": word, "tone": tone, "shape": shape or STATUS_ICONS[tone]}
+
+
+@register.inclusion_tag("admin/components/date_tile.html")
+def date_tile(day: date, classes: str = "") -> dict[str, object]:
+    """Render a date as a calendar leaf. `classes` may contain "event", which colours it, and "large"."""
+    if isinstance(day, datetime):
+        day = timezone.localdate(day)
+    return {"day": day, "classes": classes}
+
+
+@register.filter
+def initials(name: object) -> str:
+    """Return the first letters of a person's first two names, for an avatar."""
+    words = [word for word in str(name).split() if word[0].isalpha()]
+    return "".join(word[0] for word in words[:2]).upper()
+
+
+@register.simple_tag(takes_context=True)
+def link_back(context: RequestContext) -> Link | None:
+    """Return the link above the page's title, or None. A view chooses it by putting `back_link` into the context."""
+    if link := context.get("back_link"):
+        return link
+    if context.get("record") and context.get("back") and not context.get("also"):
+        return Link(str(context["record"]), context["back"])
+    return way_back(context.request, context.get("navigation", []), context.get("original"))
+
+
+@register.simple_tag(takes_context=True)
+def menu_section(context: RequestContext) -> str:
+    """Return the name of the section that the bar marks, or "".
+
+    It follows from the page's URL, unless the view puts a section's name into the context as `section`.
+    """
+    if section := context.get("section"):
+        return section
+    return next((section.name for section in context.get("navigation", []) if section.is_current), "")
