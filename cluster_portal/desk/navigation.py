@@ -169,7 +169,7 @@ def way_back(request: HttpRequest, menu: list[MenuSection], edited: Model | None
     and a page of the settings leads to the list of settings.
     """
     if edited and (overview := Subject(type(edited), edited.pk).overview):
-        return Link(str(edited), overview)
+        return Link(_("Back"), overview)
     section = next((section for section in menu if section.is_current), None)
     if section is None:
         return None

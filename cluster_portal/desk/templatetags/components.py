@@ -8,6 +8,7 @@ from django.template import RequestContext
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.safestring import SafeString
+from django.utils.translation import gettext as _
 from lucide.templatetags.lucide import lucide
 
 from cluster_portal.desk.navigation import Link, way_back
@@ -53,8 +54,9 @@ def link_back(context: RequestContext) -> Link | None:
     """Return the link above the page's title, or None. A view chooses it by putting `back_link` into the context."""
     if link := context.get("back_link"):
         return link
-    if context.get("record") and context.get("back") and not context.get("also"):
-        return Link(str(context["record"]), context["back"])
+    # The page of a step has the URL to go back to, and names its record below the title.
+    if url := context.get("back"):
+        return Link(_("Back"), url)
     return way_back(context.request, context.get("navigation", []), context.get("original"))
 
 
