@@ -20,5 +20,20 @@ class Hand:
         self.page.wait_for_load_state()
         self.presses += 1
 
+    def open(self, name: str) -> None:
+        """Open the record of the first row of the start page that names it."""
+        rows = self.page.locator("#content li").filter(has_text=name)
+        rows.get_by_role("link").first.click()
+        self.page.wait_for_load_state()
+        self.presses += 1
+
+    def new(self, entry: str) -> None:
+        """Open the start page's menu “New” and choose the entry, which makes two presses."""
+        menu = self.page.locator("#new")
+        menu.locator("summary").click()
+        menu.get_by_role("link", name=entry).click()
+        self.page.wait_for_load_state()
+        self.presses += 2
+
     def said(self, words: str) -> None:
         expect(self.page.locator(".messagelist")).to_contain_text(words)
