@@ -25,7 +25,7 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.forms.changes import Change, changes, values
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.history import kept_fields, user_key
-from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.navigation import Subject
 
 if TYPE_CHECKING:
@@ -265,6 +265,22 @@ def log(
     """
     trails = [admin_log_trail(model) for model in admins]
     trails += [trail for trail in TRAILS if trail.record in admins]
+    page = Paginator(_newest_keys(trails, by=by, of=of, since=since, until=until), SHOWN).get_page(number)
+    return page, build_lines(_read_rows(trails, page), admins)
+
+
+def lines_about(record: Model) -> list[LogLine]:
+    """Return all of the audit log's lines about the record, newest first, except those from Django's admin log."""
+    model = type(record)
+    trails = [trail for trail in TRAILS if trail.record is model]
+    keys = _newest_keys(trails, by=None, of=Subject(model, record.pk), since=None, until=None)
+    return build_lines(_read_rows(trails, keys), {model: desk_admin_for(model)})
+
+
+def _newest_keys(
+    trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
+) -> QuerySet:
+    """Return one query for the matching rows of all `trails`, newest first, as (time, index of trail, primary key)."""
     queries = []
     for index, trail in enumerate(trails):
         if of and of.model not in trail.about:
@@ -273,14 +289,16 @@ def log(
         rows = rows.order_by().annotate(log_at=F(trail.at), log_trail=Value(index), log_key=F("pk"))
         queries.append(rows.values_list("log_at", "log_trail", "log_key"))
     all_rows: QuerySet = LogEntry.objects.none().union(*queries, all=True)
-    page = Paginator(all_rows.order_by("-log_at", "-log_trail", "-log_key"), SHOWN).get_page(number)
+    return all_rows.order_by("-log_at", "-log_trail", "-log_key")
 
+
+def _read_rows(trails: list[Trail], keys: Iterable[tuple[datetime, int, int]]) -> list[tuple[Trail, Any]]:
+    """Load the rows that `_newest_keys` found, table by table, and return each with its trail, in the same order."""
     pks_by_trail: dict[int, list[int]] = defaultdict(list)
-    for _at, index, pk in page:
+    for _at, index, pk in keys:
         pks_by_trail[index].append(pk)
     loaded = {index: trails[index].read(pks) for index, pks in pks_by_trail.items()}
-    page_rows = [(trails[index], loaded[index][pk]) for _at, index, pk in page]
-    return page, build_lines(page_rows, admins)
+    return [(trails[index], loaded[index][pk]) for _at, index, pk in keys]
 
 
 def filtered_rows(

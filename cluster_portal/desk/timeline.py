@@ -1,0 +1,153 @@
+"""The timeline on a record's overview: the staff's notes and open tasks, and everything that happened to the record.
+
+An overview puts a `Timeline` into its context as `timeline`, and includes `admin/components/timeline.html`.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from operator import attrgetter
+from urllib.parse import urlencode
+
+from django.contrib.contenttypes.models import ContentType
+from django.db.models import Model
+from django.http import HttpRequest
+from django.template.defaultfilters import linebreaksbr
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.functional import Promise
+from django.utils.text import capfirst
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.forms.changes import Change
+from cluster_portal.desk.log import lines_about
+from cluster_portal.desk.models import Note, Task
+from cluster_portal.desk.navigation import Subject
+
+SHOWN_AT_FIRST = 10
+# The number of entries that each press of "Show earlier" adds.
+SHOWN_EARLIER = 30
+NOTES = "notes"
+
+
+@dataclass(frozen=True)
+class Entry:
+    """One thing that happened. It reads as `what`, then the `subject`, then `who` did it."""
+
+    at: datetime
+    # The name of a Lucide icon.
+    icon: str
+    what: str
+    # The title of the event, email or other record that the entry is about.
+    subject: str = ""
+    # The URL of the subject's page. Leave it empty if the user may not open that page.
+    address: str = ""
+    who: str = ""
+    # What somebody wrote with it, such as a reason. It is escaped unless it is marked as safe HTML.
+    text: str = ""
+    # Further sentences, and the fields that changed. They are listed below the entry.
+    details: Sequence[str] = ()
+    changes: Sequence[Change] = ()
+    # The name of the filter that shows the entry, besides "All".
+    topic: str = ""
+
+
+@dataclass(frozen=True)
+class FilterLink:
+    """A link that narrows the timeline to one topic."""
+
+    title: str | Promise
+    address: str
+    is_current: bool
+
+
+class Timeline:
+    """A record's notes and other entries, newest first, as far as the request asks for them.
+
+    The query parameter `show` names a topic, and `entries` is the number of entries to show.
+    """
+
+    def __init__(
+        self,
+        request: HttpRequest,
+        record: Model,
+        entries: Iterable[Entry],
+        topics: Mapping[str, str | Promise] | None = None,
+    ) -> None:
+        """Merge the record's notes with `entries`. `topics` has the titles of the filters besides "All" and "Notes"."""
+        self.topics = {"": _("All"), NOTES: _("Notes"), **(topics or {})}
+        self.topic = request.GET.get("show", "")
+        if self.topic not in self.topics:
+            self.topic = ""
+        found = [*_note_entries(record), *entries]
+        if self.topic:
+            found = [entry for entry in found if entry.topic == self.topic]
+        self.entries = sorted(found, key=attrgetter("at"), reverse=True)[: _number_asked_for(request)]
+        self.has_earlier = len(found) > len(self.entries)
+        self.tasks = Task.objects.open().about(record).select_related("assignee")
+        # The forms of notes and tasks name their record in this way.
+        self.about = f"{ContentType.objects.get_for_model(record).pk}-{record.pk}"
+        self.log_address = Subject(type(record), record.pk).log
+        self.note_kinds = Note.Kind.choices
+        self.today = timezone.localdate()
+
+    @property
+    def filters(self) -> list[FilterLink]:
+        """Return a link for each topic, beginning with "All"."""
+        return [FilterLink(title, topic_address(topic), topic == self.topic) for topic, title in self.topics.items()]
+
+    @property
+    def earlier_address(self) -> str:
+        """Return the relative URL that shows more entries, and scrolls to the last one that is shown already."""
+        shown = len(self.entries)
+        return f"?{urlencode({'show': self.topic, 'entries': shown + SHOWN_EARLIER})}#entry-{shown}"
+
+    @property
+    def new_task_address(self) -> str:
+        """Return the URL of the form for a new task about the record."""
+        return f"{reverse('admin:desk_task_add')}?about={self.about}"
+
+
+def topic_address(topic: str) -> str:
+    """Return the relative URL that opens the page's timeline at this topic, or at all entries for an empty one."""
+    return f"?show={topic}#timeline"
+
+
+def logged_entries(record: Model) -> list[Entry]:
+    """Return an entry for each action on the record that the audit log describes."""
+    entries = []
+    for line in lines_about(record):
+        what, *details = line.sentences or [_("Details changed")]
+        who = str(line.by or line.manner)
+        entries.append(Entry(at=line.at, icon="history", what=what, who=who, details=details, changes=line.changes))
+    return entries
+
+
+def _number_asked_for(request: HttpRequest) -> int:
+    """Return the number of entries to show. A missing or invalid query parameter gives the first few."""
+    try:
+        return max(int(request.GET.get("entries", "")), SHOWN_AT_FIRST)
+    except ValueError:
+        return SHOWN_AT_FIRST
+
+
+def _note_entries(record: Model) -> list[Entry]:
+    """Return an entry for each note about the record. It names the note's day only if it was written on another."""
+    entries = []
+    for note in Note.objects.about(record).select_related("author"):
+        title = note.get_kind_display()
+        if note.day != timezone.localdate(note.created_at):
+            title = str(note)
+        entries.append(
+            Entry(
+                at=note.created_at,
+                icon="pencil",
+                what="",
+                subject=capfirst(title),
+                address=reverse("admin:desk_note_change", args=[note.pk]),
+                who=str(note.author),
+                text=linebreaksbr(note.text),
+                topic=NOTES,
+            )
+        )
+    return entries
