@@ -3,6 +3,7 @@
 from hashlib import sha256
 
 from django import forms
+from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -10,6 +11,8 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.desk.steps import Step
 from cluster_portal.mail.models import LETTER, OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_mails
+from members.models import Mailing
+from news.models import Post
 
 
 class WriteToRespondents(Step):
@@ -44,3 +47,8 @@ class WriteToRespondents(Step):
         if count:
             return gettext("Emails being sent: %(count)d.") % {"count": count}
         return gettext("Nothing was sent: this text has no new recipients today.")
+
+
+def mailings_about(post: Post) -> QuerySet[Mailing]:
+    """Return the drafts and sent emails that staff have written to the post's participants or respondents."""
+    return Mailing.objects.filter(about__in=[f"event:{post.pk}", f"call:{post.pk}"])

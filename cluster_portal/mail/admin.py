@@ -15,6 +15,7 @@ from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import redirect
 from django.urls import URLPattern, path, reverse
 from django.utils.crypto import get_random_string
+from django.utils.html import format_html_join
 from django.utils.timezone import now
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
@@ -30,7 +31,7 @@ from cluster_portal.mail.forms import DefaultWordsForm, WordsForm
 from cluster_portal.mail.kinds import KINDS, EmailKind
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Subscription, Wording
 from cluster_portal.mail.topics import describe_topic
-from cluster_portal.mail.views import framed, framed_faults
+from cluster_portal.mail.views import file_response, framed, framed_faults
 from cluster_portal.mail.words import default_words, example
 
 if TYPE_CHECKING:
@@ -97,6 +98,7 @@ class OutgoingMailAdmin(StaffReads):
         "language",
         "subject",
         "body",
+        "attachments",
         "announcement",
         "concerns",
         "message_id",
@@ -114,12 +116,12 @@ class OutgoingMailAdmin(StaffReads):
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the query parameters by which the list of emails may be filtered.
 
-        `topic` and `to__in` are added, because links on the pages of applications and members use them.
+        Those that links on the pages of applications, members and posts use are added.
         """
-        return super().lookups(request) | {"topic", "to__in"}
+        return super().lookups(request) | {"topic", "occasion", "kind", "to__in"}
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs that resend or discard emails, send a test email, and serve an email's HTML part."""
+        """Add the URLs that resend or discard emails, send a test email, and serve an email's HTML and files."""
         view = self.admin_site.admin_view
         resend = view(require_POST(partial(self.action_view, verb="resend")))
         discard = view(require_POST(partial(self.action_view, verb="discard")))
@@ -128,8 +130,16 @@ class OutgoingMailAdmin(StaffReads):
             path("discard/", discard, name="mail_outgoingmail_discard"),
             path("test/", view(self.test_view), name="mail_outgoingmail_test"),
             path("<int:pk>/html/", view(self.html_view), name="mail_outgoingmail_html"),
+            path("<int:pk>/file/<int:file>/", view(self.file_view), name="mail_outgoingmail_file"),
             *super().get_urls(),
         ]
+
+    def file_view(self, request: HttpRequest, pk: int, file: int) -> HttpResponseBase:
+        """Serve a file that staff have attached to the email."""
+        mail = self.get_object(request, str(pk))
+        if mail is None or mail.confidential:
+            raise Http404
+        return file_response(request, mail.files, file)
 
     def html_view(self, request: HttpRequest, pk: int) -> HttpResponseBase:
         """Serve the email's HTML body for the iframe on its detail page. It is empty for a confidential email."""
@@ -277,6 +287,12 @@ class OutgoingMailAdmin(StaffReads):
         if not mail.content:
             return _("No longer kept: the email is old.")
         return mail.text
+
+    @admin.display(description=gettext_lazy("attachments"))
+    def attachments(self, mail: OutgoingMail) -> str:
+        """Return links to the files that staff have attached to the email, or a dash if there are none."""
+        links = [(reverse("admin:mail_outgoingmail_file", args=[mail.pk, file.pk]), file) for file in mail.files]
+        return format_html_join(", ", '<a href="{}">{}</a>', links) or self.get_empty_value_display()
 
 
 def _report_count(request: HttpRequest, text: str, count: int) -> None:

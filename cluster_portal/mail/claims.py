@@ -94,6 +94,10 @@ def claim_first_due(claim_id: UUID, urgent: bool | None) -> OutgoingMail | None:
     waiting = waiting.select_related("content").order_by("-urgent", "due_at", "pk")
     mail = waiting.select_for_update(skip_locked=True, of=("self",)).first()
     if mail:
+        if mail.files:
+            # Without this, the trigger of `sql/files.sql` refuses the claim.
+            with connection.cursor() as cursor:
+                cursor.execute("SET LOCAL portal.attaches_files = 'on'")
         mail.status = Status.SENDING
         mail.claim = claim_id
         mail.attempts += 1

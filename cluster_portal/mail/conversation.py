@@ -4,7 +4,8 @@ import logging
 import re
 import smtplib
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from email.mime.base import MIMEBase
 from enum import Enum
 from select import select
 
@@ -25,6 +26,8 @@ logger = logging.getLogger(__name__)
 DATA_TIMEOUT = max(120, settings.EMAIL_TIMEOUT)
 # How often a worker that is waiting checks for urgent emails.
 POLL_SECONDS = 0.2
+# A message is sent in pieces of this size. The time-out applies to each piece, so a large email survives a slow line.
+PIECE_BYTES = 256 * 1024
 
 
 class About(Enum):
@@ -70,11 +73,13 @@ def reason(error: Exception) -> str:
     return str(error)
 
 
-def converse(smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], None]) -> None:
+def converse(
+    smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], None], files: Sequence[MIMEBase] = ()
+) -> None:
     """Send one email over an open SMTP connection. Raise Refusal, NotDelivered or DeliveryUnknown on failure.
 
-    `meanwhile` is called repeatedly while the server's final reply is pending. The SMTP commands are issued one by
-    one, because `sendmail` does not reveal how far a broken session got.
+    `meanwhile` is called repeatedly while the server's final reply is pending. `files` are the encoded attachments. The
+    SMTP commands are issued one by one, because `sendmail` does not reveal how far a broken session got.
     """
     server = smtp.connection
     if server is None:
@@ -82,9 +87,10 @@ def converse(smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], Non
     sender = envelope_address(identity().sender_email, About.SESSION)
     recipient = envelope_address(mail.to, About.ADDRESS)
     # A full stop at the start of a line must be doubled (RFC 5321, 4.5.2).
-    content = re.sub(rb"(?m)^\.", b"..", message_bytes(mail))
+    content = re.sub(rb"(?m)^\.", b"..", message_bytes(mail, files))
     try:
         greet(server)
+        refuse_too_large(server, len(content))
         expect(250, About.SESSION, *server.mail(sender))
         expect(250, About.ADDRESS, *server.rcpt(recipient))
         expect(354, About.MAIL, *server.docmd("DATA"))
@@ -94,7 +100,9 @@ def converse(smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], Non
     except (OSError, smtplib.SMTPException) as error:
         raise NotDelivered(error) from error
     try:
-        server.send(content.removesuffix(b"\r\n") + b"\r\n.\r\n")
+        data = content.removesuffix(b"\r\n") + b"\r\n.\r\n"
+        for start in range(0, len(data), PIECE_BYTES):
+            server.send(data[start : start + PIECE_BYTES])
         wait_for_reply(server, meanwhile)
         code, answer = server.getreply()
     except (OSError, smtplib.SMTPException) as error:
@@ -103,6 +111,17 @@ def converse(smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], Non
         # This is not a valid SMTP reply, so it neither accepts nor rejects the email.
         raise DeliveryUnknown(format_reply(code, answer))
     expect(250, About.MAIL, code, answer)
+
+
+def refuse_too_large(server: smtplib.SMTP, size: int) -> None:
+    """Raise Refusal as the server would if it has announced a limit below `size` bytes (RFC 1870).
+
+    Some servers would disconnect in the middle of such a message, which would leave its fate uncertain.
+    """
+    limit = server.esmtp_features.get("size", "")
+    if limit.isdecimal() and 0 < int(limit) < size:
+        answer = f"5.3.4 Message size of {size} bytes exceeds the server's limit of {limit} bytes"
+        raise Refusal(About.MAIL, 552, answer.encode())
 
 
 def wait_for_reply(server: smtplib.SMTP, meanwhile: Callable[[], None]) -> None:

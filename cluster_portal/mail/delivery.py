@@ -22,6 +22,7 @@ from django.conf import settings
 from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import Case, Value, When
 from django.db.models.functions import Now
+from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity, read_once
@@ -38,6 +39,7 @@ from cluster_portal.mail.conversation import (
     converse,
     reason,
 )
+from cluster_portal.mail.files import EncodedFiles, UnreadableFile
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.outbox import closed_addresses
 from cluster_portal.mail.pace import RUN_SECONDS, may_send_early, reserve_slot
@@ -114,6 +116,7 @@ class DeliveryRun:
         self.is_secondary = is_secondary
         self.second_connection_works = True
         self.held_back: list[Attempt] = []
+        self.encoded_files = EncodedFiles()
         self.closed_addresses = closed_addresses()
         self.urgent_in_a_row = Pace.objects.values_list("urgent_in_a_row", flat=True).first() or 0
 
@@ -249,7 +252,7 @@ class DeliveryRun:
         """
         if mail.to.lower() in self.closed_addresses or _is_overtaken(mail):
             return Attempt(mail, Status.DISCARDED)
-        return send(mail, self.smtp, self.send_urgent_meanwhile)
+        return send(mail, self.smtp, self.send_urgent_meanwhile, self.encoded_files)
 
     def hold_back(self, attempt: Attempt) -> None:
         """Postpone a rejected email instead of failing it, because the fault may be the mail server's.
@@ -349,15 +352,20 @@ def _should_wipe_content(attempt: Attempt) -> bool:
     return attempt.status in (Status.SENT, Status.DISCARDED) or not is_kept_on_failure(attempt.mail.topic)
 
 
-def send(mail: OutgoingMail, smtp: EmailBackend | None, meanwhile: Callable[[], None]) -> Attempt:
+def send(
+    mail: OutgoingMail, smtp: EmailBackend | None, meanwhile: Callable[[], None], encoded_files: EncodedFiles
+) -> Attempt:
     """Send one email over SMTP, and return its new status as an unsaved `Attempt`. SMTP errors are not raised.
 
     `meanwhile` is called repeatedly while the server's reply is pending. If `smtp` is None, as in a demo, the email
     counts as sent.
     """
     try:
+        files = encoded_files.parts_for(mail.files)
         if smtp:
-            converse(smtp, mail, meanwhile)
+            converse(smtp, mail, meanwhile, files)
+    except UnreadableFile as error:
+        return result_of_unreadable_file(mail, error)
     except Refusal as refusal:
         return result_of_refusal(mail, refusal)
     except NotDelivered as error:
@@ -367,6 +375,15 @@ def send(mail: OutgoingMail, smtp: EmailBackend | None, meanwhile: Callable[[], 
         close(smtp)
         return Attempt(mail, Status.UNCERTAIN, {"error": str(error)})
     return Attempt(mail, Status.SENT, {"sent_at": Now(), "error": ""})
+
+
+def result_of_unreadable_file(mail: OutgoingMail, error: UnreadableFile) -> Attempt:
+    """Return the result for an email whose attachment cannot be read: fail it if the file is gone, or else retry it."""
+    logger.error("an attachment of email %s could not be read: %s", mail.pk, error.__cause__)
+    answer = _("The attached file “%(name)s” could not be read, so the email was not sent.") % {"name": error.name}
+    if error.is_missing:
+        return Attempt(mail, Status.FAILED, {"error": answer})
+    return retry_later(mail, answer)
 
 
 def result_of_refusal(mail: OutgoingMail, refusal: Refusal) -> Attempt:
@@ -379,6 +396,9 @@ def result_of_refusal(mail: OutgoingMail, refusal: Refusal) -> Attempt:
         return Attempt(mail, Status.QUEUED, fields, refused=refusal.about)
     if refusal.code < 500:
         return retry_later(mail, str(refusal))
+    if refusal.about is About.MAIL and mail.files:
+        # A server that refuses the files refuses them for every recipient. That must not be taken for an outage.
+        return Attempt(mail, Status.FAILED, {"error": str(refusal)})
     return Attempt(mail, Status.FAILED, {"error": str(refusal)}, refused=refusal.about)
 
 

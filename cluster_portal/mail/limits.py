@@ -13,7 +13,7 @@ _OTHER_CODE = re.compile(r"[45]\.(1\.[1236]|1\.10|2\.3|3\.4)\b")
 _OTHER_LIMIT = re.compile(
     r"\b(size|length|too (big|large|long)|hops?|loop|attachments?|headers?|receiving|receive|errors|log-?in"
     r"|spam (score|limit|threshold)|score|links|urls|limited to (internal|members|authori\w+))\b"
-    r"|\b(mailbox|inbox) (is )?full\b"
+    r"|\b(mailbox|inbox) (is )?full\b|\btoo much (mail )?data\b"
 )
 _TOO_MUCH = re.compile(
     r"\b[45]\.4\.5\b|too (many|much|fast|quickly|often|frequent)|limit(s|as|ed|ing)?\b|quota|throttl|exceed|\brate\b"

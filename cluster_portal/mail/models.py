@@ -11,11 +11,13 @@ from django.db import models, transaction
 from django.db.models import Exists, OuterRef
 from django.db.models.functions import Cast, Concat, Lower
 from django.urls import reverse
+from django.utils.functional import cached_property
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.erased import is_erased
 from cluster_portal.base.text.cleaning import AddressField
+from cluster_portal.base.uploads.kept import KeptFile
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.limits import is_sending_limit
 
@@ -38,8 +40,20 @@ class Announcement(models.TextChoices):
     MAILINGS = "mailings", _("The coordinator’s emails to members")
 
 
+class MailFile(KeptFile):
+    """A file that staff have attached to an email. It is stored once, however many people get it."""
+
+    # The media types of office documents need this length.
+    content_type = models.CharField(_("kind"), max_length=100)
+
+    class Meta:
+        verbose_name = _("file")
+        verbose_name_plural = _("files")
+        ordering = ["pk"]
+
+
 class Content(models.Model):
-    """The body and attachment of an email, shared by all recipients who get the same text.
+    """The body and attachments of an email, shared by all recipients who get the same text.
 
     It is deleted once it is old and no unsent email needs it.
     """
@@ -52,6 +66,9 @@ class Content(models.Model):
     reply_to = AddressField(_("replies go to"), blank=True, db_default="")
     file = models.BinaryField(_("attached PDF"), null=True)
     file_name = models.CharField(_("file name"), max_length=100, blank=True, db_default="")
+    # `file` is one that the portal has generated, and these were uploaded. Older releases delete contents without
+    # knowing of this relation, which a constraint would prevent.
+    files = models.ManyToManyField(MailFile, related_name="contents", db_constraint=False, verbose_name=_("files"))
     created_at = models.DateTimeField(_("written at"), auto_now_add=True, db_index=True)
 
     class Meta:
@@ -232,6 +249,13 @@ class OutgoingMail(models.Model):
         if not self.content:
             return ""
         return self.addressed(self.content.html)
+
+    @cached_property
+    def files(self) -> list[MailFile]:
+        """The files that staff have attached. The list is empty once the content has been deleted."""
+        if not self.content:
+            return []
+        return list(self.content.files.all())
 
     def addressed(self, words: str) -> str:
         """Return the email body `words` with this recipient's unsubscribe URL in place of its marker.

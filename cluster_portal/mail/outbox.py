@@ -1,7 +1,7 @@
 """Functions that queue emails, and that resend, discard and erase them afterwards."""
 
 import logging
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from functools import cache
@@ -18,8 +18,9 @@ from django.utils import timezone
 
 from cluster_portal.base.text.cleaning import ascii_address
 from cluster_portal.identity.current import identity, read_once
+from cluster_portal.mail.files import delete_unused_files
 from cluster_portal.mail.kinds import KINDS, Context, EmailKind
-from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Subscription
+from cluster_portal.mail.models import BadAddress, Content, MailFile, OutgoingMail, Subscription
 from cluster_portal.mail.words import SUBJECT_LENGTH, Words, compose, sendable
 
 logger = logging.getLogger(__name__)
@@ -103,6 +104,7 @@ def queue_mails(
     series: str = "",
     kind: str = "",
     pdf: Callable[[str], AttachedFile] | None = None,
+    files: Sequence[MailFile] = (),
 ) -> None:
     """Render an email in each recipient's language and queue it in the current transaction.
 
@@ -126,6 +128,7 @@ def queue_mails(
             that have a series and the same topic reach a person in the order in which they were queued.
         kind: Distinguishes the emails of a series. It defaults to the last part of `template`.
         pdf: The name of `attach` in version 1.0.0.
+        files: Stored files, which are attached when the email is delivered.
 
     To find the emails later, filter by `topic`, `occasion`, `series` or `kind`.
     """
@@ -154,6 +157,9 @@ def queue_mails(
             )
             for letter in letters
         )
+    if files:
+        for content in contents:
+            content.files.add(*files)
     OutgoingMail.objects.bulk_create(
         [
             OutgoingMail(
@@ -354,6 +360,7 @@ def forget_mails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
     key = Concat(Value("forgotten:"), Cast("pk", CharField()))
     mails.update(key=key, occasion="", series="", kind="", to=stand_in, content=None, error="")
     Content.objects.filter(pk__in=contents, mails=None).delete()
+    delete_unused_files()
 
 
 def old_contents(keep: timedelta) -> QuerySet[Content]:
@@ -367,6 +374,10 @@ def old_contents(keep: timedelta) -> QuerySet[Content]:
 
 
 def prune(keep: timedelta) -> int:
-    """Delete the unneeded email bodies older than `keep`, and return how many. The emails' rows stay as a log."""
+    """Delete the unneeded email bodies older than `keep` with their files, and return the number of bodies.
+
+    The emails' rows stay as a log.
+    """
     _total, deleted_by_model = old_contents(keep).only("pk").delete()
+    delete_unused_files()
     return deleted_by_model.get(Content._meta.label, 0)

@@ -1,5 +1,6 @@
 """Views for unsubscribing, choosing announcements, reading a demo's emails and showing an email in an iframe."""
 
+from collections.abc import Iterable
 from typing import Any
 
 from csp.constants import NONE, SELF, UNSAFE_INLINE
@@ -11,7 +12,7 @@ from django.core.exceptions import PermissionDenied
 from django.core.paginator import Paginator
 from django.db import transaction
 from django.forms import BaseForm
-from django.http import HttpRequest, HttpResponse, HttpResponseBase, HttpResponseRedirect
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase, HttpResponseRedirect
 from django.shortcuts import get_object_or_404, redirect, render
 from django.utils import translation
 from django.utils.html import format_html, format_html_join
@@ -21,8 +22,17 @@ from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods
 
 from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link
+from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.mail.forms import AnnouncementsForm
-from cluster_portal.mail.models import LEAVE_SALT, Announcement, BadAddress, Content, OutgoingMail, Subscription
+from cluster_portal.mail.models import (
+    LEAVE_SALT,
+    Announcement,
+    BadAddress,
+    Content,
+    MailFile,
+    OutgoingMail,
+    Subscription,
+)
 
 DEMO_PAGE_SIZE = 30
 # A number with more digits might not fit into PostgreSQL's bigint.
@@ -33,8 +43,9 @@ MAX_PK_DIGITS = 17
 def demo_mail(request: HttpRequest) -> HttpResponseBase:
     """List the emails of the demo as their recipients see them, newest first. It exists only with DEMO=1.
 
-    `?mail=<id>` opens one email. Adding `&part=html` serves only its HTML for the iframe, and `&part=pdf` serves its
-    attachment. The URL has no language prefix, so `?lang=en` selects English.
+    `?mail=<id>` opens one email. Adding `&part=html` serves only its HTML for the iframe, `&part=pdf` serves its
+    generated attachment, and `&file=<id>` an uploaded one. The URL has no language prefix, so `?lang=en` selects
+    English.
     """
     if request.GET.get("part") == "html":
         mail = chosen_mail(request)
@@ -45,10 +56,21 @@ def demo_mail(request: HttpRequest) -> HttpResponseBase:
         if mail and mail.content:
             content = mail.content
         return HttpResponse(bytes(content.file or b""), content_type=content.file_type)
+    if "file" in request.GET:
+        mail = chosen_mail(request)
+        return file_response(request, mail.files if mail else [], request.GET["file"])
     mails = OutgoingMail.objects.exclude(status=OutgoingMail.Status.DISCARDED)
     page = Paginator(mails, per_page=DEMO_PAGE_SIZE).get_page(request.GET.get("page"))
     language = "en" if request.GET.get("lang") == "en" else "lt"
     return render_in_language(language, request, "mail/demo.html", {"page_obj": page, "mail": chosen_mail(request)})
+
+
+def file_response(request: HttpRequest, files: Iterable[MailFile], pk: int | str) -> HttpResponseBase:
+    """Serve the one of an email's `files` that has this primary key, or raise Http404."""
+    for file in files:
+        if str(file.pk) == str(pk):
+            return attachment_response(request, file)
+    raise Http404
 
 
 def render_in_language(

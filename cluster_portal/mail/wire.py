@@ -4,6 +4,9 @@ The bodies are encoded as quoted-printable. Every server accepts that without re
 valid.
 """
 
+from collections.abc import Sequence
+from email.mime.base import MIMEBase
+
 from django.core.mail import EmailMultiAlternatives
 from django.core.mail.message import utf8_charset_qp
 from django.utils import translation
@@ -16,8 +19,11 @@ from cluster_portal.mail.models import Content, OutgoingMail
 RELEASE = __version__.rpartition(".")[0]
 
 
-def message_bytes(mail: OutgoingMail) -> bytes:
-    """Return the email as a MIME message for SMTP, with CRLF line endings and no overlong lines."""
+def message_bytes(mail: OutgoingMail, files: Sequence[MIMEBase] = ()) -> bytes:
+    """Return the email as a MIME message for SMTP, with CRLF line endings and no overlong lines.
+
+    `files` are the email's uploaded attachments, already encoded (see `files.py`).
+    """
     headers = {
         "Message-ID": mail.message_id,
         "Content-Language": mail.language,
@@ -39,6 +45,8 @@ def message_bytes(mail: OutgoingMail) -> bytes:
     message.attach_alternative(mail.html, "text/html")
     if content.file:
         message.attach(content.file_name, bytes(content.file), content.file_type)
+    for part in files:
+        message.attach(part)
     message.encoding = utf8_charset_qp
     encoded = b"\r\n".join(message.message().as_bytes().splitlines()) + b"\r\n"
     # "From " at the start of a line is encoded, because some servers would change it to ">From ".

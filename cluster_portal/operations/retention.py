@@ -50,8 +50,8 @@ class Rule:
 RULES = {
     "email-texts": Rule(
         name="email-texts",
-        title=_("Texts of emails"),
-        effect=_("A line stays: to whom, when and about what. What has failed keeps its text until it is dealt with."),
+        title=_("Texts and attachments of emails"),
+        effect=_("A line stays: to whom, when and about what. Failed emails and drafts stay whole until dealt with."),
         days=settings.MAIL_KEEP_DAYS,
         least=min(30, settings.MAIL_KEEP_DAYS),
         most=max(730, settings.MAIL_KEEP_DAYS),

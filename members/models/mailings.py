@@ -1,17 +1,22 @@
-"""Emails that the coordinator writes to the members' representatives."""
+"""Emails that the coordinator writes."""
 
 from django.conf import settings
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.db.models import CheckConstraint, Q
+from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.text.cleaning import LineField, LongTextField
+from cluster_portal.mail.models import TEST, MailFile, OutgoingMail, OutgoingMailQuerySet
 from members.models.member import Representative
 
 
 class Mailing(models.Model):
-    """A bulk email to members. It is a draft until it is sent, and then a record of what was sent to whom."""
+    """An email that the coordinator writes. It is a draft until it is sent, and then a record of what was sent.
+
+    It goes to `members`, unless it is `about` an event or a call. See `members/addressees.py`.
+    """
 
     class Untranslated(models.TextChoices):
         """What to send to recipients in whose language the mailing has no text."""
@@ -19,6 +24,12 @@ class Mailing(models.Model):
         OTHER = "other", _("send them the text in the other language")
         NOTHING = "nothing", _("send them nothing")
 
+    # This is a label such as "event:12", because this package does not know posts. It is empty for an email to members.
+    about = models.CharField(_("concerns"), max_length=100, blank=True, default="", db_default="", db_index=True)
+    # These name the chosen groups of an event's participants, such as "attended".
+    groups = ArrayField(
+        models.CharField(max_length=20), verbose_name=_("to whom"), default=list, db_default=[], blank=True
+    )
     members = models.ManyToManyField("members.Member", related_name="+", verbose_name=_("members"))
     roles = ArrayField(
         models.CharField(max_length=8, choices=Representative.Role),
@@ -33,6 +44,8 @@ class Mailing(models.Model):
         _("whoever reads the other language"), max_length=10, choices=Untranslated, blank=True
     )
     duty = LineField(_("why nobody can refuse it"), max_length=200, blank=True)
+    # Older releases delete drafts without knowing of this relation, which a constraint would prevent.
+    files = models.ManyToManyField(MailFile, related_name="mailings", db_constraint=False, verbose_name=_("files"))
     author = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, related_name="+", verbose_name=_("author"))
     created_at = models.DateTimeField(_("created"), auto_now_add=True)
     sent_at = models.DateTimeField(_("sent at"), null=True, editable=False)
@@ -41,8 +54,8 @@ class Mailing(models.Model):
     )
 
     class Meta:
-        verbose_name = _("email to members")
-        verbose_name_plural = _("emails to members")
+        verbose_name = _("written email")
+        verbose_name_plural = _("written emails")
         ordering = ["-created_at", "-pk"]
         constraints = [
             CheckConstraint(
@@ -55,6 +68,10 @@ class Mailing(models.Model):
         """Return the Lithuanian subject, or else the English one, or else "Without a subject"."""
         return self.subject_lt or self.subject_en or str(_("Without a subject"))
 
+    def get_absolute_url(self) -> str:
+        """Return the URL of the desk's page that previews the draft, or shows what became of the sent email."""
+        return reverse("admin:members_mailing_send", args=[self.pk])
+
     @property
     def topic(self) -> str:
         """Return the label, such as "mailing:12", that marks this mailing's emails in the queue of outgoing email."""
@@ -64,3 +81,10 @@ class Mailing(models.Model):
     def languages(self) -> list[str]:
         """Return the codes of the languages in which the mailing has a text."""
         return [language for language in ("lt", "en") if getattr(self, f"text_{language}")]
+
+    def mails(self) -> OutgoingMailQuerySet:
+        """Return the outbox's emails of this mailing, without tests.
+
+        An email about a post has the post's topic, and a post that was emailed to all members has the post's occasion.
+        """
+        return OutgoingMail.objects.filter(Q(topic=self.topic) | Q(occasion=self.topic)).exclude(kind=TEST)

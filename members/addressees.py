@@ -1,0 +1,95 @@
+"""The base class for those whom the coordinator writes to: members, an event's participants and so on.
+
+The form, the preview and the sending of a `Mailing` are the same for all of them. They ask an `Addressees` for whatever
+differs.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from django.db.models import Model
+
+from cluster_portal.desk.navigation import Link
+from cluster_portal.mail.outbox import Recipient
+from cluster_portal.mail.words import Words
+from members.models import Mailing
+from members.reach import Reach
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+
+@dataclass(frozen=True)
+class Readers:
+    """The people who get a mailing, and those who are left out."""
+
+    recipients: list[Recipient]
+    # Which members it reaches and misses, if it is addressed to members.
+    reach: Reach | None = None
+    # Sentences that name the people who are left out, and say why.
+    left_out: Sequence[str] = ()
+
+
+class Addressees:
+    """Those whom one mailing is for. `contents.py` lists the subclasses in `ADDRESSEES`."""
+
+    # The `DeskArea` whose staff may write, read and send such mailings.
+    area: ClassVar[str]
+    # The heading of the form, such as "Write to the participants".
+    title: ClassVar["StrOrPromise"]
+    # The form's fields besides the subjects, the texts and the files.
+    form_fields: ClassVar[tuple[str, ...]] = ()
+
+    def __init__(self, mailing: Mailing) -> None:
+        """Wrap the mailing, which need not be saved."""
+        self.mailing = mailing
+
+    @property
+    def label(self) -> str:
+        """A few words that say in a list whom the mailing is for. Reading it must not query the database."""
+        raise NotImplementedError
+
+    @property
+    def record(self) -> Model:
+        """The record in whose log the sending is entered."""
+        return self.mailing
+
+    @property
+    def back_link(self) -> Link:
+        """The link to the page that lists the mailing."""
+        raise NotImplementedError
+
+    def group_choices(self) -> list[tuple[str, str]]:
+        """Return the names and labels of the groups that can be chosen in the form's field `groups`."""
+        return []
+
+    def lock(self) -> None:
+        """Lock the rows that must not change while the mailing is queued. The default locks nothing."""
+
+    def readers(self) -> Readers:
+        """Return who would get the mailing now and in which language, and who is left out."""
+        raise NotImplementedError
+
+    @property
+    def template(self) -> str:
+        """The kind of email, whose wording surrounds the mailing's text."""
+        raise NotImplementedError
+
+    def words(self, language: str, wording: Words) -> Words:
+        """Return the subject and text to render in a language, given the current `wording` of the kind of email."""
+        raise NotImplementedError
+
+    def outbox_arguments(self) -> dict[str, object]:
+        """Return the arguments of `queue_mails` that fill the placeholders and label the emails."""
+        raise NotImplementedError
+
+
+# The subclasses, by the part of `Mailing.about` before the colon. That is empty for an email to members.
+ADDRESSEES: dict[str, type[Addressees]] = {}
+
+
+def addressees_of(mailing: Mailing) -> Addressees:
+    """Return the object that knows whom the mailing is for."""
+    name, _colon, _pk = mailing.about.partition(":")
+    return ADDRESSEES[name](mailing)
