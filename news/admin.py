@@ -2,24 +2,28 @@
 
 from datetime import datetime
 from http import HTTPStatus
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from django.contrib import admin, messages
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
 from django.urls import URLPattern, path
 from django.utils import translation
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.steps import Step
 from news import emails
 from news.calls.desk import CallPages
+from news.desk_lists import KindLists
 from news.events.desk import EventPages
 from news.form_page import FormPage
 from news.forms import PostForm
 from news.kinds import registered_kinds
 from news.models import Post, PostQuerySet
+from news.overview import OverviewPage
 from news.pictures import remove_unshown
 from news.publishing_desk import PublishingPages
 
@@ -63,7 +67,7 @@ class StateFilter(admin.SimpleListFilter):
 
 
 @admin.register(Post)
-class PostAdmin(PublishingPages, FormPage, EventPages, CallPages):
+class PostAdmin(PublishingPages, OverviewPage, KindLists, FormPage, EventPages, CallPages):
     """The desk's pages for posts. A post is written as a draft, then published or unpublished by a step."""
 
     section = "news"
@@ -98,10 +102,6 @@ class PostAdmin(PublishingPages, FormPage, EventPages, CallPages):
     def event_day(self, post: Post) -> str | datetime | None:
         """Return the value of the list's "event or call" column, such as an event's start or a call's last day."""
         return post.kind.desk_summary()
-
-    def view_on_site(self, post: Post) -> str | None:
-        """Return the URL for the "View on site" link, or None for a draft or a scheduled post."""
-        return None if post.is_hidden else post.get_absolute_url()
 
     def get_urls(self) -> list[URLPattern]:
         """Add the URLs of the coordinator's actions on events and calls."""
@@ -174,6 +174,17 @@ class PostAdmin(PublishingPages, FormPage, EventPages, CallPages):
         to delete a registration by itself.
         """
         return [], {}, set(), []
+
+    def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
+        """Confirm the deletion of a draft within the section of its kind, and afterwards show that kind's list."""
+        post = self.get_object(request, object_id)
+        if post is None:
+            return super().delete_view(request, object_id, extra_context)
+        context = {"section": post.kind.desk_section, "back_link": Link(post.title, Subject(Post, post.pk).address)}
+        response = super().delete_view(request, object_id, context)
+        if response.status_code == HTTPStatus.FOUND:
+            return redirect(post.kind.desk_list_url_name)
+        return response
 
     def delete_model(self, request: HttpRequest, obj: Post) -> None:
         """Delete the post, and those of its pictures that no other post shows."""

@@ -110,9 +110,10 @@ class FormPage(DeskAdmin):
         if obj:
             # The post is loaded again, because an invalid form has written its values into `obj`.
             stored = Post.objects.get(pk=obj.pk)
-            context |= {"title": stored.kind.change_title, "post_kind": stored.kind, **stored.kind.desk_context()}
+            context |= {"title": stored.kind.change_title, "section": stored.kind.desk_section}
+            context |= {"post_kind": stored.kind, **stored.kind.desk_context()}
         elif kind:
-            context["title"] = kind.add_title
+            context |= {"title": kind.add_title, "section": kind.desk_section, "back_link": kind.link_to_list()}
             form_url = f"?kind={kind.name}"
         return super().render_change_form(request, context, add, change, form_url, obj)
 

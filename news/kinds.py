@@ -9,8 +9,13 @@ from datetime import datetime
 from typing import TYPE_CHECKING, Any, ClassVar
 
 from django.http import Http404, HttpRequest, HttpResponseBase
+from django.urls import reverse
+from django.utils.formats import date_format
 from django.utils.module_loading import import_string
+from django.utils.timezone import localdate
 from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.desk.navigation import Link
 
 if TYPE_CHECKING:
     import icalendar
@@ -82,6 +87,10 @@ class PostKind:
 
     # The rest of the desk
 
+    # The section of the desk's bar, and the list in it, that the kind's posts belong to.
+    desk_section: ClassVar[str] = "news"
+    desk_list_url_name: ClassVar[str] = "admin:news_post_changelist"
+    desk_list_title: ClassVar["StrOrPromise"] = _("News")
     # The value and the label of the kind's entry in the filter of the list of posts.
     desk_filter: ClassVar["tuple[str, StrOrPromise] | None"] = None
     # The kind's steps by name. Each gets the URL `<pk>/<name>/` and the URL name `admin:news_post_<name>`.
@@ -93,6 +102,29 @@ class PostKind:
     def desk_context(self) -> dict[str, Any]:
         """Return the extra template context that this kind of post needs on its admin page."""
         return {}
+
+    # The template of the post's overview. Another one must extend this one.
+    overview_template: ClassVar[str] = "admin/news/post/overview.html"
+
+    @classmethod
+    def link_to_list(cls) -> Link:
+        """Return the link to the desk's list of the posts of this kind."""
+        return Link(cls.desk_list_title, reverse(cls.desk_list_url_name))
+
+    def overview_context(self, request: HttpRequest) -> dict[str, Any]:
+        """Return the context that `overview_template` needs besides `post` and `tab`."""
+        return {}
+
+    def details(self) -> "list[tuple[StrOrPromise, object]]":
+        """Return the labels and values of the overview's card "Details". A pair with an empty value is not shown."""
+        post = self.post
+        published_on = ""
+        if post.status != post.Status.DRAFT:
+            published_on = date_format(localdate(post.published_at), "DATE_FORMAT")
+        readers = _("Everyone")
+        if post.members_only:
+            readers = _("Members only")
+        return [(_("Readers"), readers), (_("Publication day"), published_on), (_("about the member"), post.member)]
 
     def desk_summary(self) -> str | datetime | None:
         """Return the value for the "event or call" column in the admin's list of posts, or None for plain news."""

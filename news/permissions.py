@@ -8,6 +8,7 @@ out that a members-only post exists.
 
 from django.contrib.auth.models import AnonymousUser
 from django.db.models import QuerySet
+from django.http import HttpRequest
 
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
 from members.models import User
@@ -48,6 +49,11 @@ def may_read_call_results(user: User | AnonymousUser) -> bool:
     if not user.is_authenticated:
         return False
     return is_coordinator(user) or represented_by(user.email).exists()
+
+
+def may_manage_posts(request: HttpRequest) -> bool:
+    """Return whether the user may open the desk's pages for news, events and calls."""
+    return works_on(request.user, DeskArea.NEWS)
 
 
 def may_choose_member(user: User | AnonymousUser) -> bool:

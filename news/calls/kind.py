@@ -9,6 +9,7 @@ from django.contrib.auth.models import AnonymousUser
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponseBase
 from django.utils import timezone
+from django.utils.formats import date_format
 from django.utils.text import Truncator
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -24,6 +25,8 @@ from news.models import Post
 from news.respondents import Respondent
 
 if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
     from news.forms import PostForm
 
 OUTCOME_LENGTH_IN_LIST = 80
@@ -72,6 +75,9 @@ class CallKind(PostKind):
 
     # The rest of the desk
 
+    desk_section = "events"
+    desk_list_url_name = "admin:news_post_calls"
+    desk_list_title = _("Calls")
     desk_filter = ("calls", _("calls for partners"))
     steps = STEPS
     desk_section_template = "admin/news/post/answers.html"
@@ -79,6 +85,19 @@ class CallKind(PostKind):
     def desk_context(self) -> dict[str, Any]:
         """Return the extra context of the call's admin page: the post as `call`, and its answers as `answers`."""
         return {"call": self.post, "answers": desk.answers(self.post)}
+
+    def details(self) -> "list[tuple[StrOrPromise, object]]":
+        """Return the call's last day, its offers and who reads the answers, followed by the details of every post."""
+        post = self.post
+        who_reads = _("The coordinator only")
+        if post.shares_answers:
+            who_reads = _("The coordinator and the members")
+        return [
+            (_("last day to answer"), date_format(required(post.answer_by), "DATE_FORMAT")),
+            (_("offers that it concerns"), ", ".join(str(tag) for tag in post.tags())),
+            (_("Who sees the answers"), who_reads),
+            *super().details(),
+        ]
 
     def desk_summary(self) -> str:
         """Return the last day of an open call, or the outcome of a closed one, for the desk's list of posts."""

@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.desk.admin import DeskAdmin, parse_pk
+from cluster_portal.desk.permissions import DeskArea
 from members.models import Member
 from news.events import registering
 from news.events.namesakes import find_namesake
@@ -61,7 +62,8 @@ class CorrectionForm(EditForm):
 class RegistrationAdmin(DeskAdmin):
     """Lists and corrects registrations. Adding people and giving places is done on the event's page."""
 
-    section = "news"
+    section = "events"
+    area = DeskArea.NEWS
     form = CorrectionForm
     list_title = _("Registrations for events")
     change_title = _("Registration for an event")

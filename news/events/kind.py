@@ -7,6 +7,7 @@ import icalendar
 from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest, HttpResponseBase
 from django.utils import timezone
+from django.utils.formats import date_format
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
@@ -20,6 +21,8 @@ from news.models import Post
 from news.respondents import Respondent
 
 if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
     from news.forms import PostForm
 
 
@@ -69,6 +72,9 @@ class EventKind(PostKind):
 
     # The rest of the desk
 
+    desk_section = "events"
+    desk_list_url_name = "admin:news_post_events"
+    desk_list_title = _("Events")
     desk_filter = ("events", _("events"))
     steps = STEPS
     desk_buttons_template = "admin/news/post/event_buttons.html"
@@ -77,6 +83,22 @@ class EventKind(PostKind):
     def desk_context(self) -> dict[str, Any]:
         """Return the extra context of the event's admin page: the post as `event`, and its people as `attendees`."""
         return {"event": self.post, "attendees": desk.attendees(self.post)}
+
+    def details(self) -> "list[tuple[StrOrPromise, object]]":
+        """Return the event's time, venue and terms of registration, followed by the details of every post."""
+        post = self.post
+        who_may_come = _("Members only")
+        if post.admits_guests:
+            who_may_come = _("Members and guests")
+        return [
+            (_("Time"), post.when),
+            (_("venue"), post.where),
+            (_("link to join online"), post.online_url),
+            (_("number of places"), post.places),
+            (_("last day to register"), post.last_day and date_format(post.last_day, "DATE_FORMAT")),
+            (_("Who may come"), who_may_come),
+            *super().details(),
+        ]
 
     def desk_summary(self) -> str | datetime | None:
         """Return the event's start, or "Cancelled", for the desk's list of posts."""

@@ -1,0 +1,88 @@
+"""The desk's lists of events and of calls. Plain news is in the admin's own list."""
+
+from collections.abc import Mapping
+from typing import cast
+
+from django.core.paginator import Paginator
+from django.db.models import Count, Q, Value
+from django.http import HttpRequest, HttpResponse
+from django.urls import URLPattern, path
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.country.lt.search import bare
+from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.site import QUERY_LENGTH
+from news.models import Post, PostQuerySet, Registration
+
+ROWS_ON_PAGE = 25
+IS_DRAFT = Q(status=Post.Status.DRAFT)
+
+
+def _searched_words(request: HttpRequest) -> str:
+    """Return what the user typed into the list's search field."""
+    return clean_line(request.GET.get("q", ""))[:QUERY_LENGTH]
+
+
+def _found_posts(request: HttpRequest) -> PostQuerySet:
+    """Return the posts whose title or summary contains every searched word, ignoring case and accents."""
+    posts = Post.objects.all()
+    for word in _searched_words(request).split():
+        posts = posts.filter(search_title__contains=bare(Value(word)))
+    return posts
+
+
+class KindLists(DeskAdmin):
+    """The part of `PostAdmin` that lists events and calls."""
+
+    def get_urls(self) -> list[URLPattern]:
+        """Add the URLs of the two lists."""
+        wrap = self.admin_site.admin_view
+        return [
+            path("events/", wrap(self.events_view), name="news_post_events"),
+            path("calls/", wrap(self.calls_view), name="news_post_calls"),
+            *super().get_urls(),
+        ]
+
+    def events_view(self, request: HttpRequest) -> HttpResponse:
+        """List the coming events, soonest first, then the drafts, and then the past events, latest first."""
+        is_waiting = Q(registrations__status=Registration.State.WAITING, registrations__attended=False)
+        counted = _found_posts(request).annotate(
+            coming_count=Count("registrations", filter=Q(registrations__status=Registration.State.COMING)),
+            waiting_count=Count("registrations", filter=is_waiting),
+            attended_count=Count("registrations", filter=Q(registrations__attended=True)),
+        )
+        events = cast(PostQuerySet, counted).agenda()
+        announced = events.exclude(IS_DRAFT)
+        now = timezone.now()
+        current = {_("Upcoming events"): announced.filter(ends_at__gt=now), _("Drafts"): events.filter(IS_DRAFT)}
+        past = announced.filter(ends_at__lte=now)
+        return self.show_list(request, "admin/news/post/events.html", _("Events"), current, _("Past events"), past)
+
+    def calls_view(self, request: HttpRequest) -> HttpResponse:
+        """List the open calls, the next to close first, then the drafts, and then the closed calls, latest first."""
+        counted = _found_posts(request).annotate(answer_count=Count("answers", filter=Q(answers__is_withdrawn=False)))
+        calls = cast(PostQuerySet, counted).filter(is_call=True).order_by("answer_by", "pk")
+        announced = calls.exclude(IS_DRAFT)
+        current = {_("Open calls"): announced.open_calls(), _("Drafts"): calls.filter(IS_DRAFT)}
+        past = announced.closed_calls()
+        return self.show_list(request, "admin/news/post/calls.html", _("Calls"), current, _("Closed calls"), past)
+
+    def show_list(
+        self,
+        request: HttpRequest,
+        template: str,
+        title: str,
+        current: Mapping[str, PostQuerySet],
+        past_heading: str,
+        past: PostQuerySet,
+    ) -> HttpResponse:
+        """Render groups of posts under headings. The `current` groups are on the first page, and `past` is paged."""
+        page = Paginator(past, ROWS_ON_PAGE).get_page(request.GET.get("page"))
+        groups: list[tuple[str, list[Post], int]] = []
+        if page.number == 1:
+            groups += [(heading, list(posts), len(posts)) for heading, posts in current.items() if posts]
+        if page.paginator.count:
+            groups.append((past_heading, list(page), page.paginator.count))
+        return self.show(request, template, title, groups=groups, page=page, words=_searched_words(request))

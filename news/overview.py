@@ -1,0 +1,37 @@
+"""The overview of a post at the desk. Its kind chooses the template and adds what that needs."""
+
+from functools import partial
+from typing import Any
+
+from django.http import HttpRequest, HttpResponse
+from django.template.response import TemplateResponse
+from django.utils.functional import Promise
+
+from cluster_portal.desk.navigation import Subject
+from cluster_portal.desk.overviews import AdminWithOverview
+from news.models import Post
+
+
+class OverviewPage(AdminWithOverview[Post]):
+    """The part of `PostAdmin` that shows a post's overview, and marks the section of its kind in the bar."""
+
+    def overview(self, request: HttpRequest, record: Post) -> HttpResponse:
+        """Render the post's overview with the tab that `?tab=` names."""
+        kind = record.kind
+        context = {
+            "section": kind.desk_section,
+            "back_link": kind.link_to_list(),
+            "post": record,
+            "tab": request.GET.get("tab", ""),
+            # Only the details show the history, so the template loads it when it needs it.
+            "history": partial(self.history_of, record),
+            "log_address": Subject(Post, record.pk).log,
+            **kind.overview_context(request),
+        }
+        return self.show(request, kind.overview_template, record.title, **context)
+
+    def show(self, request: HttpRequest, template: str, title: str | Promise, **context: Any) -> TemplateResponse:
+        """Render a page of this admin. The page of a step belongs to the section of its post's kind."""
+        if post := context.get("record"):
+            context.setdefault("section", post.kind.desk_section)
+        return super().show(request, template, title, **context)
