@@ -98,6 +98,7 @@ INSTALLED_APPS = [
     "crispy_forms",
     "crispy_bootstrap5",
     "django_htmx",
+    "django_prose_editor",
     "lucide",
     "pghistory",
     "pgtrigger",

@@ -17,9 +17,9 @@ from whitenoise.storage import CompressedManifestStaticFilesStorage
 
 
 class UsedFilesConfig(StaticFilesConfig):
-    """The staticfiles app, configured to skip the Bootstrap builds that no page uses.
+    """The staticfiles app, configured to skip the files of Bootstrap and of the text editor that no page uses.
 
-    There are about forty of them, and compressing them takes longer than all other files together.
+    Bootstrap has about forty such builds, and compressing them takes longer than all other files together.
     """
 
     ignore_patterns = [
@@ -30,6 +30,10 @@ class UsedFilesConfig(StaticFilesConfig):
         "bootstrap.js*",
         "bootstrap.bundle.js*",
         "bootstrap.esm.*",
+        "django_prose_editor/*.css*",
+        "django_prose_editor/*.woff2",
+        "django_prose_editor/configurable.js*",
+        "django_prose_editor/default.js*",
     ]
 
 
