@@ -63,17 +63,34 @@ def matching_members(post: Post) -> Audience:
 def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
     """Return who at these member organisations would be emailed the post now, and which members would be left out.
 
-    People who already have the email and members that have already responded are left out.
+    People who already have the email, and people and members that have already responded, are left out.
     """
     kind = post.kind
-    key = kind.invitation_key if kind.is_inviting else post.topic
+    key = post.topic
+    registered: dict[str, str] = {}
+    if kind.is_inviting:
+        key = kind.invitation_key
+        registered = dict.fromkeys(registered_addresses(post), _("They have registered or cancelled already:"))
     return reach_among(
         people_by_member(members),
         Announcement.MAILINGS,
         one_of_each=not goes_to_everybody(post),
         excluded=dict.fromkeys(kind.responded_member_ids(), _("They have answered already:")),
         already_emailed=_emailed_addresses(key),
+        also_refuse=lambda person: registered.get(person.email.lower(), ""),
     )
+
+
+def registered_addresses(post: Post) -> set[str]:
+    """Return the lower-case email addresses that have registered for the event, even if they have cancelled."""
+    return set(post.registrations.values_list("email", flat=True))
+
+
+def who_may_respond(post: Post, people: list[Recipient]) -> list[Recipient]:
+    """Return those of the people who may register for the event or answer the call while it is open."""
+    if post.kind.invites_guests and not post.members_only:
+        return people
+    return _with_member_access(people)
 
 
 def goes_to_everybody(post: Post) -> bool:
@@ -93,8 +110,7 @@ def split_by_email(post: Post, people: list[Recipient]) -> tuple[list[Recipient]
     kind = post.kind
     invited = []
     if kind.is_inviting:
-        may_respond = people if kind.invites_guests else _with_member_access(people)
-        invited = not_yet_emailed(kind.invitation_key, may_respond)
+        invited = not_yet_emailed(kind.invitation_key, who_may_respond(post, people))
     invited_addresses = {person.email.lower() for person in invited}
     others = [person for person in people if person.email.lower() not in invited_addresses]
     return invited, not_yet_emailed(post.topic, others)

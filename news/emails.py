@@ -11,9 +11,10 @@ from django.conf import settings
 from django.db.models.functions import Lower
 from django.utils import translation
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from cluster_portal.mail.kinds import KINDS, SUBSCRIBED
-from cluster_portal.mail.models import Announcement, OutgoingMail, OutgoingMailQuerySet
+from cluster_portal.mail.models import REMINDER, Announcement, Content, OutgoingMail, OutgoingMailQuerySet, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.placeholders import lazy_url
 from cluster_portal.mail.words import Words, filled, sendable
@@ -22,13 +23,15 @@ from members.mailings import new_mailing, send_to
 from members.models import Member, User
 from members.people.represented import members_addresses
 from news.audiences import Audience, mails_with_key, not_yet_emailed, split_by_email
-from news.models import Post
+from news.models import TEXTS, Post
 from news.respondents import Respondent
 
 NEWS_POST = "news/emails/news_post"
 MAILING_SUBJECT_LENGTH = 200
 # The sentence in the footer that says why the recipient got the email, by the audience's announcement.
 REASONS = {Announcement.NEWS.value: SUBSCRIBED, Announcement.MAILINGS.value: TO_MEMBERS}
+# The only guests who are invited without having subscribed are those from an earlier event's waiting list.
+WAITED = gettext_lazy("You received this email because you were on the waiting list of an earlier event.")
 
 
 def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_mails) -> None:
@@ -62,24 +65,30 @@ def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_m
 
 
 def queue_invitations(
-    post: Post, people: list[Recipient], announcement: str, put: Callable[..., None] = queue_mails
+    post: Post, people: list[Recipient], announcement: str, put: Callable[..., None] = queue_mails, key: str = ""
 ) -> None:
     """Queue an invitation to the event or call for each person, with a link for responding without a log-in.
 
     `announcement` is the `Announcement` category from which the email lets the recipient unsubscribe. `put` is the
-    function that queues the emails. This does not check who may respond. To email a post, call `send_post`.
+    function that queues the emails. `key` is the deduplication key of a repeated invitation, and is empty for the
+    first. This does not check who may respond. To email a post, call `send_post`.
     """
+    subscribed = set(Subscription.objects.wanting(Announcement.NEWS).values_list("address", flat=True))
     recipients = []
     for person in people:
-        link = Respondent(person.email.lower()).link(post)
-        recipients.append(person._replace(alone={"link": link}))
+        address = person.email.lower()
+        reason = REASONS[announcement]
+        if announcement == Announcement.NEWS and address not in subscribed:
+            reason = WAITED
+        recipients.append(person._replace(alone={"link": Respondent(address).link(post), "got_because": reason}))
     put(
-        key=post.kind.invitation_key,
+        key=key or post.kind.invitation_key,
         recipients=recipients,
         template=post.kind.invitation_template,
-        context={"post": post, "got_because": REASONS[announcement]},
+        context={"post": post},
         topic=post.topic,
         series=post.topic,
+        kind=REMINDER if key else "",
         confidential=True,
         announcement=announcement,
     )
@@ -127,20 +136,44 @@ def send_test(post: Post, person: User) -> None:
 
 
 def mails_about(post: Post) -> OutgoingMailQuerySet:
-    """Return the emails that announced the post. For a post about a new member, the admission emails count too."""
-    return mails_with_key(post.topic)
+    """Return the emails that announced the post, including repeated invitations.
+
+    For a post about a new member, the admission emails count too.
+    """
+    repeated = OutgoingMail.objects.filter(series=post.topic, kind=REMINDER).exclude(occasion="")
+    return mails_with_key(post.topic) | repeated
 
 
 def renew_invitations(post: Post) -> None:
     """Cancel the post's pending or failed invitation emails, and queue new ones with its current details."""
     unsent = mails_about(post).exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
-    old = list(unsent.filter(confidential=True, recalled=False).select_for_update())
+    _replace_invitations(post, unsent)
+
+
+def renew_text_of_invitations(post: Post, before: Post) -> None:
+    """Replace the queued invitations if an edit changed the post's text. `before` is the post before the edit.
+
+    A corrected text is no reason to repeat an email that failed or that may have arrived.
+    """
+    if any(getattr(post, name) != getattr(before, name) for name in [*TEXTS, "members_only"]):
+        _replace_invitations(post, mails_about(post).filter(status=OutgoingMail.Status.QUEUED))
+
+
+def _replace_invitations(post: Post, unsent: OutgoingMailQuerySet) -> None:
+    """Cancel the invitations among these unsent emails, and queue them again with the post's current details."""
+    old = list(unsent.filter(confidential=True, recalled=False).select_for_update().order_by("pk"))
     replaced = OutgoingMail.objects.filter(pk__in=[mail.pk for mail in old])
     replaced.recall()
     replaced.free_keys()
-    for announcement in {mail.announcement for mail in old}:
-        people = [Recipient(mail.to, mail.language) for mail in old if mail.announcement == announcement]
-        queue_invitations(post, not_yet_emailed(post.kind.invitation_key, people), announcement)
+    _delete_personal_bodies(replaced)
+    # A person whose first invitation failed may have a repeated one waiting too, and needs only the later one.
+    latest = {mail.to.lower(): mail for mail in old}
+    groups: dict[tuple[str, str], list[Recipient]] = {}
+    for mail in latest.values():
+        key = mail.occasion if mail.kind == REMINDER else ""
+        groups.setdefault((key, mail.announcement), []).append(Recipient(mail.to, mail.language))
+    for (key, announcement), people in groups.items():
+        queue_invitations(post, not_yet_emailed(key or post.kind.invitation_key, people), announcement, key=key)
 
 
 def recall(post: Post) -> int:
@@ -163,5 +196,12 @@ def recall_and_free_keys(mails: OutgoingMailQuerySet) -> int:
     Their deduplication keys are released, so the same emails can be queued again later.
     """
     count = mails.recall()
+    _delete_personal_bodies(mails)
     mails.filter(status=OutgoingMail.Status.DISCARDED).free_keys()
     return count
+
+
+def _delete_personal_bodies(mails: OutgoingMailQuerySet) -> None:
+    """Delete the bodies of the cancelled invitations among these emails. Each has its own copy of the post's text."""
+    cancelled = mails.filter(status=OutgoingMail.Status.DISCARDED, confidential=True)
+    Content.objects.filter(pk__in=cancelled.values("content")).only("pk").delete()

@@ -1,12 +1,19 @@
 """The kinds of email about news, with their titles at the desk and their placeholders."""
 
+from functools import lru_cache
+
+from django.utils.html import escape
+from django.utils.safestring import mark_safe
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.text import rendering
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import context_value, link_placeholder, main_link, text_placeholder
 from cluster_portal.mail.topics import Topics
+from cluster_portal.mail.words import LongText
+from news import email_text, text
 from news.models import Post
 
 LINK = context_value("link")
@@ -29,6 +36,37 @@ SUMMARY = Placeholder(
     _("the news post’s summary, or how its text begins"),
     _("Makes precision metal parts."),
     post_summary,
+)
+
+
+def invitation_text(context: Context) -> str:
+    """Return the post's summary for an invitation, together with its whole text as the long form.
+
+    An email can be forwarded, so a members-only post has no long form.
+    """
+    post = context["post"]
+    if post.members_only:
+        return post_summary(context)
+    return _long_text(post.summary, post.lead, post.body, post.emailed_link())
+
+
+@lru_cache(maxsize=4)
+def _long_text(summary: str, lead: str, body: str, page_url: str) -> LongText:
+    """Render a post's lead and its Markdown `body` for an email.
+
+    The result is cached, because every invitation is rendered separately for the sake of its personal link.
+    """
+    body_html = text.as_html(body)
+    html = email_text.as_html(f"<p>{escape(lead)}</p>{body_html}", page_url)
+    return LongText(summary or rendering.beginning(body_html), text=email_text.as_text(html), html=mark_safe(html))
+
+
+# Texts that staff have saved use the name {summary}.
+WHOLE_TEXT = Placeholder(
+    "summary",
+    _("the summary and the whole text; only the summary in the subject or within a sentence"),
+    _("The whole text of the post stands here, without its pictures."),
+    invitation_text,
 )
 
 

@@ -262,7 +262,9 @@ class UnpublishStep(PostsStep):
             gettext("It disappears from the site and the feed at once, and is a draft again; nothing of it is lost."),
             gettext("Emails about it that have not been sent yet will be cancelled."),
         ]
-        sent = sum(emails.mails_about(post).filter(status=OutgoingMail.Status.SENT).count() for post in self.posts)
+        sent = 0
+        for post in self.posts:
+            sent += emails.mails_about(post).filter(status=OutgoingMail.Status.SENT).values("to").distinct().count()
         if sent:
             message = ngettext(
                 "%(count)d person has been emailed about it already; the link in the email will lead nowhere.",

@@ -11,7 +11,8 @@ A paragraph that consists only of empty placeholders is left out. So is a link w
 hides a page that the recipient cannot open.
 
 There is no other syntax, so staff who edit a text can neither break the email nor use it to read other data. The value
-of a placeholder is inserted as plain text. Within a quotation, its links are clickable and show where they lead.
+of a placeholder is inserted as plain text. Within a quotation, its links are clickable and show where they lead. The
+exception is a `LongText`, such as the text of an invitation, which brings its own formatting.
 """
 
 import re
@@ -40,6 +41,8 @@ LOOKS_LIKE_URL = re.compile(r"://|\w\.\w")
 # In plain text, a link's URL follows its label in angle brackets.
 LINK_TARGET = re.compile(r" <[^<>\s]+>")
 SUBJECT_LENGTH = 250
+# A text with more characters than this pushes the button below it out of sight.
+SCREENFUL = 700
 # An inbox may show this many characters of preview text after the subject.
 BEGINNING_LENGTH = 150
 # This matches the usual greetings in both languages, and any short first line that ends in a comma ("Kolegos,").
@@ -58,6 +61,25 @@ class Url(str):
     """The value of a placeholder that is a link."""
 
 
+class LongText(str):
+    """The value of a placeholder that has a short form, which is the string itself, and a long one.
+
+    The long form is used where the placeholder ends a line of the email's text. The subject and the middle of a
+    sentence get the short form. The long form is never searched for placeholders or markup.
+    """
+
+    text: str
+    html: SafeString
+
+    def __new__(cls, short: str, *, text: str, html: SafeString) -> "LongText":
+        """Create the value from its short form, and its long form as plain text and as sanitised HTML."""
+        value = super().__new__(cls, short)
+        # The outbox would replace this marker with the recipient's own unsubscribe URL.
+        value.text = text.replace(LEAVE_MARK, "")
+        value.html = mark_safe(html.replace(LEAVE_MARK, ""))
+        return value
+
+
 class Words(NamedTuple):
     """The subject and text of an email in one language, with the placeholders not yet filled in."""
 
@@ -68,8 +90,8 @@ class Words(NamedTuple):
 class Paragraph(NamedTuple):
     """One rendered paragraph of an email.
 
-    `kind` is "paragraph", "quotation", "large", "button" or "link". The first two have `html`, and the last two have
-    `url`.
+    `kind` is "paragraph", "long text", "quotation", "large", "button" or "link". The first three have `html`, and the
+    last two have `url`.
     """
 
     kind: str
@@ -168,12 +190,12 @@ def compose(kind: EmailKind, language: str, context: Context, words: Words | Non
         # A subject must be one line, even if an organisation's name contains a line break.
         subject = " ".join(filled(words.subject, values).split())[:SUBJECT_LENGTH]
         text = LINE_ENDS.sub("\n", words.text).strip()
-        paragraphs = _render_paragraphs(text, values)
+        paragraphs = _render_paragraphs(_set_long_texts_apart(text, values), values)
         layout_context = {
             "subject": subject,
             "beginning": _inbox_preview(paragraphs),
             "has_greeting": _has_greeting(text, values),
-            "paragraphs": paragraphs,
+            "paragraphs": _repeat_button_above_long_text(paragraphs),
             "language": language,
             "site_url": settings.SITE_URL,
             "cluster": identity(),
@@ -195,7 +217,9 @@ def _placeholder_values(kind: EmailKind, words: Words, context: Context) -> dict
     for placeholder in kind.placeholders:
         if placeholder.name not in used:
             continue
-        value = LINE_ENDS.sub("\n", str(placeholder.value(context))).strip()
+        value = placeholder.value(context)
+        if not isinstance(value, LongText):
+            value = LINE_ENDS.sub("\n", str(value)).strip()
         if placeholder.is_link:
             value = Url(value)
         values[placeholder.name] = value
@@ -230,6 +254,24 @@ def example(kind: EmailKind, language: str, words: Words) -> dict[str, str]:
     return compose(replace(kind, placeholders=stand_ins), language, examples, words)
 
 
+def _set_long_texts_apart(text: str, values: Mapping[str, str]) -> str:
+    """Give a paragraph of its own to each placeholder that ends a line and whose value is a `LongText`."""
+    for name, value in values.items():
+        if isinstance(value, LongText):
+            text = re.sub(rf"(?m)(?:^[>#-] ?)?(\{{{name}\}})\.? *$", r"\n\n\1\n\n", text)
+    return text
+
+
+def _repeat_button_above_long_text(paragraphs: list[Paragraph]) -> list[Paragraph]:
+    """Return the paragraphs with a copy of the email's button above a long text that would otherwise hide it."""
+    for position, paragraph in enumerate(paragraphs):
+        if paragraph.kind == "long text" and len(paragraph.text) > SCREENFUL:
+            below = paragraphs[position:]
+            buttons = [one for one in below if one.kind == "button"]
+            return paragraphs[:position] + buttons + below
+    return paragraphs
+
+
 def _render_paragraphs(text: str, values: dict[str, str]) -> list[Paragraph]:
     """Split an email's text into paragraphs and fill in the placeholders, leaving out what is then empty."""
     paragraphs = []
@@ -238,7 +280,10 @@ def _render_paragraphs(text: str, values: dict[str, str]) -> list[Paragraph]:
         source = source.strip()
         if _has_only_empty_placeholders(source, values):
             continue
-        if link := LINK.fullmatch(source):
+        alone = PLACEHOLDER.fullmatch(source)
+        if alone and isinstance(value := values[alone[1]], LongText):
+            paragraphs.append(Paragraph("long text", value.text, html=value.html))
+        elif link := LINK.fullmatch(source):
             url = filled(link[2], values)
             if url:
                 paragraphs.append(Paragraph("link" if has_button else "button", filled(link[1], values), url=url))

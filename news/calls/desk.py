@@ -73,15 +73,18 @@ def _shortened_names(members: Iterable[Member]) -> str:
 def keep_emails_true(post: Post, before: Post) -> None:
     """Cancel or replace the unsent emails about a call for partners that an edit has made out of date.
 
-    Closing the call cancels its invitations. Changing its deadline, offers or sharing of answers queues them again with
-    the new details. `before` is the post as it was before the edit.
+    Closing the call cancels its invitations. Changing its text, deadline, offers or sharing of answers queues them
+    again with the new details. `before` is the post as it was before the edit.
     """
     if not post.takes_answers or post.answer_by != before.answer_by:
         OutgoingMail.objects.filter(topic=post.topic, kind="closes").recall()
+    has_other_terms = any(getattr(post, name) != getattr(before, name) for name in TERMS)
     if before.takes_answers and not post.takes_answers:
         emails.recall(post)
-    elif post.takes_answers and any(getattr(post, name) != getattr(before, name) for name in TERMS):
+    elif post.takes_answers and has_other_terms:
         emails.renew_invitations(post)
+    elif post.takes_answers:
+        emails.renew_text_of_invitations(post, before)
 
 
 def as_workbook(post: Post) -> bytes:

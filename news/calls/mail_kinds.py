@@ -6,7 +6,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.mail.kinds import SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import link_placeholder, main_link, text_placeholder
-from news.mail_kinds import LINK, SUMMARY, post_url
+from news.mail_kinds import LINK, WHOLE_TEXT, post_url
 
 ANSWERED = _("You received this email because your organisation responded to this partner search.")
 
@@ -39,7 +39,7 @@ KINDS = [
         _("Call for partners: who is interested?"),
         (
             TITLE,
-            SUMMARY,
+            WHOLE_TEXT,
             DAY,
             link_placeholder("post", PAGE.meaning, full_text_url),
             Placeholder(

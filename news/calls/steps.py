@@ -8,16 +8,12 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview, Step, StepRefused
-from cluster_portal.mail.models import Announcement
 from members.models import Member, User
 from members.reach import Reach
-from news.audiences import Audience, reach_of
 from news.calls import emails
 from news.calls.answering import save_answer
-from news.emails import send_post
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
-from news.permissions import may_email_all_members
 from news.writing import WriteToRespondents
 
 
@@ -30,78 +26,6 @@ class CallStep(Step[Post]):
         if record.is_hidden or not record.is_call:
             return gettext("This post is not a published call.")
         return ""
-
-
-class SendCall(CallStep):
-    """Email the call to more members, for example when few have answered or more offers were added."""
-
-    title = _("Email the call to more members")
-    button = _("Send the email")
-    template = "admin/members/emailing_step.html"
-    prompts = {"to": _("Choose who gets it.")}
-
-    to = forms.ChoiceField(label=_("Who gets it"), widget=forms.RadioSelect)
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Build the form's choice of who gets the call: the members that offer what it seeks, or all members.
-
-        Each option shows its number of recipients. An option without recipients is left out.
-        """
-        super().__init__(*args, **kwargs)
-        choices = [
-            ("matching", gettext("Members whose offers match (recipients: %(count)d)")),
-            ("all", gettext("All members (recipients: %(count)d)")),
-        ]
-        field = cast(forms.ChoiceField, self.fields["to"])
-        self.reach = {
-            "matching": reach_of(self.record, self.record.matching_members()),
-            "all": reach_of(self.record, Member.objects.public()),
-        }
-        counts = {name: len(reach.recipients) for name, reach in self.reach.items()}
-        field.choices = [(name, label % {"count": counts[name]}) for name, label in choices if counts[name]]
-        field.initial = "matching" if counts["matching"] else "all"
-
-    def reaches(self) -> list[tuple[str, Reach]]:
-        """Return two (caption, recipients) pairs for the confirmation page: the matching members, and all members.
-
-        The matching members are those that offer something that the call seeks.
-        """
-        return [
-            (gettext("Members whose offers match"), self.reach["matching"]),
-            (gettext("All members"), self.reach["all"]),
-        ]
-
-    @classmethod
-    def obstacle(cls, record: Post) -> str:
-        """Return why the call cannot be emailed to more members, or an empty string if it can.
-
-        The call must be published and open, and at least one person must still be due to get it.
-        """
-        if why := super().obstacle(record):
-            return why
-        if not record.takes_answers:
-            return gettext("The call is closed.")
-        everybody = reach_of(record, Member.objects.public())
-        if everybody.recipients:
-            return ""
-        # With an obstacle the page shows nothing else, so this message has to give the reason for each member.
-        reasons = [f"{why} {', '.join(map(str, members))}." for why, members in everybody.left_out.items()]
-        return " ".join([gettext("Every member that can be emailed has got it already."), *reasons])
-
-    def preview(self) -> Preview:
-        """Explain on the confirmation page which representatives will be emailed the call."""
-        return Preview([_("Every representative gets the call, unless they have opted out or have it already.")])
-
-    def take(self, by: User) -> str:
-        """Email the call to the chosen members, and return a message with the number of emails.
-
-        Raise StepRefused if all members were chosen and the user `by` lacks the permission to email them all.
-        """
-        if self.cleaned_data["to"] == "all" and not may_email_all_members(by):
-            raise StepRefused(gettext("Only a colleague who works on the members can email all of them."))
-        people = self.reach[self.cleaned_data["to"]].recipients
-        send_post(self.record, Audience(people, Announcement.MAILINGS))
-        return gettext("Emails being sent: %(count)d.") % {"count": len(people)}
 
 
 class AddAnswer(CallStep):
@@ -197,7 +121,6 @@ class WriteToInterested(WriteToRespondents):
 
 # Each key is the last segment of the step's URL.
 STEPS: dict[str, type[Step]] = {
-    "send-call": SendCall,
     "add-answer": AddAnswer,
     "remove-answer": RemoveAnswer,
     "write-to-interested": WriteToInterested,

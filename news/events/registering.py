@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.steps import StepRefused
 from members.people.represented import represented_by, was_removed
-from news.emails import recall, renew_invitations
+from news.emails import recall, renew_invitations, renew_text_of_invitations
 from news.events import emails
 from news.events.namesakes import find_namesake, is_same_name, is_same_organisation, without_repeats
 from news.events.outsiders import registrations_of_outsiders
@@ -254,6 +254,8 @@ def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registra
         differences = emails.differences(before, post)
         if differences or before.terms != post.terms:
             renew_invitations(post)
+        else:
+            renew_text_of_invitations(post, before)
         if differences:
             concerned = emails.event_changed(post, before)
     return concerned, fill_places(post)

@@ -1,0 +1,145 @@
+"""Inviting people to an event or a call after it was published, for the first time or again.
+
+The functions that queue emails expect the caller to hold the post's row lock.
+"""
+
+from dataclasses import dataclass
+from datetime import datetime
+from typing import NamedTuple
+
+from django.db.models import Count, Max, QuerySet
+from django.db.models.functions import Lower
+from django.utils.translation import gettext as _
+
+from cluster_portal.mail.models import Announcement, OutgoingMail, OutgoingMailQuerySet
+from cluster_portal.mail.outbox import Recipient, deliverable_recipients
+from members.mailings import people_by_member
+from members.models import Member
+from members.people.represented import members_addresses
+from members.reach import Reach, reach_among
+from news import audiences, emails
+from news.models import Post
+
+Status = OutgoingMail.Status
+
+
+class InvitationsSent(NamedTuple):
+    """How many people were invited to an event or a call, and when the latest invitation was queued."""
+
+    people: int
+    last_at: datetime | None
+
+
+@dataclass(frozen=True)
+class Unanswered:
+    """The invited people who have not responded and can be invited again."""
+
+    members: Reach
+    subscribers: list[Recipient]
+
+    @property
+    def people(self) -> list[Recipient]:
+        """Return the members' people and the subscribers together."""
+        return self.members.recipients + self.subscribers
+
+
+def invitations(post: Post) -> OutgoingMailQuerySet:
+    """Return the post's first and repeated invitations. They are its only announcements with a personal link."""
+    return emails.mails_about(post).filter(confidential=True)
+
+
+def invitations_sent(post: Post) -> InvitationsSent:
+    """Return how many people were invited and when, with one query. Cancelled emails do not count."""
+    mails = invitations(post).exclude(status=Status.DISCARDED)
+    return InvitationsSent(**mails.aggregate(people=Count(Lower("to"), distinct=True), last_at=Max("created_at")))
+
+
+def latest_invitation_id(post: Post) -> int:
+    """Return the primary key of the post's latest invitation, or 0. It changes whenever somebody is invited."""
+    return invitations(post).aggregate(latest=Max("pk"))["latest"] or 0
+
+
+def invite_waiting_list(post: Post, people: list[Recipient]) -> int:
+    """Invite the people who waited for a place at an earlier event, and return how many are emailed.
+
+    People who may not register, have opted out, or have been invited or registered already get nothing.
+    """
+    if post.is_hidden:
+        return 0
+    registered = audiences.registered_addresses(post)
+    invited, _others = audiences.split_by_email(post, [one for one in people if one.email.lower() not in registered])
+    of_members = members_addresses()
+    groups = {
+        Announcement.MAILINGS: [person for person in invited if person.email.lower() in of_members],
+        Announcement.NEWS: [person for person in invited if person.email.lower() not in of_members],
+    }
+    count = 0
+    for announcement, group in groups.items():
+        emails.queue_invitations(post, group, announcement)
+        count += len(deliverable_recipients(announcement, group))
+    return count
+
+
+def uninvited_subscribers(post: Post) -> list[Recipient]:
+    """Return the news subscribers who have not been emailed about the post, and have not responded to it."""
+    responded = _addresses_of(Member.objects.filter(pk__in=post.kind.responded_member_ids()))
+    invited, others = audiences.split_by_email(post, _subscribers_except(post, responded))
+    return invited + others
+
+
+def unanswered(post: Post, members: QuerySet[Member]) -> Unanswered:
+    """Return who can be invited again among the subscribers and the people of `members`.
+
+    A member has responded once it has answered the call, or one of its people is on the event's list. A person who
+    cancelled has responded for themselves only. Everybody is invited again on the same grounds as the first time, so
+    that the same opt-out applies.
+    """
+    grounds = dict(invitations(post).values_list(Lower("to"), "announcement"))
+    unsent = invitations(post).filter(status__in=[Status.QUEUED, Status.SENDING])
+    on_the_way = set(unsent.values_list(Lower("to"), flat=True))
+    registered = audiences.registered_addresses(post)
+    responded = dict.fromkeys(post.kind.responded_member_ids(), _("They have answered already:"))
+    on_the_list = post.registrations.listed().exclude(member=None).values_list("member", flat=True)
+    responded |= dict.fromkeys(on_the_list, _("Somebody of theirs has registered:"))
+
+    def reason_to_skip(person: Recipient) -> str:
+        """Return why this person of a member is not invited again, or an empty string."""
+        if person.email.lower() in registered:
+            return _("They have registered or cancelled already:")
+        if person.email.lower() in on_the_way:
+            return _("Their last invitation is still being sent:")
+        return ""
+
+    invited_people = {}
+    for member, people in people_by_member(members).items():
+        invited = [person for person in people if grounds.get(person.email.lower()) == Announcement.MAILINGS]
+        if invited:
+            invited_people[member] = invited
+    reach = reach_among(invited_people, Announcement.MAILINGS, excluded=responded, also_refuse=reason_to_skip)
+
+    skipped = on_the_way | _addresses_of(Member.objects.filter(pk__in=responded))
+    subscribers = [
+        person
+        for person in audiences.who_may_respond(post, _subscribers_except(post, skipped))
+        if grounds.get(person.email.lower()) == Announcement.NEWS
+    ]
+    return Unanswered(reach, subscribers)
+
+
+def invite_again(post: Post, people: Unanswered) -> None:
+    """Queue another invitation for the people who have not responded."""
+    key = f"{post.kind.invitation_key}:after:{latest_invitation_id(post)}"
+    emails.queue_invitations(post, people.members.recipients, Announcement.MAILINGS, key=key)
+    emails.queue_invitations(post, people.subscribers, Announcement.NEWS, key=key)
+
+
+def _subscribers_except(post: Post, skipped: set[str]) -> list[Recipient]:
+    """Return the subscribers who may read the post and have not registered, except the email addresses `skipped`."""
+    skipped = skipped | audiences.registered_addresses(post)
+    people = deliverable_recipients(Announcement.NEWS, audiences.subscribers(post).people)
+    return [person for person in people if person.email.lower() not in skipped]
+
+
+def _addresses_of(members: QuerySet[Member]) -> set[str]:
+    """Return the lower-case email addresses of the people of these members."""
+    return {person.email.lower() for people in people_by_member(members).values() for person in people}
