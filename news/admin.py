@@ -21,6 +21,7 @@ from news.desk_lists import KindLists
 from news.events.desk import EventPages
 from news.form_page import FormPage
 from news.forms import PostForm
+from news.inviting_desk import InvitingPages
 from news.kinds import registered_kinds
 from news.models import Post, PostQuerySet
 from news.overview import OverviewPage
@@ -67,7 +68,7 @@ class StateFilter(admin.SimpleListFilter):
 
 
 @admin.register(Post)
-class PostAdmin(PublishingPages, OverviewPage, KindLists, FormPage, EventPages, CallPages):
+class PostAdmin(PublishingPages, InvitingPages, OverviewPage, KindLists, FormPage, EventPages, CallPages):
     """The desk's pages for posts. A post is written as a draft, then published or unpublished by a step."""
 
     section = "news"
