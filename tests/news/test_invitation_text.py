@@ -17,8 +17,8 @@ def invitation(post, language: str = "lt") -> OutgoingMail:
     return OutgoingMail.objects.get()
 
 
-def personal_links(mail: OutgoingMail) -> int:
-    return len(html.fromstring(mail.html).xpath("//a[contains(@href, '/nuoroda/')]"))
+def buttons(mail: OutgoingMail) -> list[str]:
+    return html.fromstring(mail.html).xpath("//td/a[@style]/text()")
 
 
 @pytest.mark.parametrize(
@@ -49,10 +49,10 @@ def test_the_html_keeps_the_structure_without_pictures_and_with_absolute_links()
 @pytest.mark.parametrize("make", [factories.event, factories.call])
 def test_a_long_text_arrives_whole_after_its_summary_and_between_two_buttons(make):
     mail = invitation(make(summary_lt="Trumpai.", body_lt=AGENDA))
-    _before, between, _after = mail.text.split("/renginiai/nuoroda/")
+    _before, between, _after = mail.text.split("/renginiai/nuoroda/", 2)
     assert "Trumpai.\n\nDarbotvarkė\n\n1. Kava\n2. Robotai" in between
     assert "Pabaiga." in between
-    assert (personal_links(mail), "<li>Robotai</li>" in mail.html) == (2, True)
+    assert (len(buttons(mail)), "<li>Robotai</li>" in mail.html) == (2, True)
 
 
 @pytest.mark.django_db
@@ -67,8 +67,7 @@ def test_each_reader_gets_the_text_in_their_language():
 def test_the_text_adds_no_placeholder_and_no_button():
     mail = invitation(factories.event(body_lt=f"{{link}} {{nėra}}\n\n[Spausk](https://b.lt/?{LEAVE_MARK})"))
     assert "{link} {nėra}\n\nSpausk <https://b.lt/?>" in mail.text
-    assert html.fromstring(mail.html).xpath("//td/a[@style]/text()") == ["Registruotis"]
-    assert personal_links(mail) == 1
+    assert (buttons(mail), mail.html.count("/nuoroda/")) == (["Registruotis"], 1)
 
 
 @pytest.mark.django_db

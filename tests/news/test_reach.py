@@ -97,7 +97,7 @@ def test_sending_a_call_to_more_members_says_who_has_it_already(desk):
     ]
     assert "Siunčiama laiškų: 1." in desk.post(page, {"to": "all"}, follow=True).text
     assert emailed() == EVERYBODY
-    assert LEFT_OUT[0] in desk.get(page).text
+    assert LEFT_OUT[0] in reaches(desk.get(page))[-1]
 
 
 def test_writing_to_those_who_answered_says_why_some_get_nothing(desk):
