@@ -60,6 +60,30 @@ def matching_members(post: Post) -> Audience:
     return Audience(reach_of(post, members).recipients, Announcement.MAILINGS)
 
 
+def left_waiting(event: Post) -> list[Recipient]:
+    """Return a recipient for each email address on the event's waiting list whose people did not come anyway."""
+    rows = event.registrations.waiting().filter(attended=False).exclude(email="")
+    return without_repeats(Recipient(row.email, row.language, row.name) for row in rows)
+
+
+def waiting_list(post: Post) -> list[Audience]:
+    """Return the members' people and the guests to invite from the waiting list of the event that was copied.
+
+    People who may not register, have opted out, or have been invited or registered already are left out.
+    """
+    if post.waiting_list_of is None:
+        return []
+    registered = registered_addresses(post)
+    waiting = [person for person in left_waiting(post.waiting_list_of) if person.email not in registered]
+    invited, _others = split_by_email(post, waiting)
+    of_members = _with_member_access(invited)
+    guests = [person for person in invited if person not in of_members]
+    return [
+        Audience(deliverable_recipients(Announcement.MAILINGS, of_members), Announcement.MAILINGS),
+        Audience(deliverable_recipients(Announcement.NEWS, guests), Announcement.NEWS),
+    ]
+
+
 def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
     """Return who at these member organisations would be emailed the post now, and which members would be left out.
 
@@ -119,8 +143,9 @@ def split_by_email(post: Post, people: list[Recipient]) -> tuple[list[Recipient]
 def count_recipients(post: Post, *, to_subscribers: bool, to_members: bool, to_matching: bool = False) -> int:
     """Return how many different people will be emailed the post when it is published.
 
-    The arguments select the news subscribers, all members, and the members that offer what a call seeks. People who
-    already have the email are not counted, and a cancelled event has no recipients.
+    The arguments select the news subscribers, all members, and those whom the post itself concerns: the members that
+    offer what a call seeks, and an earlier event's waiting list. People who already have the email are not counted, and
+    a cancelled event has no recipients.
     """
     if post.cancelled_at:
         return 0
@@ -132,7 +157,8 @@ def count_recipients(post: Post, *, to_subscribers: bool, to_members: bool, to_m
     if to_members:
         people += reach_of(post, Member.objects.public()).recipients
     if to_matching:
-        people += matching_members(post).people
+        for audience in [matching_members(post), *waiting_list(post)]:
+            people += audience.people
     return len(without_repeats(people))
 
 

@@ -15,7 +15,6 @@ from cluster_portal.mail.models import Announcement, OutgoingMail, OutgoingMailQ
 from cluster_portal.mail.outbox import Recipient, deliverable_recipients
 from members.mailings import people_by_member
 from members.models import Member
-from members.people.represented import members_addresses
 from members.reach import Reach, reach_among
 from news import audiences, emails
 from news.models import Post
@@ -57,27 +56,6 @@ def invitations_sent(post: Post) -> InvitationsSent:
 def latest_invitation_id(post: Post) -> int:
     """Return the primary key of the post's latest invitation, or 0. It changes whenever somebody is invited."""
     return invitations(post).aggregate(latest=Max("pk"))["latest"] or 0
-
-
-def invite_waiting_list(post: Post, people: list[Recipient]) -> int:
-    """Invite the people who waited for a place at an earlier event, and return how many are emailed.
-
-    People who may not register, have opted out, or have been invited or registered already get nothing.
-    """
-    if post.is_hidden:
-        return 0
-    registered = audiences.registered_addresses(post)
-    invited, _others = audiences.split_by_email(post, [one for one in people if one.email.lower() not in registered])
-    of_members = members_addresses()
-    groups = {
-        Announcement.MAILINGS: [person for person in invited if person.email.lower() in of_members],
-        Announcement.NEWS: [person for person in invited if person.email.lower() not in of_members],
-    }
-    count = 0
-    for announcement, group in groups.items():
-        emails.queue_invitations(post, group, announcement)
-        count += len(deliverable_recipients(announcement, group))
-    return count
 
 
 def uninvited_subscribers(post: Post) -> list[Recipient]:

@@ -1,14 +1,13 @@
 """The overview of a post at the desk. Its kind chooses the template and adds what that needs."""
 
-from functools import partial
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
-from django.utils.functional import Promise
+from django.utils.functional import Promise, SimpleLazyObject
 
-from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.overviews import AdminWithOverview
+from cluster_portal.desk.timeline import Timeline, logged_entries
 from news.models import Post
 
 
@@ -23,9 +22,8 @@ class OverviewPage(AdminWithOverview[Post]):
             "back_link": kind.link_to_list(),
             "post": record,
             "tab": request.GET.get("tab", ""),
-            # Only the details show the history, so the template loads it when it needs it.
-            "history": partial(self.history_of, record),
-            "log_address": Subject(Post, record.pk).log,
+            # Only the details show the timeline, so the other tabs do not load it.
+            "timeline": SimpleLazyObject(lambda: Timeline(request, record, logged_entries(record))),
             **kind.overview_context(request),
         }
         return self.show(request, kind.overview_template, record.title, **context)

@@ -21,10 +21,10 @@ FRESH = timedelta(days=7)
 def mail_new_posts() -> int:
     """Email each newly published post once to its chosen recipients, and return the number of posts.
 
-    A call for partners always goes to the members that offer what it seeks. Cancelled events and posts published more
-    than `FRESH` ago are skipped.
+    A call for partners always goes to the members that offer what it seeks, and the copy of an event to the waiting
+    list that it names. Cancelled events and posts published more than `FRESH` ago are skipped.
     """
-    has_recipients = Q(is_mailed=True) | Q(to_members_by__isnull=False)
+    has_recipients = Q(is_mailed=True) | Q(to_members_by__isnull=False) | Q(waiting_list_of__isnull=False)
     for kind in registered_kinds():
         if kind.emails_matching_members:
             has_recipients |= Q(**{kind.flag: True})
@@ -35,7 +35,8 @@ def mail_new_posts() -> int:
         with transaction.atomic():
             post = fresh.select_for_update(skip_locked=True, of=("self",)).filter(pk=pk).first()
             if post:
-                emails.send_post(post, audiences.matching_members(post))
+                for audience in [*audiences.waiting_list(post), audiences.matching_members(post)]:
+                    emails.send_post(post, audience)
                 if post.to_members_by:
                     emails.send_post(post, audiences.all_members(post, ordered_by=post.to_members_by))
                 if post.is_mailed:

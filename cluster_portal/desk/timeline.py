@@ -20,6 +20,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.forms.changes import Change
+from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.log import lines_about
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.navigation import Subject
@@ -75,7 +76,11 @@ class Timeline:
         topics: Mapping[str, str | Promise] | None = None,
     ) -> None:
         """Merge the record's notes with `entries`. `topics` has the titles of the filters besides "All" and "Notes"."""
-        self.topics = {"": _("All"), NOTES: _("Notes"), **(topics or {})}
+        self.topics: dict[str, str | Promise] = {"": _("All")}
+        if desk_admin_for(type(record)).takes_notes:
+            self.topics[NOTES] = _("Notes")
+        self.topics |= topics or {}
+        self.query = request.GET.dict()
         self.topic = request.GET.get("show", "")
         if self.topic not in self.topics:
             self.topic = ""
@@ -100,7 +105,8 @@ class Timeline:
     def earlier_address(self) -> str:
         """Return the relative URL that shows more entries, and scrolls to the last one that is shown already."""
         shown = len(self.entries)
-        return f"?{urlencode({'show': self.topic, 'entries': shown + SHOWN_EARLIER})}#entry-{shown}"
+        query = {**self.query, "show": self.topic, "entries": shown + SHOWN_EARLIER}
+        return f"?{urlencode(query)}#entry-{shown}"
 
     @property
     def new_task_address(self) -> str:

@@ -1,6 +1,6 @@
 """Validation of an event's fields in the post form at the desk."""
 
-from datetime import timedelta
+from datetime import date, timedelta
 from typing import Any
 
 from django.utils import timezone
@@ -63,9 +63,14 @@ def _fields_with_distant_years(typed: dict[str, Any], stored: Post) -> list[str]
     names = []
     for name in ("starts_at", "ends_at", "last_day"):
         value = typed[name]
-        if value and value != getattr(stored, name) and abs(value.year - timezone.localdate().year) > 10:
+        if value and value != getattr(stored, name) and is_distant(value):
             names.append(name)
     return names
+
+
+def is_distant(day: date) -> bool:
+    """Return whether the day is over ten years in the past or the future."""
+    return abs(day.year - timezone.localdate().year) > 10
 
 
 def _schedule_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:

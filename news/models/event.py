@@ -43,6 +43,8 @@ class EventDetails(models.Model):
     last_day = models.DateField(_("last day to register"), null=True, blank=True)
     admits_guests = models.BooleanField(_("guests may come"), default=False, db_default=False)
     cancelled_at = models.DateTimeField(_("event cancelled"), null=True, blank=True)
+    # The event that this one was copied from, if the people left on its waiting list are invited when this one appears.
+    waiting_list_of = models.ForeignKey("news.Post", models.SET_NULL, null=True, editable=False, related_name="+")
     # The version of the calendar entry. Calendars replace an entry only with a higher number (RFC 5545, SEQUENCE).
     sequence = models.PositiveIntegerField(default=0, db_default=0, editable=False)
 

@@ -177,7 +177,16 @@ class PostQuerySet(SearchQuerySet):
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
     pghistory.DeleteEvent(),
-    exclude=["search_vector", "search_title", "to_members_by", "mailed_at", "sequence", "created_at", "updated_at"],
+    exclude=[
+        "search_vector",
+        "search_title",
+        "to_members_by",
+        "waiting_list_of",
+        "mailed_at",
+        "sequence",
+        "created_at",
+        "updated_at",
+    ],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
 class Post(EventDetails, CallDetails):

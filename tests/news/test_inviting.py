@@ -4,7 +4,6 @@ import pytest
 from django.utils import timezone
 
 from cluster_portal.mail.models import Content, OutgoingMail, Subscription
-from cluster_portal.mail.outbox import Recipient
 from members.models import Member, Representative, User
 from news import inviting, publishing
 from news.events import registering
@@ -147,13 +146,3 @@ def test_a_corrected_text_does_not_repeat_an_invitation_that_may_have_arrived(de
 def test_nobody_is_invited_to_what_they_cannot_register_for(desk, fields):
     response = desk.post(page(factories.event(**fields)), {"to": "all"})
     assert (len(response.context["obstacles"]), queued()) == (1, [])
-
-
-@pytest.mark.parametrize(("admits_guests", "expected"), [(True, ["alfa", "svecias"]), (False, ["alfa"])])
-def test_a_waiting_list_is_invited_once_if_its_people_may_come_and_want_emails(admits_guests, expected):
-    event = factories.event(admits_guests=admits_guests)
-    Subscription.objects.choose("beta@example.org", "mailings", False, "lt")
-    people = [Recipient(f"{who}@example.org", "lt") for who in ("alfa", "beta", "svecias")]
-    assert [inviting.invite_waiting_list(event, people) for _time in range(2)] == [len(expected), 0]
-    assert queued() == expected
-    assert ["laukiančiųjų sąraše" in mail.text for mail in mails("svecias")] == [True] * admits_guests

@@ -47,7 +47,7 @@ def test_the_details_show_the_text_the_files_and_the_history(desk):
     page = desk.get(f"{POSTS}{post.pk}/")
     assert "<strong>Svarbu</strong>" in page.text
     assert find(page, f"//a[@href='{file.get_absolute_url()}']") == ["Protokolas.pdf"]
-    assert "Alfa → Beta" in find(page, "//*[@id='history']")[0]
+    assert "Alfa → Beta" in find(page, "//*[@id='timeline']")[0]
 
 
 @pytest.mark.parametrize(
