@@ -1,5 +1,6 @@
 """Validation of a call's fields in the post form at the desk."""
 
+from datetime import date
 from typing import Any
 
 from django.utils import timezone
@@ -15,8 +16,8 @@ def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
     `typed` is the form's cleaned data, and `stored` is the post before the edit. The caller must hold its row lock.
     """
     day = typed["answer_by"]
-    if day and day != stored.answer_by and abs(day.year - timezone.localdate().year) > 10:
-        return {"answer_by": _("Check the year: it is more than ten years from now.")}
+    if day and day != stored.answer_by and (fault := year_fault(day)):
+        return {"answer_by": fault}
     if not typed["is_call"]:
         if CallAnswer.objects.standing().filter(post=stored.pk).exists():
             return {"is_call": _("Members have answered, so the post stays a call. You can close it instead.")}
@@ -26,6 +27,13 @@ def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
     if stored.is_scheduled and day < timezone.localdate(stored.published_at):
         return {"answer_by": passes_before_publication(stored)}
     return {}
+
+
+def year_fault(day: date) -> str:
+    """Return an error message if the year of a call's last day is probably mistyped, or else an empty string."""
+    if abs(day.year - timezone.localdate().year) > 10:
+        return _("Check the year: it is more than ten years from now.")
+    return ""
 
 
 def is_closed_early(typed: dict[str, Any], stored: Post) -> bool:

@@ -1,7 +1,6 @@
-"""A call at the desk: the list of answers on the post's page, and their download as a workbook."""
+"""A call at the desk: the notes for publishing it, its unsent emails after an edit, and its answers as a workbook."""
 
 from collections.abc import Iterable
-from typing import Any
 
 from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import URLPattern, path
@@ -22,24 +21,6 @@ from news.models import CallAnswer, Post
 
 # The fields of a call that its invitation email mentions.
 TERMS = ("answer_by", "offers", "shares_answers")
-
-
-def answers(post: Post) -> dict[str, Any] | None:
-    """Return the admin page's context for a call's answers, or None if there is no list to show.
-
-    `standing` and `withdrawn` list the current and the withdrawn answers, and `emailed` counts the emails about the
-    call. The result is None if the post is not a call, or is a draft or scheduled post without answers.
-    """
-    if not post.is_call:
-        return None
-    rows = list(post.answers.select_related("member"))
-    if post.is_hidden and not rows:
-        return None
-    return {
-        "standing": [row for row in rows if not row.is_withdrawn],
-        "withdrawn": [row for row in rows if row.is_withdrawn],
-        "emailed": emails.mails_about(post).exclude(status=OutgoingMail.Status.DISCARDED).count(),
-    }
 
 
 def as_called(post: Post) -> list[str]:

@@ -64,7 +64,7 @@ def remind() -> None:
             context={
                 "post": post,
                 "count": post.answers.standing().count(),
-                "link": lazy_url("admin:news_post_change", post.pk),
+                "link": lazy_url("admin:news_post_overview", post.pk),
             },
             topic=post.topic,
             series=key_of(post),

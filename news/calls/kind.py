@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.required import required
 from members.models import Member, User
-from news.calls import answering, checks, desk
+from news.calls import answering, checks, desk, overview
 from news.calls.steps import STEPS
 from news.events import calendar
 from news.kinds import PostKind
@@ -80,11 +80,11 @@ class CallKind(PostKind):
     desk_list_title = _("Calls")
     desk_filter = ("calls", _("calls for partners"))
     steps = STEPS
-    desk_section_template = "admin/news/post/answers.html"
+    overview_template = "admin/news/call/overview.html"
 
-    def desk_context(self) -> dict[str, Any]:
-        """Return the extra context of the call's admin page: the post as `call`, and its answers as `answers`."""
-        return {"call": self.post, "answers": desk.answers(self.post)}
+    def overview_context(self, request: HttpRequest) -> dict[str, Any]:
+        """Return the call's figures, answers, outcome and next actions for its overview."""
+        return overview.context(request, self.post)
 
     def details(self) -> "list[tuple[StrOrPromise, object]]":
         """Return the call's last day, its offers and who reads the answers, followed by the details of every post."""

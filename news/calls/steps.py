@@ -1,4 +1,4 @@
-"""The coordinator's steps for a call and its answers."""
+"""The coordinator's steps for the answers to a call, and the list of all its steps."""
 
 from typing import Any, cast
 
@@ -12,20 +12,10 @@ from members.models import Member, User
 from members.reach import Reach
 from news.calls import emails
 from news.calls.answering import save_answer
+from news.calls.closing import CallStep, ChangeDeadline, RecordOutcome
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.writing import WriteToRespondents
-
-
-class CallStep(Step[Post]):
-    """The base class of the steps that need a published call."""
-
-    @classmethod
-    def obstacle(cls, record: Post) -> str:
-        """Return an error message unless the post is a published call for partners, or else an empty string."""
-        if record.is_hidden or not record.is_call:
-            return gettext("This post is not a published call.")
-        return ""
 
 
 class AddAnswer(CallStep):
@@ -121,6 +111,8 @@ class WriteToInterested(WriteToRespondents):
 
 # Each key is the last segment of the step's URL.
 STEPS: dict[str, type[Step]] = {
+    "deadline": ChangeDeadline,
+    "outcome": RecordOutcome,
     "add-answer": AddAnswer,
     "remove-answer": RemoveAnswer,
     "write-to-interested": WriteToInterested,

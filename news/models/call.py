@@ -14,6 +14,8 @@ from cluster_portal.base.text.cleaning import LineField, LongTextField
 from members.models import Member, Tag
 from members.models.organisation import TAG_LENGTH
 
+OUTCOME_LENGTH = 1000
+
 
 class CallDetails(models.Model):
     """The offers that a call concerns, its last day and its outcome.
@@ -35,7 +37,7 @@ class CallDetails(models.Model):
     )
     shares_answers = models.BooleanField(_("members see each other’s answers"), default=False, db_default=False)
     is_closed_early = models.BooleanField(_("closed early"), default=False, db_default=False)
-    outcome = LongTextField(_("what came of it"), max_length=1000, blank=True, default="", db_default="")
+    outcome = LongTextField(_("what came of it"), max_length=OUTCOME_LENGTH, blank=True, default="", db_default="")
     # The yearly report counts a joint project in the year of this date. It is set exactly if there is an outcome.
     outcome_on = models.DateField(_("date of the outcome"), null=True, blank=True)
     is_joint_project = models.BooleanField(_("the outcome is a joint project"), default=True, db_default=True)

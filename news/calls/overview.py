@@ -1,0 +1,105 @@
+"""The content of a call's overview at the desk: its figures, its answers, its outcome and what comes next."""
+
+from typing import NamedTuple
+
+from django.db.models.functions import Lower
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
+from phonenumber_field.phonenumber import PhoneNumber
+
+from cluster_portal.base.required import required
+from cluster_portal.desk.figures import Figure
+from cluster_portal.desk.navigation import Subject
+from cluster_portal.desk.permissions import DeskArea, works_on
+from members.models import User
+from news import actions
+from news.actions import Action
+from news.calls.closing import ChangeDeadline, RecordOutcome
+from news.inviting import InvitationsSent, invitations_sent
+from news.models import CallAnswer, Post
+
+
+class Contact(NamedTuple):
+    """The person to ask about an answer. Any of the values may be empty."""
+
+    name: str
+    email: str
+    job_title: str = ""
+    phone: PhoneNumber | str = ""
+
+
+def context(request: HttpRequest, post: Post) -> dict[str, object]:
+    """Return the context of the call's overview. The number of queries does not depend on the number of answers."""
+    answers = list(post.answers.select_related("member"))
+    rows = _with_contacts(answers, may_read_register=works_on(request.user, DeskArea.MEMBERS))
+    standing = [(answer, contact) for answer, contact in rows if not answer.is_withdrawn]
+    has_list = bool(answers) or not post.is_hidden
+    values: dict[str, object] = {
+        "has_list": has_list,
+        "standing": standing,
+        "withdrawn": [(answer, contact) for answer, contact in rows if answer.is_withdrawn],
+        "partners": list(post.partners.select_related("member").order_by("member__name")),
+    }
+    if request.GET.get("tab") not in ("emails", "details"):
+        values["tab"] = "answers" if has_list else "details"
+    if post.is_hidden:
+        return values
+    invited = invitations_sent(post)
+    main, others = _actions(post, invited, has_answers=bool(standing))
+    return values | {"figures": _figures(post, len(standing), invited), "main_action": main, "next_actions": others}
+
+
+def _with_contacts(answers: list[CallAnswer], *, may_read_register: bool) -> list[tuple[CallAnswer, Contact]]:
+    """Pair each answer with its author, or with the member's contact person if it has none.
+
+    Only the author's name and email address are part of an answer. Everything else needs `may_read_register`.
+    """
+    if not may_read_register:
+        return [(answer, Contact(answer.name, answer.email)) for answer in answers]
+    authors = User.objects.alias(address=Lower("email")).filter(address__in=[answer.email for answer in answers])
+    accounts = {account.email.lower(): account for account in authors}
+    rows = []
+    for answer in answers:
+        member = answer.member
+        if account := accounts.get(answer.email):
+            contact = Contact(answer.name, answer.email, account.job_title, account.phone)
+        elif answer.email in ("", member.contact_email.lower()):
+            contact = Contact(member.contact_name, member.contact_email, phone=member.contact_phone)
+        else:
+            contact = Contact(answer.name, answer.email)
+        rows.append((answer, contact))
+    return rows
+
+
+def _figures(post: Post, answer_count: int, invited: InvitationsSent) -> list[Figure]:
+    """Return the figures above the tabs: the interested members, the invited people and the days that are left."""
+    overview = Subject(Post, post.pk).address
+    figures = [Figure(_("Interested members"), answer_count, overview)]
+    if invited.people:
+        figures.append(Figure(_("People invited"), invited.people, f"{overview}?tab=emails"))
+    if post.takes_answers:
+        # The last day itself counts, because members can answer until it ends.
+        days = (required(post.answer_by) - timezone.localdate()).days + 1
+        figures.append(Figure(_("Days left to answer"), days))
+    elif post.outcome and (partner_count := post.partners.count()):
+        figures.append(Figure(pgettext("number of members", "Took part"), partner_count, f"{overview}#outcome"))
+    return figures
+
+
+def _actions(post: Post, invited: InvitationsSent, *, has_answers: bool) -> tuple[Action | None, list[Action]]:
+    """Return the action for the header's filled button, if there is one, and the other likely next actions."""
+    deadline = Action(ChangeDeadline.title_for(post), reverse("admin:news_post_deadline", args=[post.pk]), "calendar")
+    if post.outcome and not post.takes_answers:
+        return None, []
+    outcome = Action(RecordOutcome.title_for(post), reverse("admin:news_post_outcome", args=[post.pk]), "flag")
+    invitation = actions.invitation(post, invited)
+    if invitation is None:
+        return outcome, [deadline]
+    # The emails that were ordered with the publication are queued a moment later.
+    is_invited = invited.people or post.to_members_by_id
+    if not is_invited and not has_answers:
+        return invitation, [deadline]
+    return None, [invitation, deadline, outcome]
