@@ -38,12 +38,15 @@ class Addressees:
     area: ClassVar[str]
     # The heading of the form, such as "Write to the participants".
     title: ClassVar["StrOrPromise"]
-    # The form's fields besides the subjects, the texts and the files.
-    form_fields: ClassVar[tuple[str, ...]] = ()
 
     def __init__(self, mailing: Mailing) -> None:
         """Wrap the mailing, which need not be saved."""
         self.mailing = mailing
+
+    @property
+    def form_fields(self) -> tuple[str, ...]:
+        """The names of the form's fields besides the subjects, the texts and the files."""
+        return ()
 
     @property
     def label(self) -> str:

@@ -1,24 +1,29 @@
-"""Sends a `Mailing`, the coordinator's email to chosen members, and works out whom it reaches."""
+"""Sends a `Mailing`, an email that the coordinator has written, and works out whom it reaches among members."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import astuple, replace
+from dataclasses import astuple
 from hashlib import sha256
 
 from django.conf import settings
 from django.db import transaction
 from django.db.models import QuerySet
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import short_date
+from cluster_portal.desk.navigation import Link
+from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.kinds import KINDS
-from cluster_portal.mail.models import TEST, Announcement
+from cluster_portal.mail.models import TEST, Announcement, MailFile
 from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, queue_mails, without_repeats
 from cluster_portal.mail.words import Words, sendable
+from members.addressees import Addressees, Readers, addressees_of
 from members.emails import to_people
 from members.models import Mailing, Member, MembershipStep, Representative, User
 from members.people.represented import listed_address, listed_addresses
-from members.reach import Reach, reach_among
+from members.reach import reach_among
 
 TEXT = "{text}"
 
@@ -62,33 +67,66 @@ def people_by_member(members: QuerySet[Member], roles: list[str] | None = None) 
     return {member: people_of(member, roles or [], listed) for member in rows}
 
 
-def reach(mailing: Mailing) -> Reach:
-    """Return who gets the mailing and in which language, and which members it misses.
+class ChosenMembers(Addressees):
+    """The representatives of the members that a mailing lists."""
 
-    It goes to everybody who has one of the chosen roles. If no role is chosen, it goes to one person of each member.
-    """
+    area = DeskArea.MEMBERS
+    title = gettext_lazy("Write to members")
 
-    def lacks_text(person: Recipient) -> str:
-        """Return why this person is skipped, or "" if they are not.
+    @property
+    def form_fields(self) -> tuple[str, ...]:
+        """The fields for the roles, for readers of the other language and for a mandatory notice."""
+        return ("roles", "untranslated", "duty")
 
-        They are skipped if the mailing has no text in their language and is set to send such people nothing.
-        """
-        if person.language not in mailing.languages and mailing.untranslated == Mailing.Untranslated.NOTHING:
+    @property
+    def label(self) -> str:
+        """The words that tell a mandatory notice from other emails to members."""
+        if self.mailing.duty:
+            return _("Mandatory notice")
+        return _("To members")
+
+    @property
+    def back_link(self) -> Link:
+        """The link to the list of emails."""
+        return Link(_("Emails"), reverse("admin:members_mailing_changelist"))
+
+    def readers(self) -> Readers:
+        """Return everybody who has one of the chosen roles or, if no role is chosen, one person of each member."""
+        mailing = self.mailing
+        has_left = _("They have left the cluster or were suspended since they were chosen:")
+        reach = reach_among(
+            people_by_member(mailing.members.all(), mailing.roles),
+            announcement="" if mailing.duty else Announcement.MAILINGS,
+            one_of_each=not mailing.roles,
+            excluded=dict.fromkeys(departed_members(mailing).values_list("pk", flat=True), has_left),
+            also_refuse=self._lacks_text,
+        )
+        return Readers(in_languages_of(mailing, reach.recipients), reach)
+
+    def _lacks_text(self, person: Recipient) -> str:
+        """Return why the person is skipped if the mailing is not for readers of their language, or else ""."""
+        if person.language not in self.mailing.languages and self.mailing.untranslated == Mailing.Untranslated.NOTHING:
             return _("There is no text in their language:")
         return ""
 
-    has_left = _("They have left the cluster or were suspended since they were chosen:")
-    found = reach_among(
-        people_by_member(mailing.members.all(), mailing.roles),
-        announcement="" if mailing.duty else Announcement.MAILINGS,
-        one_of_each=not mailing.roles,
-        excluded=dict.fromkeys(departed_members(mailing).values_list("pk", flat=True), has_left),
-        also_refuse=lacks_text,
-    )
-    return replace(found, recipients=_in_languages_of(mailing, found.recipients))
+    @property
+    def template(self) -> str:
+        """The kind of email, which has no unsubscribe link if the mailing is a mandatory notice."""
+        if self.mailing.duty:
+            return "members/emails/notice"
+        return "members/emails/mailing"
+
+    def words(self, language: str, wording: Words) -> Words:
+        """Return the mailing's subject, and its text inserted into the wording."""
+        text = wording.text.replace(TEXT, getattr(self.mailing, f"text_{language}"))
+        return Words(getattr(self.mailing, f"subject_{language}"), text)
+
+    def outbox_arguments(self) -> dict[str, object]:
+        """Give the emails the mailing's own topic."""
+        return {"context": {"mailing": self.mailing}, "topic": self.mailing.topic}
 
 
-def _in_languages_of(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
+def in_languages_of(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
     """Return the recipients, switching anybody whose language the mailing lacks to the mailing's first language."""
     recipients = []
     for person in people:
@@ -98,27 +136,19 @@ def _in_languages_of(mailing: Mailing, people: list[Recipient]) -> list[Recipien
     return recipients
 
 
-def _queue(
-    mailing: Mailing, to: list[Recipient], *, key: str = "", kind: str = "", put: Callable[..., None] = queue_mails
-) -> None:
-    """Queue the mailing for these recipients, or only render it if `put` is a `MailPreview`.
+def _queue(mailing: Mailing, to: list[Recipient], put: Callable[..., None] = queue_mails, **options: object) -> None:
+    """Queue the mailing with its files for these recipients, or only render it if `put` is a `MailPreview`.
 
-    Nobody gets two emails with the same `key`, which defaults to the mailing's topic.
+    `options` replace arguments of `queue_mails`.
     """
-    template = "members/emails/notice" if mailing.duty else "members/emails/mailing"
-    words = {}
-    # The mailing's text is inserted into the text of its kind of email, which the coordinator can customise.
-    for language, wrapper in sendable(KINDS[template], mailing.languages).items():
-        text = wrapper.text.replace(TEXT, getattr(mailing, f"text_{language}"))
-        words[language] = Words(subject=getattr(mailing, f"subject_{language}"), text=text)
+    addressees = addressees_of(mailing)
+    wordings = sendable(KINDS[addressees.template], {person.language for person in to})
     put(
-        key=key or mailing.topic,
         recipients=to,
-        template=template,
-        context={"mailing": mailing},
-        topic=mailing.topic,
-        kind=kind,
-        words=words,
+        template=addressees.template,
+        words={language: addressees.words(language, wording) for language, wording in wordings.items()},
+        files=list(mailing.files.all()),
+        **{**addressees.outbox_arguments(), **options},
     )
 
 
@@ -129,9 +159,10 @@ def letters_to(mailing: Mailing, recipients: list[Recipient]) -> list[Letter]:
     return preview.letters
 
 
-def seen(letters: list[Letter]) -> str:
-    """Return a checksum of rendered emails and their recipients, to detect a change after the user's preview."""
-    return sha256(repr([astuple(letter) for letter in letters]).encode()).hexdigest()
+def seen(mailing: Mailing, letters: list[Letter]) -> str:
+    """Return a checksum of the rendered emails, their recipients and the files, to detect a change after a preview."""
+    shown = [*map(astuple, letters), *mailing.files.values_list("pk")]
+    return sha256(repr(shown).encode()).hexdigest()
 
 
 def obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
@@ -140,7 +171,7 @@ def obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
         moment = timezone.localtime(mailing.sent_at)
         return _("This email was sent already, on %(day)s.") % {"day": short_date(moment)}
     if not recipients:
-        return _("Nobody would get it: choose other members or representatives.")
+        return _("Nobody would get it, so it cannot be sent.")
     return ""
 
 
@@ -152,10 +183,10 @@ def send(mailing: Mailing, by: User, shown: str | None = None) -> int:
     """
     with transaction.atomic():
         locked = Mailing.objects.select_for_update().get(pk=mailing.pk)
-        recipients = reach(locked).recipients
+        recipients = addressees_of(locked).readers().recipients
         if why := obstacle(locked, recipients):
             raise MailingRefused(why)
-        if shown is not None and shown != seen(letters_to(locked, recipients)):
+        if shown is not None and shown != seen(locked, letters_to(locked, recipients)):
             raise MailingRefused(
                 _("The email, or who gets it, has changed since you looked. Nothing was sent: look at it again.")
             )
@@ -169,7 +200,7 @@ def send_to(mailing: Mailing, by: User, people: list[Recipient], key: str = "") 
     Nobody gets two emails with the same `key`, which defaults to one key for the whole mailing. The caller provides the
     transaction.
     """
-    _queue(mailing, _in_languages_of(mailing, people), key=key)
+    _queue(mailing, people, key=key or mailing.topic)
     mailing.sent_at = timezone.now()
     mailing.sent_by = by
     mailing.save(update_fields=["sent_at", "sent_by"])
@@ -179,7 +210,8 @@ def send_test(mailing: Mailing, to: User) -> None:
     """Queue a test of the mailing for one staff member, in each language that it has."""
     for language in mailing.languages:
         key = f"{mailing.topic}:test:{language}:{timezone.now().isoformat()}"
-        _queue(mailing, [Recipient(to.email, language, str(to))], key=key, kind=TEST)
+        tester = Recipient(to.email, language, str(to))
+        _queue(mailing, [tester], key=key, topic=mailing.topic, series="", kind=TEST, is_asked_for=True)
 
 
 def new_mailing(members: QuerySet[Member], author: User, **fields: str) -> Mailing:
@@ -187,3 +219,8 @@ def new_mailing(members: QuerySet[Member], author: User, **fields: str) -> Maili
     mailing = Mailing.objects.create(author=author, **fields)
     mailing.members.set(members)
     return mailing
+
+
+def files_of_drafts() -> QuerySet[MailFile]:
+    """Return the files that are attached to drafts."""
+    return MailFile.objects.filter(mailings__in=Mailing.objects.filter(sent_at=None))

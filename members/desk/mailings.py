@@ -1,155 +1,138 @@
-"""The desk's pages for writing, previewing and sending an email to members."""
+"""The desk's pages for listing, writing, previewing and sending emails."""
 
-from typing import TYPE_CHECKING, Any, ClassVar
+from collections.abc import Mapping
+from typing import Any
 
-from django import forms
 from django.contrib import admin, messages
+from django.contrib.admin.models import LogEntry
 from django.contrib.admin.options import IncorrectLookupParameters
-from django.core.exceptions import SuspiciousOperation
-from django.db import models
+from django.core.exceptions import PermissionDenied, SuspiciousOperation
+from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import redirect
-from django.urls import URLPattern, path, reverse
-from django.utils.html import format_html
+from django.template.response import TemplateResponse
+from django.urls import URLPattern, path
 from django.utils.translation import gettext, gettext_noop, ngettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
 from cluster_portal.desk.filters import filter_of
-from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.mail.kinds import EmailKind
-from cluster_portal.mail.models import TEST, OutgoingMail
-from cluster_portal.mail.views import framed
-from cluster_portal.mail.words import faults
-from members.mailings import MailingRefused, letters_to, obstacle, reach, seen, send, send_test
-from members.models import Mailing, Member, Representative
+from cluster_portal.desk.permissions import DeskArea, works_on
+from cluster_portal.mail.files import delete_unused_files
+from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.views import file_response, framed
+from cluster_portal.operations.retention import periods
+from members.addressees import ADDRESSEES, addressees_of
+from members.desk.mailing_form import MailingForm
+from members.desk.mailing_rows import mailing_rows
+from members.mailings import MailingRefused, letters_to, obstacle, seen, send, send_test
+from members.models import Mailing, Member
 from members.permissions import signed_in
 
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
-# The typed text is validated against this kind of email, which allows no placeholders.
-WITHOUT_PLACEHOLDERS = EmailKind("", "", ())
 MEMBERS_SHOWN = 20
-
-
-def members_context(members: models.QuerySet[Member]) -> dict[str, Any]:
-    """Return template context: `members` has the first MEMBERS_SHOWN members, and `member_count` counts them all."""
-    return {"members": members[:MEMBERS_SHOWN], "member_count": members.count()}
-
-
-class MailingForm(EditForm):
-    """The form for an email to members. It needs a subject and a text in at least one language."""
-
-    roles = forms.MultipleChoiceField(
-        label=_("To everybody with a role"),
-        choices=Representative.Role.choices,
-        widget=forms.CheckboxSelectMultiple,
-        required=False,
-        help_text=_("If none is chosen, one person of each member gets it."),
-    )
-    untranslated = forms.ChoiceField(
-        label=_("Whoever reads the other language"), choices=Mailing.Untranslated.choices, required=False
-    )
-
-    class Meta:
-        model = Mailing
-        fields = ("subject_lt", "text_lt", "subject_en", "text_en", "untranslated", "roles", "duty")
-        labels: ClassVar = {"subject_lt": _("Subject"), "text_lt": _("Text")}
-        help_texts: ClassVar = {
-            "text_lt": _("An empty line begins a new paragraph. A link is written as [words](https://…)."),
-            "duty": _(
-                "Only for notices that members must receive, for example, “required by the statutes”. It also goes to"
-                " people who have turned off the coordinator’s emails, and says why."
-            ),
-        }
-
-    def clean(self) -> dict[str, Any]:
-        """Require a subject and a text together, in at least one language, and refuse placeholders such as {name}."""
-        super().clean()
-        cleaned = self.cleaned_data
-        for language in ("lt", "en"):
-            subject = cleaned.get(f"subject_{language}", "")
-            text = cleaned.get(f"text_{language}", "")
-            if bool(subject) != bool(text):
-                missing = "text" if subject else "subject"
-                self.add_error(f"{missing}_{language}", _("The email needs both a subject and a text."))
-            for fault in faults(WITHOUT_PLACEHOLDERS, subject, text):
-                self.add_error(f"text_{language}", fault)
-        if not cleaned.get("text_lt") and not cleaned.get("text_en") and not self.errors:
-            self.add_error("text_lt", _("Write the text in at least one language."))
-        return cleaned
 
 
 @admin.register(Mailing)
 class MailingAdmin(DeskAdmin):
-    """The admin for emails to members. Drafts can be edited and deleted, but sent emails cannot."""
+    """The admin for the emails that staff write. Drafts can be edited and deleted, but sent emails cannot.
+
+    The list and its log belong to those who work on members. A single email belongs to the area of its `Addressees`.
+    """
 
     section = "mail"
     area = DeskArea.MEMBERS
-    form = MailingForm
-    list_title = _("Emails to members")
-    add_title = _("New email to members")
-    change_title = _("Email to members")
-    list_display = ["__str__", "author", "created_at", "sent_at", "removal"]
-    list_select_related = ["author"]
+    list_title = _("Written emails")
+    change_title = _("Email")
     search_fields = ["subject_lt", "subject_en"]
     search_help_text = _("Search by subject")
-    change_form_template = "admin/members/mailing/change_form.html"
-    fieldsets: ClassVar = [
-        (None, {"fields": ["subject_lt", "text_lt"]}),
-        (
-            _("More"),
-            {"fields": ["subject_en", "text_en", "untranslated", "roles", "duty"], "classes": ["collapse"]},
-        ),
-    ]
+    actions = None
 
-    @admin.display(description=_("draft"))
-    def removal(self, mailing: Mailing) -> str:
-        """Return a link to the page that deletes the draft, for a list column, or "" if the email has been sent."""
-        if mailing.sent_at:
-            return ""
-        url = reverse("admin:members_mailing_delete", args=[mailing.pk])
-        return format_html('<a href="{}">{}</a>', url, gettext("Delete the draft …"))
+    def has_module_permission(self, request: HttpRequest) -> bool:
+        """Admit everybody who may write to anybody. Each view then checks the email that it is asked for."""
+        return any(works_on(request.user, addressees.area) for addressees in ADDRESSEES.values())
 
-    def lookups(self, request: HttpRequest) -> set[str]:
-        """Return the allowed URL filter parameters, including `sent_at__gte`, which a link in a report uses."""
-        return super().lookups(request) | {"sent_at__gte"}
+    def has_view_permission(self, request: HttpRequest, obj: Mailing | None = None) -> bool:
+        """Show an email to the staff of its area, and the list to those who work on members."""
+        if obj is None:
+            return works_on(request.user, self.area)
+        return works_on(request.user, addressees_of(obj).area)
 
     def has_change_permission(self, request: HttpRequest, obj: Mailing | None = None) -> bool:
         """Make an email read-only once it has been sent."""
-        return super().has_change_permission(request, obj) and (obj is None or not obj.sent_at)
+        return self.has_view_permission(request, obj) and (obj is None or not obj.sent_at)
 
     def has_delete_permission(self, request: HttpRequest, obj: Mailing | None = None) -> bool:
         """Allow deleting an email that is still a draft. Return False without `obj`, which disables bulk deletion."""
         return obj is not None and self.has_change_permission(request, obj)
 
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Mailing]:
+        """Return the emails of the areas that the user works on."""
+        mailings = super().get_queryset(request)
+        for name, addressees in ADDRESSEES.items():
+            if not works_on(request.user, addressees.area):
+                mailings = mailings.exclude(about__regex=f"^{name}(:|$)")
+        return mailings
+
+    def lookups(self, request: HttpRequest) -> set[str]:
+        """Return the allowed URL filter parameters, including those that a link in a report uses."""
+        return super().lookups(request) | {"sent_at__gte", "about"}
+
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs of the page that previews and sends an email, and of the rendered email within that page."""
+        """Add the URLs of the page that previews and sends an email, of the rendered email, and of its files."""
         wrap = self.admin_site.admin_view
         return [
             path("<int:pk>/send/", wrap(self.send_view), name="members_mailing_send"),
             path("<int:pk>/letter/<slug:language>/", wrap(self.letter_view), name="members_mailing_letter"),
+            path("<int:pk>/file/<int:file>/", wrap(self.file_view), name="members_mailing_file"),
             *super().get_urls(),
         ]
 
-    def save_model(self, request: HttpRequest, obj: Mailing, form: forms.ModelForm, change: bool) -> None:
-        """Save the draft email. For a new draft, also set the user as its author and choose the members it goes to.
+    def lock(self, object_id: str | None) -> None:
+        """Lock the record that the email is about and then the email, in the order in which a deletion locks them."""
+        if mailing := Mailing.objects.filter(pk=parse_pk(Mailing, object_id or "")).first():
+            addressees_of(mailing).lock()
+        super().lock(object_id)
 
-        Those members are selected by the member list's search and filters in the request's query string.
+    def requested_mailing(self, request: HttpRequest, pk: int | str) -> Mailing:
+        """Return the email, locked if the request is a POST. Raise Http404 or PermissionDenied if it is not at hand."""
+        if request.method == "POST":
+            self.lock(str(pk))
+        if mailing := self.get_object(request, str(pk)):
+            return mailing
+        if not self.has_view_permission(request):
+            raise PermissionDenied
+        raise Http404
+
+    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """Show the emails as rows instead of Django's table."""
+        response = super().changelist_view(request, extra_context)
+        if isinstance(response, TemplateResponse) and response.context_data:
+            response.context_data["rows"] = mailing_rows(list(response.context_data["cl"].result_list))
+        return response
+
+    def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
+        """Redirect those who may see the list of emails to the email's log."""
+        if not self.has_view_permission(request):
+            raise PermissionDenied
+        return super().history_view(request, object_id, extra_context)
+
+    # Writing
+
+    def add_view(
+        self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        """Show or save the form for a new email to members."""
+        if not self.has_add_permission(request):
+            raise PermissionDenied
+        return self.write(request, Mailing(author=signed_in(request)), self.members_for_new_mailing(request))
+
+    def members_for_new_mailing(self, request: HttpRequest) -> QuerySet[Member]:
+        """Return the members that a new email goes to: the one in `?member=`, or those that the list's filters select.
+
+        Filters select only active members, unless they filter by status. Invalid ones select no members.
         """
-        if change:
-            return super().save_model(request, obj, form, change)
-        obj.author = signed_in(request)
-        super().save_model(request, obj, form, change)
-        obj.members.set(self.members_for_new_mailing(request))
-
-    def members_for_new_mailing(self, request: HttpRequest) -> models.QuerySet[Member]:
-        """Return the members that a new email goes to, chosen by the member list's search and filters in the URL.
-
-        Only active members are returned, unless the URL filters by status. Invalid filters select no members.
-        """
+        if "member" in request.GET:
+            return Member.objects.filter(pk=parse_pk(Member, request.GET["member"]))
         if not filter_of(request.GET):
             return Member.objects.public()
         try:
@@ -161,108 +144,157 @@ class MailingAdmin(DeskAdmin):
             return members
         return members.filter(status=Member.Status.ACTIVE)
 
-    def add_view(
-        self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None
-    ) -> HttpResponse:
-        """Show the form for a new email, together with the members that it will go to."""
-        context = members_context(self.members_for_new_mailing(request))
-        return super().add_view(request, form_url, {**context, **(extra_context or {})})
-
-    def response_add(self, request: HttpRequest, obj: Mailing, post_url_continue: str | None = None) -> HttpResponse:
-        """Redirect to the page that previews and sends the saved draft."""
-        return redirect("admin:members_mailing_send", obj.pk)
-
-    response_change = response_add
-
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the draft's form with the members that it goes to, or redirect if the email has been sent.
+        """Show or save the draft's form, or redirect if the email has been sent.
 
-        Text that is posted for an email which was sent in the meantime is saved as a new draft.
+        What is posted for an email that was sent in the meantime becomes a new draft. If the draft was deleted, the
+        posted texts are shown for copying.
         """
-        if request.method == "POST":
-            self.lock(object_id)  # Another user may be sending this email right now.
-        mailing = self.get_object(request, object_id)
-        if mailing and mailing.sent_at:
-            target = self.save_as_new_draft(request, mailing)
-            return redirect("admin:members_mailing_send", target.pk)
-        context = {}
-        if mailing:
-            context = members_context(mailing.members.all())
-        return super().change_view(request, object_id, form_url, {**context, **(extra_context or {})})
-
-    def save_as_new_draft(self, request: HttpRequest, sent: Mailing) -> Mailing:
-        """Save the posted text as a new draft to the same members, because the edited email has already been sent.
-
-        Return the new draft and warn the user. Return `sent` if no valid form was posted.
-        """
-        form = MailingForm(request.POST or None, instance=Mailing(author=signed_in(request)))
-        if not form.is_valid():
-            return sent
-        draft: Mailing = form.save()
-        draft.members.set(sent.members.all())
+        try:
+            mailing = self.requested_mailing(request, object_id)
+        except (Http404, PermissionDenied):
+            if response := self.removed_meanwhile(request):
+                return response
+            raise
+        if not mailing.sent_at:
+            return self.write(request, mailing, mailing.members.all(), files_of=mailing)
+        if not request.POST:
+            return redirect(mailing)
         messages.warning(request, gettext("The email was sent while you were writing. Your text is a new draft."))
-        return draft
+        draft = Mailing(author=signed_in(request), about=mailing.about, groups=mailing.groups)
+        return self.write(request, draft, mailing.members.all(), files_of=mailing)
+
+    def write(
+        self,
+        request: HttpRequest,
+        mailing: Mailing,
+        members: QuerySet[Member],
+        files_of: Mailing | None = None,
+        warning: str = "",
+    ) -> HttpResponse:
+        """Show the form for a new or saved draft, or save it and redirect to its preview.
+
+        The caller has checked the user's permission. `members` are those that the draft goes to, and `files_of` is the
+        saved mailing whose files it has. `warning` is shown above the form.
+        """
+        is_new = mailing.pk is None
+        addressees = addressees_of(mailing)
+        form = MailingForm(submitted_data(request), request.FILES or None, instance=mailing, files_of=files_of)
+        if form.is_valid():
+            form.save()
+            form.save_files()
+            if is_new:
+                mailing.members.set(members)
+            if not mailing.about:
+                self.log_change(request, mailing, self.construct_change_message(request, form, [], add=is_new))
+            return redirect(mailing)
+        return self.show(
+            request,
+            "admin/members/mailing/write.html",
+            addressees.title,
+            form=form,
+            mailing=mailing,
+            warning=warning,
+            back_link=addressees.back_link,
+            members=members[:MEMBERS_SHOWN],
+            member_count=members.count(),
+            readers=addressees.readers() if mailing.about else None,
+        )
+
+    def log_deletions(self, request: HttpRequest, queryset: Any) -> list[LogEntry]:
+        """Log the deletion of drafts to members only, because this log is for those who work on members."""
+        return super().log_deletions(request, [mailing for mailing in queryset if not mailing.about])
+
+    def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
+        """Ask for a confirmation, then delete the draft with its files and return to the page that listed it."""
+        mailing = self.get_object(request, object_id)
+        if mailing is None:
+            raise PermissionDenied
+        back_link = addressees_of(mailing).back_link
+        response = super().delete_view(request, object_id, {"back_link": back_link})
+        if not request.POST:
+            return response
+        delete_unused_files()
+        return redirect(back_link.address)
+
+    # Previewing and sending
 
     def send_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Show the email's preview and recipients, or its delivery status once it has been sent.
+        """Show the email's preview and recipients, or what became of it once it has been sent.
 
         A POST sends either a test to the current user or the email itself.
         """
-        if request.method == "POST":
-            self.lock(str(pk))  # Another user may be deleting this draft right now.
-        mailing = self.get_object(request, str(pk))
-        if mailing is None:
-            raise Http404
-        if not mailing.languages:
+        mailing = self.requested_mailing(request, pk)
+        if not mailing.languages and not mailing.sent_at:
             return redirect("admin:members_mailing_change", pk)
-        by = signed_in(request)
         if "test" in request.POST:
-            send_test(mailing, by)
-            messages.success(request, gettext("A test is on its way to %(address)s.") % {"address": by.email})
-            return redirect("admin:members_mailing_send", pk)
+            person = signed_in(request)
+            send_test(mailing, person)
+            messages.success(request, gettext("A test is on its way to %(address)s.") % {"address": person.email})
+            return redirect(mailing)
         if request.method == "POST":
             try:
-                count = send(mailing, by, request.POST.get("send", ""))
+                count = send(mailing, signed_in(request), request.POST.get("send", ""))
             except MailingRefused as refusal:
                 messages.error(request, str(refusal))
             else:
-                self.log_change(request, mailing, gettext_noop("Sent."))
-                message = ngettext("%(count)d email is on its way.", "%(count)d emails are on their way.", count)
-                messages.success(request, message % {"count": count})
-            return redirect("admin:members_mailing_send", pk)
-        template = "admin/members/mailing/send.html"
+                self.report_sent(request, mailing, count)
+            return redirect(mailing)
         if mailing.sent_at:
-            return self.show(request, template, mailing, mailing=mailing, outcome=self.delivery_counts(mailing))
-        return self.show(request, template, mailing, mailing=mailing, **self.preview_context(mailing))
+            return self.show_mailing(request, "admin/members/mailing/sent.html", mailing, _outcome(mailing))
+        return self.show_mailing(request, "admin/members/mailing/preview.html", mailing, _preview(mailing))
 
-    def preview_context(self, mailing: Mailing) -> dict[str, Any]:
-        """Return the template context for a draft: the rendered emails, who gets them and who is left out."""
-        reached = reach(mailing)
-        letters = letters_to(mailing, reached.recipients)
-        return {
-            "obstacle": obstacle(mailing, reached.recipients),
-            "letters": letters,
-            "seen": seen(letters),
-            "people": len(reached.recipients),
-            "member_count": reached.member_count,
-            "reached_count": reached.reached_count,
-            "left_out": reached.left_out,
-        }
+    def report_sent(self, request: HttpRequest, mailing: Mailing, count: int) -> None:
+        """Log that the email was sent, and tell the user how many people get it."""
+        self.log_done(request, addressees_of(mailing).record, gettext_noop("An email was sent."))
+        message = ngettext("%(count)d email is on its way.", "%(count)d emails are on their way.", count)
+        messages.success(request, message % {"count": count})
 
-    def delivery_counts(self, mailing: Mailing) -> list[tuple["StrOrPromise", str, int]]:
-        """Count the mailing's emails by delivery status, as (label, status, count). Test emails are left out."""
-        outgoing = OutgoingMail.objects.filter(topic=mailing.topic).exclude(kind=TEST)
-        counts = dict(outgoing.order_by().values_list("status").annotate(models.Count("pk")))
-        return [(label, value, counts[value]) for value, label in OutgoingMail.Status.choices if value in counts]
+    def show_mailing(
+        self, request: HttpRequest, template: str, mailing: Mailing, context: Mapping[str, object]
+    ) -> HttpResponse:
+        """Render the page of a draft or a sent email, with what its header needs."""
+        [row] = mailing_rows([mailing])
+        back_link = addressees_of(mailing).back_link
+        return self.show(request, template, str(mailing), mailing=mailing, row=row, back_link=back_link, **context)
 
     def letter_view(self, request: HttpRequest, pk: int, language: str) -> HttpResponseBase:
         """Render the email in one language, for the iframe on the preview page."""
-        mailing = self.get_object(request, str(pk))
-        if mailing is None or not mailing.languages:
+        mailing = self.requested_mailing(request, pk)
+        if not mailing.languages:
             raise Http404
-        for letter in letters_to(mailing, reach(mailing).recipients):
+        for letter in letters_to(mailing, addressees_of(mailing).readers().recipients):
             if letter.language == language:
                 return framed(request, letter.html)
         raise Http404
+
+    def file_view(self, request: HttpRequest, pk: int, file: int) -> HttpResponseBase:
+        """Serve one of the email's files."""
+        return file_response(request, self.requested_mailing(request, pk).files.all(), file)
+
+
+def _preview(mailing: Mailing) -> dict[str, object]:
+    """Return the template context for a draft: the rendered emails, who gets them and who is left out."""
+    readers = addressees_of(mailing).readers()
+    letters = letters_to(mailing, readers.recipients)
+    return {
+        "readers": readers,
+        "obstacle": obstacle(mailing, readers.recipients),
+        "letters": sorted(letters, key=lambda letter: -len(letter.recipients)),
+        "seen": seen(mailing, letters),
+    }
+
+
+def _outcome(mailing: Mailing) -> dict[str, object]:
+    """Return the template context for a sent email: its outgoing emails by status, those in trouble first."""
+    status = OutgoingMail.Status
+    order = [status.FAILED, status.UNCERTAIN, status.QUEUED, status.SENDING, status.SENT, status.DISCARDED]
+    mails = list(mailing.mails().order_by("to"))
+    by_status = [(one, [mail for mail in mails if mail.status == one]) for one in order]
+    return {
+        "outcome": [(one, theirs) for one, theirs in by_status if theirs],
+        "troubled": [str(mail.pk) for mail in mails if mail.status in (status.FAILED, status.UNCERTAIN)],
+        "keep_days": periods()["email-texts"],
+    }
