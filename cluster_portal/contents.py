@@ -33,6 +33,7 @@ import cluster_portal.pages.context
 import cluster_portal.reports.pages
 import members.accounts.adapter
 import members.accounts.second_factor
+import members.addressees
 import members.checks
 import members.cluster_file
 import members.desk.admin
@@ -50,6 +51,7 @@ import members.desk.tags
 import members.directory.member_page
 import members.files.admin
 import members.mail_kinds
+import members.mailings
 import members.people.addresses
 import members.people.shutting_out
 import members.privacy.erasure
@@ -71,13 +73,14 @@ import news.mistakes
 import news.recalling
 import news.scheduled_changes
 import news.start_page
+import news.writing
 from applications.models import Application, DecisionRule
 from cluster_portal.desk import entrance, log, navigation, rows, site, start_page
 from cluster_portal.desk.navigation import Page
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.identity import cluster_file, current
 from cluster_portal.identity.models import Identity
-from cluster_portal.mail import kinds, topics
+from cluster_portal.mail import files, kinds, topics
 from cluster_portal.mail.models import OutgoingMail, Subscription, Wording
 from cluster_portal.operations import checks, metrics, month, retention
 from cluster_portal.operations.backup import resuming
@@ -189,6 +192,7 @@ def register_desk_urls() -> None:
         members.desk.colleagues.urls,
         cluster_portal.operations.retention_page.urls,
         cluster_portal.reports.pages.urls,
+        news.writing.urls,
     ]
     site.REDIRECTS |= {
         "tour/": "admin:index",
@@ -248,7 +252,10 @@ def register_reports() -> None:
 
 
 def register_emails() -> None:
-    """Register every kind of email, in the order in which the admin lists them, and the topics that group them."""
+    """Register every kind of email, in the order in which the admin lists them, and the topics that group them.
+
+    Also register those whom the coordinator can write to.
+    """
     kinds.KINDS |= {
         kind.template: kind
         for kind in [
@@ -261,6 +268,12 @@ def register_emails() -> None:
             *cluster_portal.operations.mail_kinds.KINDS,
         ]
     }
+    members.addressees.ADDRESSEES |= {
+        "": members.mailings.ChosenMembers,
+        "event": news.writing.Participants,
+        "call": news.writing.Interested,
+    }
+    files.NEEDED_ELSEWHERE += [members.mailings.files_of_drafts]
     topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE
     topics.TOPICS |= {
         **members.mail_kinds.TOPICS,

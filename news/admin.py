@@ -27,6 +27,7 @@ from news.models import Post, PostQuerySet
 from news.overview import OverviewPage
 from news.pictures import remove_unshown
 from news.publishing_desk import PublishingPages
+from news.writing import mailings_about
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -188,6 +189,7 @@ class PostAdmin(PublishingPages, InvitingPages, OverviewPage, KindLists, FormPag
         return response
 
     def delete_model(self, request: HttpRequest, obj: Post) -> None:
-        """Delete the post, and those of its pictures that no other post shows."""
+        """Delete the post, what staff have written about it, and those of its pictures that no other post shows."""
+        mailings_about(obj).delete()
         super().delete_model(request, obj)
         remove_unshown([obj.body_lt, obj.body_en])

@@ -19,7 +19,7 @@ from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.placeholders import lazy_url
 from cluster_portal.mail.words import Words, filled, sendable
 from members.mail_kinds import TO_MEMBERS
-from members.mailings import new_mailing, send_to
+from members.mailings import in_languages_of, new_mailing, send_to
 from members.models import Member, User
 from members.people.represented import members_addresses
 from news.audiences import Audience, mails_with_key, not_yet_emailed, split_by_email
@@ -51,7 +51,7 @@ def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_m
     if audience.ordered_by:
         # The desk lists and counts this among the coordinator's emails to members, so it is sent as a `Mailing`.
         mailing = new_mailing(Member.objects.public(), audience.ordered_by, **_mailing_fields(post))
-        send_to(mailing, audience.ordered_by, others, key=post.topic)
+        send_to(mailing, audience.ordered_by, in_languages_of(mailing, others), key=post.topic)
         return
     put(
         key=post.topic,

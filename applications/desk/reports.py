@@ -96,7 +96,7 @@ def evidence(year: int) -> list[ReportRow]:
             announcement__exact=Announcement.NEWS.value,
             wanted__exact=1,
         ),
-        count_row(_("Emails to members in the last year"), Mailing.objects.all(), sent_at__gte=year_ago),
+        count_row(_("Emails to members in the last year"), Mailing.objects.all(), about="", sent_at__gte=year_ago),
         evidence_row(_("Statutes"), statutes_url, url=statutes_url),
         evidence_row(_("Strategy and yearly plan")),
         evidence_row(_("Budget and sources of income")),

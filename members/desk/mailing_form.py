@@ -12,6 +12,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
+from cluster_portal.base.forms.editor import EditorField
 from cluster_portal.base.uploads.attachments import CheckedFile, size_limit
 from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.mail.files import delete_unused_files
@@ -49,6 +50,7 @@ class MailingForm(EditForm):
     class Meta:
         model = Mailing
         fields = ("subject_lt", "text_lt", "subject_en", "text_en", *OPTIONAL_FIELDS)
+        field_classes: ClassVar = {"text_lt": EditorField, "text_en": EditorField}
         labels: ClassVar = {"subject_lt": _("Subject"), "text_lt": _("Text"), "duty": _("Why members must get it")}
         help_texts: ClassVar = {
             "duty": _(

@@ -14,6 +14,7 @@ from allauth.usersessions.models import UserSession
 from django.apps import apps
 from django.contrib.admin.models import LogEntry
 from django.contrib.contenttypes.models import ContentType
+from django.contrib.postgres.aggregates import StringAgg
 from django.db.models import Case, Q, QuerySet, TextField, Value, When
 from django.db.models.fields.json import KT
 from django.db.models.functions import Replace
@@ -285,7 +286,7 @@ TABLES = [
         key="emails",
         model="mail.OutgoingMail",
         title=_("Emails to you"),
-        fields="created_at sent_at status to subject text",
+        fields="created_at sent_at status to subject text attachments",
         of=addressed("to"),
         # Confidential texts are left out, because their codes and links would open the account to anyone who has the
         # file. The unsubscribe link is left out too.
@@ -294,7 +295,8 @@ TABLES = [
                 When(confidential=True, then=Value("")),
                 default=Replace("content__text", Value(LEAVE_MARK), Value(""), output_field=TextField()),
                 output_field=TextField(),
-            )
+            ),
+            "attachments": StringAgg("content__files__name", ", ", default=Value(""), output_field=TextField()),
         },
         erase=forget_mails,
     ),
@@ -456,7 +458,7 @@ TABLES = [
     PersonalDataTable(
         key="mailings",
         model="members.Mailing",
-        title=_("Emails to members that you wrote or sent"),
+        title=_("Emails that you wrote or sent"),
         fields="created_at sent_at subject_lt subject_en",
         of="author sent_by",
         stays=BY_NUMBER,
@@ -486,6 +488,7 @@ WITHOUT_PERSONAL_DATA = {
     "members.MemberEvent": "It has only the organisation's public contacts. The contact person is not tracked.",
     "identity.Identity": "It has the cluster's public contact, which the coordinator publishes and can remove.",
     "identity.IdentityEvent": "It is the history of identity.Identity.",
+    "mail.MailFile": "The name is that of a file. It is listed with the emails that carry it, and deleted with them.",
     "mail.WordingEvent": "Its authors are in pghistory.Context, which is listed in TABLES.",
     "operations.Seal": "It has only checksums.",
     "operations.RetentionPeriod": "The name is that of a retention rule.",

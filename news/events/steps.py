@@ -19,7 +19,6 @@ from news.events.outsiders import registrations_of_outsiders
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH, RegistrationQuerySet
 from news.respondents import Respondent
-from news.writing import WriteToRespondents
 
 
 def recipients(rows: Iterable[Registration]) -> list[Recipient]:
@@ -220,53 +219,6 @@ class EraseRegistration(RegistrationStep):
         return gettext("The personal data have been erased.")
 
 
-class WriteToAttendees(WriteToRespondents):
-    """Email a free text to the participants, such as what to bring, or the new date of a cancelled event."""
-
-    title = _("Write to the participants")
-
-    to_waiting = forms.BooleanField(label=_("To those on the waiting list as well"), required=False)
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Remove the option to write to the waiting list if nobody is waiting."""
-        super().__init__(*args, **kwargs)
-        if not self.record.registrations.waiting().exists():
-            del self.fields["to_waiting"]
-
-    @classmethod
-    def obstacle(cls, record: Post) -> str:
-        """Return an error message if no registered person can be emailed, or else an empty string."""
-        if not recipients(record.registrations.listed()):
-            return gettext("Nobody on the list has an email address.")
-        return ""
-
-    def preview(self) -> Preview:
-        """List the participants who will get the email, and name those who will not."""
-        message = _(
-            "The subject is the event’s title. Everybody gets an email of their own, with the text as you write it."
-        )
-        rows = self._addressed().participants()
-        sentences = [str(message), *unreachable(rows)]
-        if outsiders := registrations_of_outsiders(self.record):
-            left_out = gettext("They no longer represent an active member, so they get no email: %(names)s.")
-            sentences.append(left_out % {"names": ", ".join(map(str, outsiders))})
-        return Preview(sentences, recipients(rows))
-
-    def take(self, by: User) -> str:
-        """Email the entered text to the participants, and to the waiting list if chosen. Return the result message."""
-        rows = self._addressed()
-        if self.cleaned_data.get("to_waiting"):
-            people = recipients(rows.listed())
-        else:
-            people = recipients(rows.participants())
-        return self.send(people, "news/emails/event_message", emails.key_of(self.record))
-
-    def _addressed(self) -> RegistrationQuerySet:
-        """Return the event's registrations, without those of people who have lost member access to the event."""
-        outsiders = [row.pk for row in registrations_of_outsiders(self.record)]
-        return self.record.registrations.exclude(pk__in=outsiders)
-
-
 class CancelEvent(EventStep):
     title = _("Cancel the event")
     is_final = True
@@ -305,6 +257,5 @@ STEPS: dict[str, type[Step]] = {
     "give-place": GivePlace,
     "cancel-registration": CancelRegistration,
     "erase-registration": EraseRegistration,
-    "write": WriteToAttendees,
     "cancel": CancelEvent,
 }

@@ -86,7 +86,7 @@ def test_the_log_of_a_record_without_a_history_reads_as_sentences(client, coordi
     client.force_login(coordinator)
     mailing = Mailing.objects.create(author=coordinator, subject_lt="A", text_lt="A", roles=["owner"])
     page = reverse("admin:members_mailing_change", args=[mailing.pk])
-    form = client.get(page).context["adminform"].form
+    form = client.get(page).context["form"]
     typed = {field.html_name: field.value() or "" for field in form}
     assert client.post(page, {**typed, "subject_lt": "B", "text_lt": "C"}).status_code == 302
     log = f"/admin/log/?of=members.mailing:{mailing.pk}"

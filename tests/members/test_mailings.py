@@ -1,12 +1,20 @@
 """Tests of the coordinator's mailings to members: recipients, language, confirmation and sending only once."""
 
-import pytest
-from django.urls import reverse
+from datetime import timedelta
 
-from cluster_portal.mail.models import OutgoingMail, Subscription
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+from django.urls import reverse
+from lxml import html
+
+from cluster_portal.mail import outbox
+from cluster_portal.mail.models import MailFile, OutgoingMail, Subscription
 from members.desk.steps import take_step
 from members.models import Mailing, Member, Representative, User
 from tests import factories
+from tests.forms import filled_in
 
 pytestmark = pytest.mark.django_db
 TYPED = {
@@ -46,7 +54,7 @@ def sent() -> dict[str, str]:
 
 
 def left_out(page) -> list[list[str]]:
-    return [[member.name for member in members] for members in page.context["left_out"].values()]
+    return [[member.name for member in members] for members in page.context["readers"].reach.left_out.values()]
 
 
 def test_it_reaches_the_chosen_once_each_and_says_which_members_it_does_not(desk):
@@ -68,7 +76,7 @@ def test_it_reaches_the_chosen_once_each_and_says_which_members_it_does_not(desk
     assert mail.leave_url in mail.text
     again = desk.post(page, {"send": ""}, follow=True).content.decode()
     assert "šis laiškas jau buvo išsiųstas" in again
-    assert "status__exact=queued" in again
+    assert f"/admin/mail/outgoingmail/{mail.pk}/change/" in again
     assert len(sent()) == 1
 
 
@@ -214,3 +222,79 @@ def test_who_leaves_after_being_chosen_gets_nothing_and_is_named(desk, kind):
     assert left_out(desk.get(page)) == [["Beta"]]
     send(desk, page)
     assert set(sent()) == {"alfa@example.org", "sena@example.org"}
+
+
+def pdf(name: str, size: int = 20) -> SimpleUploadedFile:
+    return SimpleUploadedFile(name, f"%PDF-1.4 {name} %%EOF".encode().ljust(size))
+
+
+def test_it_is_written_to_one_member_whatever_its_status(desk):
+    former = factories.member("Alfa", status="former")
+    owner("a@example.org", former)
+    owner("b@example.org", factories.member("Beta"))
+    add = reverse("admin:members_mailing_add")
+    send(desk, desk.post(f"{add}?member={former.pk}", TYPED).url)
+    assert set(sent()) == {"a@example.org"}
+    assert "· Alfa · 1 gavėjas" in " ".join(desk.get(reverse("admin:members_mailing_changelist")).text.split())
+    assert desk.get(f"{add}?member=x").context["member_count"] == 0
+
+
+def test_files_are_stored_once_and_go_with_the_test_and_with_every_email(desk):
+    alfa = factories.member("Alfa")
+    owner("a@example.org", alfa)
+    owner("b@example.org", alfa, language="en")
+    page = write(desk, [alfa], roles=["owner"], subject_en="Logos", text_en="Yours.", new_files=[pdf("Įstatai.pdf")])
+    desk.post(page, {"test": ""})
+    send(desk, page)
+    file = MailFile.objects.get()
+    assert [mail.files for mail in OutgoingMail.objects.filter(topic__startswith="mailing:")] == 4 * [[file]]
+    url = page.replace("send/", f"file/{file.pk}/")
+    assert url in desk.get(page).text
+    assert "Įstatai".encode() in desk.get(url).getvalue()
+
+
+def test_files_that_are_too_large_together_are_refused_and_kept_until_one_is_left_out(desk, settings):
+    settings.ATTACHMENT_MAX_BYTES = 1000
+    change = write(desk, [factories.member()], new_files=[pdf("a.pdf", 400)]).replace("send", "change")
+    refused = desk.post(change, {**TYPED, "new_files": [pdf("b.pdf", 400), pdf("c.pdf", 400)]})
+    assert list(refused.context["form"].errors) == ["new_files"]
+    kept = html.fromstring(refused.text).xpath("//input[@name='new_files-kept']/@value")
+    desk.post(change, {**TYPED, "new_files-kept": kept, "new_files-dropped": kept[0]})
+    assert [file.name for file in Mailing.objects.get().files.all()] == ["a.pdf", "c.pdf"]
+
+
+def test_a_draft_keeps_its_files_until_they_or_it_are_removed(desk):
+    alfa = factories.member()
+    owner("a@example.org", alfa)
+    page = write(desk, [alfa], new_files=[pdf("a.pdf"), pdf("b.pdf")])
+    outbox.prune(timedelta())
+    first, second = MailFile.objects.all()
+    seen = desk.get(page).context["seen"]
+    desk.post(page.replace("send", "change"), {**TYPED, "removed_files": [first.pk]})
+    assert list(MailFile.objects.all()) == [second]
+    assert "Nieko neišsiųsta" in desk.post(page, {"send": seen}, follow=True).text
+    desk.post(page.replace("send", "delete"), {"post": "yes"})
+    assert (Mailing.objects.count(), MailFile.objects.count()) == (0, 0)
+
+
+def test_the_page_of_a_sent_email_says_who_did_not_get_it_and_why(desk):
+    owner("a@example.org", factories.member())
+    page = desk.post(reverse("admin:members_mailing_add"), TYPED).url
+    send(desk, page)
+    Mailing.objects.get().mails().update(status="failed", error="552 too big")
+    shown = desk.get(page)
+    assert [words in shown.text for words in ("Nepristatyta: 1", "a@example.org", "552 too big")] == [True] * 3
+    desk.post(reverse("admin:mail_outgoingmail_resend"), {**filled_in(shown, "mails"), "confirmed": ""})
+    assert Mailing.objects.get().mails().get().status == "queued"
+
+
+def test_the_list_takes_as_many_queries_for_many_emails_as_for_one(desk):
+    def queries() -> int:
+        send(desk, write(desk, [alfa], new_files=[pdf("a.pdf")]))
+        with CaptureQueriesContext(connection) as captured:
+            desk.get(reverse("admin:members_mailing_changelist"))
+        return len(captured)
+
+    alfa = factories.member()
+    owner("a@example.org", alfa)
+    assert queries() == queries()

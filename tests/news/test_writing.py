@@ -1,0 +1,145 @@
+"""Tests of the coordinator's emails about a post: the groups, who may write, and the post's tab "Emails"."""
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.test import Client
+
+from cluster_portal.mail.models import LETTER, OutgoingMail, Wording
+from cluster_portal.reports.tables import READINESS
+from members.models import Mailing
+from news.emails_tab import count_rows, rows_about
+from news.events import emails, registering
+from news.models import Post
+from tests import factories
+from tests.forms import filled_in
+from tests.news.events.people import register
+from tests.reports.test_reports import numbers
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def event():
+    """Return an event at which Ona and John, who reads English, have a place, and for which Petras waits."""
+    event = factories.event(places=2)
+    register(event, "ona")
+    register(event, "john", language="en")
+    register(event, "petras")
+    return event
+
+
+def form_url(event, query: str = "") -> str:
+    return f"/admin/news/post/{event.pk}/write/{query}"
+
+
+def draft(desk, event, query: str = "", **typed) -> str:
+    """Save a draft from the form as it opens, and return the URL of its preview."""
+    url = form_url(event, query)
+    return desk.post(url, {**filled_in(desk.get(url), "text_lt"), "text_lt": "Ačiū.", **typed}).url
+
+
+def send(desk, page: str) -> None:
+    desk.post(page, {"send": desk.get(page).context["seen"]})
+
+
+def letters() -> dict[str, OutgoingMail]:
+    return {mail.to.partition("@")[0]: mail for mail in OutgoingMail.objects.filter(kind=LETTER)}
+
+
+def staff_of(area: str) -> Client:
+    client = Client()
+    client.force_login(factories.person(is_staff=True, desk_areas=[area]))
+    return client
+
+
+def test_only_groups_with_people_are_offered_and_an_empty_one_is_not_replaced_silently(desk, event):
+    def offered() -> list[str]:
+        choices = desk.get(form_url(event)).context["form"].fields["groups"].choices
+        return [f"{name} {label[-3:]}" for name, label in choices]
+
+    assert offered() == ["registered (2)", "waiting (1)"]
+    page = desk.get(form_url(event, "?group=attended"))
+    assert ("groups" in filled_in(page, "text_lt"), "Grupė „Dalyvavusieji“ tuščia" in page.text) == (False, True)
+    event.registrations.filter(name__in=["Ona", "Petras"]).update(attended=True)
+    assert offered() == ["registered (3)", "attended (2)", "absent (1)"]
+
+
+@pytest.mark.parametrize(
+    ("group", "people"), [("registered", {"ona", "john"}), ("attended", {"ona"}), ("absent", {"john"}), ("waiting", {"petras"})]
+)
+def test_an_email_reaches_the_chosen_group(desk, event, group, people):
+    event.registrations.filter(name="Ona").update(attended=True)
+    page = draft(desk, event, f"?group={group}")
+    assert not letters()
+    send(desk, page)
+    assert set(letters()) == people
+
+
+def test_the_saved_wording_surrounds_the_text_in_each_readers_language(desk, event):
+    Wording.objects.create(template="news/emails/event_message", language="lt", subject="Žinia: {title}", text="Štai:\n\n{text}")
+    send(desk, draft(desk, event, text_lt="[Anketa](https://example.org/a)"))
+    ona, john = letters()["ona"], letters()["john"]
+    assert (ona.subject, john.subject) == ("Žinia: Mokymai", "About “Mokymai”")
+    assert "Štai:" in ona.text
+    assert ['href="https://example.org/a"' in mail.html for mail in (ona, john)] == [True, True]
+
+
+def test_the_preview_names_those_who_cannot_be_emailed(desk, event):
+    event.registrations.filter(name="Ona").update(email="")
+    assert "praneškite jiems patys: Ona." in desk.get(draft(desk, event)).text
+
+
+def test_erasing_a_participant_erases_the_email_to_them(desk, event):
+    send(desk, draft(desk, event))
+    desk.post(f"/admin/news/post/{event.pk}/erase-registration/?who={event.registrations.get(name='Ona').pk}")
+    assert set(letters()) == {"john"}
+    assert not OutgoingMail.objects.filter(to="ona@example.org").exists()
+
+
+def test_staff_see_only_the_emails_of_their_area(desk, event):
+    news, members = staff_of("news"), staff_of("members")
+    upload = SimpleUploadedFile("a.pdf", b"%PDF-1.4 %%EOF")
+    to_participants = draft(news, event, subject_lt="Dalyviams", new_files=[upload])
+    to_members = desk.post("/admin/members/mailing/add/", {"subject_lt": "Nariams skirta", "text_lt": "A"}).url
+    file = f"file/{Mailing.objects.exclude(about='').get().files.get().pk}/"
+    for name in ("send/", "change/", "delete/", "letter/lt/", file):
+        assert news.get(to_members.replace("send/", name)).status_code == 403
+        assert members.get(to_participants.replace("send/", name)).status_code in (403, 404)
+    assert [news.get(f"/admin/members/mailing/{name}").status_code for name in ("", "add/")] == [403, 403]
+    assert members.get(form_url(event)).status_code == 403
+    send(news, to_participants)
+    assert set(letters()) == {"ona", "john"}
+    assert "Nariams skirta" not in news.get("/admin/log/").text
+    assert "Dalyviams" not in members.get("/admin/log/").text + members.get("/admin/members/mailing/").text
+
+
+def test_the_report_counts_only_emails_to_members(desk, event):
+    send(desk, draft(desk, event))
+    assert numbers(READINESS, event.starts_at.year)["label"]["Laiškai nariams per pastaruosius metus"] == [0]
+
+
+def test_the_tab_has_a_row_for_each_written_email_and_for_each_batch(desk, event):
+    emails.reminder(event, {"ona@example.org", "john@example.org"})
+    OutgoingMail.objects.filter(kind="reminder").update(status="sent", sent_at=event.published_at)
+    page = draft(desk, event, subject_lt="Skaidrės")
+    desk.post(page, {"test": ""})
+    draft(desk, event, subject_lt="Juodraštis")
+    send(desk, page)
+    OutgoingMail.objects.filter(kind=LETTER, to="ona@example.org").update(status="failed")
+    registering.call_off(event, "")
+    rows = rows_about(event, links_to_outbox=True)
+    assert [(row.title, row.recipients, row.failed) for row in rows] == [
+        ("Juodraštis", 0, 0),
+        ("Pranešimas apie atšaukimą", 3, 0),
+        ("Skaidrės", 2, 1),
+        ("Priminimas", 2, 0),
+    ]
+    assert count_rows(event) == 4
+    assert desk.get(rows[1].url).context["cl"].result_count == 3
+
+
+def test_deleting_a_post_deletes_what_was_written_about_it(desk, event):
+    draft(desk, event)
+    Post.objects.update(status="draft")
+    desk.post(f"/admin/news/post/{event.pk}/delete/", {"post": "yes"})
+    assert (Post.objects.count(), Mailing.objects.count()) == (0, 0)
