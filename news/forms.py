@@ -14,10 +14,11 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
+from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.base.uploads.attachments import size_limit
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.organisation.forms import TagsField
-from news.documents import DocumentsField, as_choice, refuse_too_many
+from news.documents import as_choice, refuse_too_many
 from news.kinds import PostKind, registered_kinds
 from news.models import Document, Post
 from news.pictures import insert_picture, refuse_missing, resize_upload, store_picture
@@ -25,14 +26,6 @@ from news.text import refuse_foreign_pictures
 
 DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
 STARTS_WITH_DATE = re.compile(r"\d{4}-\d\d-\d\d: ")
-
-
-class RemovedFilesField(forms.TypedMultipleChoiceField):
-    """A choice of files to remove that accepts any primary key, since a colleague may have removed a file already."""
-
-    def valid_value(self, value: str) -> bool:
-        """Accept any number as a file's primary key, because a colleague may have removed that file already."""
-        return value.isdecimal()
 
 
 class PostForm(EditForm):
@@ -60,10 +53,7 @@ class PostForm(EditForm):
     new_files = DocumentsField(label=_("Add files"), required=False)
     removed_files = RemovedFilesField(
         label=_("Remove files"),
-        help_text=_("Tick a file to remove it when you save."),
-        required=False,
-        coerce=int,
-        widget=forms.CheckboxSelectMultiple,
+        help_text=_("Tick a file to remove it when you save.")
     )
     offers = TagsField(
         label=_("Offers that it concerns"),

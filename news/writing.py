@@ -19,13 +19,14 @@ from django.utils.functional import cached_property
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.text.rendering import as_html, as_text
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import LETTER
-from cluster_portal.mail.words import Words, compose
+from cluster_portal.mail.words import LongText, Words, compose
 from members.addressees import Addressees, Readers, addressees_of
 from members.desk.mailings import MailingAdmin
 from members.mailings import send_to
@@ -73,7 +74,7 @@ class PostAddressees(Addressees):
 
     @property
     def template(self) -> str:
-        """The kind of email that quotes the coordinator's text and links to the post."""
+        """The kind of email that carries the coordinator's text and links to the post."""
         return f"news/emails/{self.kind}_message"
 
     def words(self, language: str, wording: Words) -> Words:
@@ -85,10 +86,11 @@ class PostAddressees(Addressees):
         context = {"post": self.record, "text": self._text}
         return {"context": context, "topic": self.record.topic, "series": self.mailing.about, "kind": LETTER}
 
-    def _text(self) -> str:
-        """Return the mailing's text in the active language, or else in the other one."""
+    def _text(self) -> LongText:
+        """Return the mailing's formatted text in the active language, or else in the other one."""
         mailing = self.mailing
-        return getattr(mailing, f"text_{translation.get_language()}") or mailing.text_lt or mailing.text_en
+        text = getattr(mailing, f"text_{translation.get_language()}") or mailing.text_lt or mailing.text_en
+        return LongText(as_text(text), text=as_text(text), html=as_html(text))
 
     def suggested_subject(self) -> str:
         """Return the Lithuanian subject of the kind's current wording, such as "About “Title”"."""

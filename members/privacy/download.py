@@ -37,11 +37,11 @@ DOWNLOADS = ConcurrencyLimit(at_once=1, waiting=3)
 
 # Labels for the columns whose model field has no verbose name, or only a technical one.
 COLUMN_LABELS = {
-    "attachments": gettext_lazy("attachments"),
     "accepted_at": pgettext_lazy("invitation", "accepted"),
     "action_flag": gettext_lazy("what"),
     "action_time": gettext_lazy("time"),
     "answered_at": gettext_lazy("answered"),
+    "attachments": gettext_lazy("attachments"),
     "area__name_en": gettext_lazy("name (English)"),
     "area__name_lt": gettext_lazy("name (Lithuanian)"),
     "asked_at": gettext_lazy("time"),

@@ -128,7 +128,8 @@ def test_a_file_is_backed_up_and_lasts_as_long_as_an_email_has_its_text(sink, dj
 def test_the_download_names_the_file_and_erasing_its_last_recipient_deletes_it(client):
     person = factories.person("a@example.org")
     with_file("a", "b")
-    assert NAME in str(downloaded(client, person))
+    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+    assert NAME in str(downloaded(client)[0])
     outbox.forget("a@example.org", "erased@example.invalid")
     assert MailFile.objects.count() == 1
     outbox.forget("b@example.org", "erased@example.invalid")
