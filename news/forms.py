@@ -14,8 +14,8 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.base.uploads.attachments import size_limit
+from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.organisation.forms import TagsField
 from news.documents import as_choice, refuse_too_many
@@ -51,10 +51,7 @@ class PostForm(EditForm):
     )
     picture_alt_en = forms.CharField(label=_("What the picture shows (English)"), max_length=200, required=False)
     new_files = DocumentsField(label=_("Add files"), required=False)
-    removed_files = RemovedFilesField(
-        label=_("Remove files"),
-        help_text=_("Tick a file to remove it when you save.")
-    )
+    removed_files = RemovedFilesField(label=_("Remove files"), help_text=_("Tick a file to remove it when you save."))
     offers = TagsField(
         label=_("Offers that it concerns"),
         required=False,

@@ -9,13 +9,10 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from members.models import Member, User
-from members.reach import Reach
-from news.calls import emails
 from news.calls.answering import save_answer
 from news.calls.closing import CallStep, ChangeDeadline, RecordOutcome
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
-from news.writing import WriteToRespondents
 
 
 class AddAnswer(CallStep):
@@ -78,42 +75,10 @@ class RemoveAnswer(Step[Post]):
         return gettext("The answer has been removed.")
 
 
-class WriteToInterested(WriteToRespondents):
-    title = _("Write to those who answered")
-    template = "admin/members/emailing_step.html"
-
-    @classmethod
-    def obstacle(cls, record: Post) -> str:
-        """Return an error message if nobody who answered the call can be emailed, or else an empty string."""
-        if not emails.interested(record).recipients:
-            return gettext("Nobody on the list has an email address.")
-        return ""
-
-    def reaches(self) -> list[tuple[str, Reach]]:
-        """Return the recipients for the confirmation page to show: one person of each member that answered the call.
-
-        The template takes a list of (caption, recipients) pairs. This step has a single pair, with an empty caption.
-        """
-        return [("", emails.interested(self.record))]
-
-    def preview(self) -> Preview:
-        """Describe the email to the members that answered the call, and list its recipients."""
-        message = _(
-            "The subject is the call’s title. Everybody gets an email of their own, with the text as you write it."
-        )
-        return Preview([message], emails.interested(self.record).recipients)
-
-    def take(self, by: User) -> str:
-        """Email the entered text to one person at each member that answered the call, and return the result message."""
-        people = emails.interested(self.record).recipients
-        return self.send(people, "news/emails/call_message", emails.key_of(self.record))
-
-
 # Each key is the last segment of the step's URL.
 STEPS: dict[str, type[Step]] = {
     "deadline": ChangeDeadline,
     "outcome": RecordOutcome,
     "add-answer": AddAnswer,
     "remove-answer": RemoveAnswer,
-    "write-to-interested": WriteToInterested,
 }

@@ -15,7 +15,6 @@ from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.outbox import Recipient, closed_addresses, deliverable_recipients, forget_mails
 from members.models import Member, User
 from news.events import emails, registering
-from news.events.outsiders import registrations_of_outsiders
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH, RegistrationQuerySet
 from news.respondents import Respondent

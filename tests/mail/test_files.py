@@ -25,7 +25,10 @@ def with_file(*people: str, name: str = NAME) -> MailFile:
     """Queue one email with a stored file for each of these people at example.org, and return the file."""
     file = MailFile()
     file.keep(name, "application/pdf", ContentFile(PDF))
-    recipients = [outbox.Recipient(f"{who}@example.org", language) for who, language in zip(people, 9 * ["lt", "en"], strict=False)]
+    recipients = [
+        outbox.Recipient(f"{who}@example.org", language)
+        for who, language in zip(people, 9 * ["lt", "en"], strict=False)
+    ]
     outbox.queue_mails(key=f"file:{file.pk}", recipients=recipients, template="mail/emails/test", files=[file])
     return file
 

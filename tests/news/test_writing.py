@@ -65,7 +65,8 @@ def test_only_groups_with_people_are_offered_and_an_empty_one_is_not_replaced_si
 
 
 @pytest.mark.parametrize(
-    ("group", "people"), [("registered", {"ona", "john"}), ("attended", {"ona"}), ("absent", {"john"}), ("waiting", {"petras"})]
+    ("group", "people"),
+    [("registered", {"ona", "john"}), ("attended", {"ona"}), ("absent", {"john"}), ("waiting", {"petras"})],
 )
 def test_an_email_reaches_the_chosen_group(desk, event, group, people):
     event.registrations.filter(name="Ona").update(attended=True)
@@ -76,7 +77,9 @@ def test_an_email_reaches_the_chosen_group(desk, event, group, people):
 
 
 def test_the_saved_wording_surrounds_the_text_in_each_readers_language(desk, event):
-    Wording.objects.create(template="news/emails/event_message", language="lt", subject="Žinia: {title}", text="Štai:\n\n{text}")
+    Wording.objects.create(
+        template="news/emails/event_message", language="lt", subject="Žinia: {title}", text="Štai:\n\n{text}"
+    )
     send(desk, draft(desk, event, text_lt="[Anketa](https://example.org/a)"))
     ona, john = letters()["ona"], letters()["john"]
     assert (ona.subject, john.subject) == ("Žinia: Mokymai", "About “Mokymai”")

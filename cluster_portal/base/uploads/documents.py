@@ -3,14 +3,9 @@
 from typing import TYPE_CHECKING
 
 from django import forms
-from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
-from django.utils.html import format_html
-from django.utils.safestring import SafeString
-from django.utils.translation import gettext as _
 
-from cluster_portal.base.dates import short_date
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
 from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, checked
