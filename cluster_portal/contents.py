@@ -60,6 +60,7 @@ import members.retention
 import news.admin
 import news.calls.mail_kinds
 import news.calls.reports
+import news.calls.start_page
 import news.calls.upkeep
 import news.cluster_file
 import news.erasure
@@ -68,6 +69,7 @@ import news.events.freeing
 import news.events.mail_kinds
 import news.events.registering
 import news.events.reports
+import news.events.start_page
 import news.mail_kinds
 import news.mistakes
 import news.recalling
@@ -112,13 +114,15 @@ def register_all() -> None:
 
 
 def register_start_page() -> None:
-    """Register each app's items for the admin's start page: to-dos, set-up checklist, coming dates and votes."""
+    """Register each app's items for the admin's start page: to-dos, set-up checklist, dates, figures and forms."""
     start_page.WAITING += [
         *applications.desk.start_page.WAITING,
+        *cluster_portal.operations.start_page.WAITING,
+        *cluster_portal.mail.start_page.WAITING,
+        *news.events.start_page.WAITING,
+        *news.calls.start_page.WAITING,
         *news.start_page.WAITING,
         *members.desk.start_page.WAITING,
-        *cluster_portal.mail.start_page.WAITING,
-        *cluster_portal.operations.start_page.WAITING,
         *cluster_portal.desk.notes.WAITING,
     ]
     start_page.CHECKLIST += [
@@ -131,11 +135,26 @@ def register_start_page() -> None:
     ]
     start_page.DATES += [
         *applications.desk.start_page.DATES,
+        *news.events.start_page.DATES,
+        *news.calls.start_page.DATES,
         *news.start_page.DATES,
         *members.desk.start_page.DATES,
         *cluster_portal.desk.notes.DATES,
     ]
-    start_page.PARTS += [applications.desk.start_page.VOTES]
+    start_page.TODAY += news.events.start_page.TODAY
+    start_page.PARTS += cluster_portal.mail.start_page.PARTS
+    start_page.FIGURES += [
+        *members.desk.start_page.FIGURES,
+        *news.events.start_page.FIGURES,
+        *applications.desk.start_page.FIGURES,
+        *news.calls.start_page.FIGURES,
+    ]
+    start_page.NEW += [
+        *news.start_page.NEW,
+        *news.events.start_page.NEW,
+        *news.calls.start_page.NEW,
+        *members.desk.start_page.NEW,
+    ]
 
 
 def register_desk_navigation() -> None:
@@ -173,6 +192,7 @@ def register_desk_navigation() -> None:
         ],
     }
     navigation.SECTION_OF_PAGE |= {"admin:members_transfer_import": "members", "admin:report-readiness": "reports"}
+    navigation.BADGES |= {"applications": applications.desk.start_page.count_waiting}
     navigation.HELP |= {
         "applications": "applications/desk/help.html",
         "members": "members/desk/help.html",
@@ -213,7 +233,7 @@ def register_desk_search_and_log() -> None:
         *applications.desk.start_page.SEARCHED,
         *news.start_page.SEARCHED,
         *members.desk.start_page.SEARCHED,
-        news.start_page.REGISTRATIONS,
+        *news.events.start_page.SEARCHED,
         *cluster_portal.mail.start_page.SEARCHED,
     ]
     log.TRAILS += [

@@ -1,59 +1,32 @@
-"""What the news add to the desk's start page: things to do, coming dates, and records for its search."""
+"""What posts add to the desk's start page: things to do, coming dates, the menu "New", and records for its search.
 
-from datetime import timedelta
+Events and calls have modules of their own.
+"""
 
-from django.db.models import Case, DateTimeField, Exists, F, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
-from django.db.models.functions import Cast, Concat, Greatest
-from django.utils import timezone
+from django.db.models import Q, QuerySet, Value
+from django.db.models.functions import Coalesce
+from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.dates import day_in_words
+from cluster_portal.base.text.bilingual import BilingualF
 from cluster_portal.country.lt.search import bare
-from cluster_portal.desk.rows import Source
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.rows import Source, Urgency
+from cluster_portal.desk.start_page import NewEntry
 from members.models import Member
-from news.models import CallAnswer, Post, Registration
-from news.models.event import ONLINE_VENUE
+from news.models import Post
 
-POST_URL_NAME = "admin:news_post_change"
+POST_PAGE = "admin:news_post_overview"
+POST_FORM = "admin:news_post_change"
+TITLE = BilingualF("title")
+# This query depends on neither the time nor the user. It is built once, because that takes longer than running it.
+MISNAMED = Post.objects.misnamed()
 
 
 def search_posts(query: str) -> QuerySet:
     """Return the posts whose title or summary contains `query`, ignoring case and accents."""
     return Post.objects.filter(search_title__contains=bare(Value(query)))
-
-
-def search_registrations(query: str) -> QuerySet:
-    """Return the registrations whose name or email address contains `query`."""
-    registrations = Registration.objects.alias(bare_name=bare("name"))
-    return registrations.filter(Q(bare_name__contains=bare(Value(query))) | Q(email__icontains=query))
-
-
-def events_without_attendance() -> QuerySet:
-    """Return the past events that had registered participants, but where nobody is marked as present."""
-    expected = Registration.objects.coming().exclude(name="")
-    present = Registration.objects.filter(attended=True)
-    past_events = Post.objects.held().filter(ends_at__lte=timezone.now())
-    return past_events.filter(pk__in=expected.values("post")).exclude(pk__in=present.values("post"))
-
-
-def coming_events() -> QuerySet:
-    """Return the upcoming events, each with a `label`: its title, plus a reminder if its online link is missing."""
-    lacks_link = Q(online_url="") & (Q(venue="") | Q(venue__iregex=ONLINE_VENUE))
-    message = _("the link to join is missing")
-    reminder = Case(When(lacks_link, then=Value(f" – {message}")), default=Value(""))
-    return Post.objects.live().upcoming().annotate(label=Concat("title_lt", reminder, output_field=TextField()))
-
-
-def calls_with_answers() -> QuerySet:
-    """Return the published calls for partners that have answers but no recorded outcome.
-
-    Each is annotated with `moved_at`, the time of its latest answer or its passed deadline, whichever is later. The
-    admin's start page uses that to show a dismissed call again when something new has happened.
-    """
-    answers = CallAnswer.objects.filter(post=OuterRef("pk")).order_by("-changed_at")
-    end_of_last_day = Cast(F("answer_by") + timedelta(days=1), DateTimeField())
-    closed_at = Case(When(answer_by__lt=timezone.localdate(), then=end_of_last_day))
-    calls = Post.objects.live().filter(Exists(answers.standing()), is_call=True, outcome="")
-    return calls.annotate(moved_at=Greatest(Subquery(answers.values("changed_at")[:1]), closed_at))
 
 
 def scheduled_about_inactive_members() -> QuerySet:
@@ -63,91 +36,77 @@ def scheduled_about_inactive_members() -> QuerySet:
 
 WAITING = [
     Source(
-        name="calls-answered",
-        title=_("Calls with answers"),
-        records=lambda user: calls_with_answers(),
-        page=POST_URL_NAME,
-        label="title_lt",
-        moment="moved_at",
-        hint=_("Read the answers. In the end write what came of it, or mark it as seen if nothing did"),
-    ),
-    Source(
-        name="events-unticked",
-        title=_("Events without attendance"),
-        records=lambda user: events_without_attendance(),
-        page=POST_URL_NAME,
-        label="title_lt",
-        moment="ends_at",
-        hint=_("Mark who was there: the yearly report counts them"),
+        name="posts-of-gone",
+        title=_("Check the scheduled posts about organisations that are not active members"),
+        records=lambda user: scheduled_about_inactive_members(),
+        page=POST_PAGE,
+        label=TITLE,
+        moment="updated_at",
+        row_title=_("Check the scheduled post “%(name)s”"),
+        describe=lambda row: gettext("It is about an organisation that is not an active member"),
+        icon="newspaper",
+        button=pgettext_lazy("to do", "Review"),
     ),
     Source(
         name="posts-without-english",
-        title=_("News posts without English"),
+        title=_("Translate the posts"),
         records=lambda user: Post.objects.published().filter(Q(title_en="") | Q(body_en="")),
-        page=POST_URL_NAME,
+        page=POST_PAGE,
         label="title_lt",
         moment="published_at",
+        row_title=_("Translate “%(name)s”"),
         hint=_("English pages show the Lithuanian text until there is one"),
+        icon="languages",
+        urgency=Urgency.HOUSEKEEPING,
+        button=pgettext_lazy("to do", "Translate"),
+        button_page=POST_FORM,
     ),
     Source(
         name="posts-misnamed",
-        title=_("News posts with a member’s former name"),
-        records=lambda user: Post.objects.misnamed(),
-        page=POST_URL_NAME,
-        label="title_lt",
+        title=_("Correct the members’ former names in posts"),
+        records=lambda user: MISNAMED.all(),
+        page=POST_PAGE,
+        label=TITLE,
         moment="renamed_at",
-        hint=_("The member has another name now: correct the post, or mark it as seen if the old name is right there"),
-    ),
-    Source(
-        name="posts-of-gone",
-        title=_("Scheduled posts about organisations that are not active members"),
-        records=lambda user: scheduled_about_inactive_members(),
-        page=POST_URL_NAME,
-        label="title_lt",
-        moment="updated_at",
-        hint=_("Unpublish the post, or mark it as seen if it should appear"),
+        row_title=_("Correct a member’s former name in “%(name)s”"),
+        hint=_("If the old name is right there, mark this as seen under “Later”"),
+        icon="pencil",
+        urgency=Urgency.HOUSEKEEPING,
+        button=pgettext_lazy("to do", "Correct"),
+        button_page=POST_FORM,
     ),
 ]
 DATES = [
     Source(
-        name="events",
-        title=_("Event"),
-        records=lambda user: coming_events(),
-        page=POST_URL_NAME,
-        label="label",
-        moment="starts_at",
-    ),
-    Source(
-        name="calls",
-        title=_("Last day of a call"),
-        records=lambda user: Post.objects.live().open_calls(),
-        page=POST_URL_NAME,
-        label="title_lt",
-        moment="answer_by",
-    ),
-    Source(
         name="posts-scheduled",
         title=_("Appears in the news"),
         records=lambda user: Post.objects.scheduled(),
-        page=POST_URL_NAME,
-        label="title_lt",
+        page=POST_PAGE,
+        label=TITLE,
         moment="published_at",
+        row_title=_("Appears in the news"),
+        describe=lambda row: row.label,
     ),
+]
+NEW = [
+    NewEntry(
+        title=pgettext_lazy("something new", "Post"),
+        hint=_("News or a document"),
+        icon="newspaper",
+        page="admin:news_post_add?kind=news",
+        area=DeskArea.NEWS,
+        shortcut=_("New post"),
+    )
 ]
 SEARCHED = [
     Source(
         name="posts",
-        title=_("News posts"),
+        title=_("News, events and calls"),
         records=search_posts,
-        page=POST_URL_NAME,
-        label="title_lt",
-        moment="published_at",
+        page=POST_PAGE,
+        label=TITLE,
+        moment=Coalesce("starts_at", "published_at"),
+        describe=lambda row: day_in_words(row.day),
+        icon="newspaper",
     )
 ]
-REGISTRATIONS = Source(
-    name="registrations",
-    title=_("Registrations for events"),
-    records=search_registrations,
-    page="admin:news_registration_change",
-    label=Concat("name", Value(" – "), "post__title_lt", output_field=TextField()),
-)

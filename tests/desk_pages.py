@@ -1,10 +1,14 @@
-"""Find the desk pages that the navigation links to, including those that any app registers."""
+"""Find the desk pages that the navigation links to, and read the desk's start page."""
+
+from collections.abc import Iterable
 
 from django.contrib.admin import site
-from django.test import RequestFactory
+from django.test import Client, RequestFactory
 from django.urls import reverse
 
 from cluster_portal.desk.navigation import navigation
+from cluster_portal.desk.rows import Row
+from cluster_portal.desk.to_do import ToDo
 from members.models import User
 
 
@@ -14,3 +18,14 @@ def listed_pages(person: User) -> list[str]:
     request.user = person
     pages = [page.address for entry in navigation(request, site._registry) for page in entry.pages]
     return [reverse("admin:index"), reverse("admin:help"), *pages]
+
+
+def waits(client: Client) -> dict[str, list[str]]:
+    """Return the names of the first records that wait in the to-do list of the client's start page, by source."""
+    sections = client.get(reverse("admin:index")).context["sections"]
+    return {group.source.name: [row.label for row in group.rows] for section in sections for group in section.groups}
+
+
+def shown(rows: Iterable[Row | ToDo]) -> list[tuple[str, str]]:
+    """Return the title and the grey line of each row of the start page, with ordinary spaces."""
+    return [(str(row.title), " ".join(row.line.split())) for row in rows]

@@ -1,23 +1,29 @@
-"""What this app adds to the desk's start page and search: pending work, upcoming dates and open ballots."""
+"""What this app adds to the desk's start page and search: pending decisions, upcoming dates and open ballots."""
 
-from functools import cache
 from typing import Any
 
-from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Value, Window
+from django.db.models import Count, Exists, F, Min, OuterRef, Q, QuerySet, Value
 from django.db.models.expressions import Combinable
 from django.db.models.functions import Coalesce
+from django.http import HttpRequest
+from django.urls import reverse
 from django.utils import timezone
+from django.utils.formats import date_format
+from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, ApplicationAccessRequest, Ballot, DecisionRule, Recusal, Status, Vote
+from cluster_portal.base.database import count_of
+from cluster_portal.base.dates import day_in_words
+from cluster_portal.base.text.bilingual import BilingualF
 from cluster_portal.country.lt.search import bare
+from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.rows import Source
-from cluster_portal.desk.start_page import Item, Part
+from cluster_portal.desk.rows import Row, Source, Urgency, facts
+from cluster_portal.desk.start_page import FigureSource, Item
 
-VOTES_SHOWN = 5
 PAGE = "admin:applications_application_change"
-LIST = "admin:applications_application_changelist"
+BALLOT_ENDS_AT = Coalesce("ballot__closes_early_at", "ballot__closes_at")
 
 
 def queue(*conditions: Q | Combinable, **values: Any) -> QuerySet:
@@ -25,110 +31,191 @@ def queue(*conditions: Q | Combinable, **values: Any) -> QuerySet:
     return Application.objects.waiting_for_coordinator().filter(*conditions, **values)
 
 
-@cache
-def all_recused() -> Combinable:
-    """Return a query condition for applications whose entitled founders have all recused themselves.
+def count_waiting(request: HttpRequest) -> int:
+    """Count the applications that wait for the coordinator's decision, for the badge in the desk's bar."""
+    return Application.objects.waiting_for_coordinator().count()
+
+
+def _voting_founders() -> QuerySet:
+    """Return a subquery for the entitled founders of the outer application that have not recused themselves.
 
     Both recusals declared in the portal and those recorded from a meeting count.
     """
-    recused = Recusal.objects.filter(ballot=OuterRef("ballot")).values("founder")
+    recused = Recusal.objects.filter(ballot=OuterRef("ballot"))
     recorded = Vote.objects.filter(ballot=OuterRef("ballot"), choice=Vote.Choice.RECUSED, objected_at=None)
     entitled = Ballot.entitled.through.objects.filter(ballot=OuterRef("ballot"))
-    return ~Exists(entitled.exclude(member__in=recused).exclude(member__in=recorded.values("founder")))
+    return entitled.exclude(member__in=recused.values("founder")).exclude(member__in=recorded.values("founder"))
+
+
+def _counted_votes() -> QuerySet:
+    """Return a subquery for the votes on the outer application that `Ballot.tally` counts."""
+    recused = Recusal.objects.filter(ballot=OuterRef("ballot"))
+    votes = Vote.objects.filter(ballot=OuterRef("ballot"), choice__in=Vote.CAST, objected_at=None)
+    return votes.exclude(founder__in=recused.values("founder"))
+
+
+ALL_RECUSED = ~Exists(_voting_founders())
+ENTITLED = count_of(_voting_founders())
+VOTED = count_of(_counted_votes())
+IN_FAVOUR = count_of(_counted_votes().filter(choice=Vote.Choice.FOR))
+
+
+def _describe_approval(row: Row) -> str:
+    """Say how many founders approved the application, and when."""
+    return facts(gettext("Founders approved it, %(in_favour)d of %(entitled)d") % row.details, row.age)
+
+
+def _describe_ballot(row: Row) -> str:
+    """Name the applicant, and say how many founders have voted."""
+    return facts(row.label, gettext("%(voted)d of %(entitled)d voted") % row.details)
 
 
 WAITING = [
     Source(
-        "applications-new",
-        _("New applications"),
-        lambda person: queue(status=Status.SUBMITTED, answer=""),
-        PAGE,
+        name="applications-approved",
+        title=_("Admit the approved applicants"),
+        records=lambda person: queue(status=Status.APPROVED),
+        page=PAGE,
+        moment="decided_at",
+        row_title=_("Admit %(name)s"),
+        describe=_describe_approval,
+        details={"in_favour": IN_FAVOUR, "entitled": ENTITLED},
+        icon="user-check",
+        urgency=Urgency.DECISION,
+        button=_("Admit…"),
+        button_page="admin:applications_application_admit",
+    ),
+    Source(
+        name="applications-new",
+        title=_("Review the new applications"),
+        records=lambda person: queue(status=Status.SUBMITTED, answer=""),
+        page=PAGE,
         moment="submitted_at",
-        hint=_("Review it, ask a question or open the vote"),
-        whole_list=f"{LIST}?status=submitted",
+        row_title=_("Review the application of %(name)s"),
+        describe=lambda row: facts(row.details["place"], row.age),
+        details={"place": BilingualF("municipality__name")},
+        icon="file-text",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Review"),
     ),
     Source(
-        "applications-answered",
-        _("Answered"),
-        lambda person: queue(~Q(answer=""), status=Status.SUBMITTED),
-        PAGE,
+        name="applications-answered",
+        title=_("Read the applicants’ answers"),
+        records=lambda person: queue(~Q(answer=""), status=Status.SUBMITTED),
+        page=PAGE,
         moment="updated_at",
-        hint=_("Read the answer, then open the vote"),
-        whole_list=f"{LIST}?status=submitted",
+        row_title=_("Read the answer of %(name)s"),
+        hint=_("Then open the vote"),
+        icon="message-square-reply",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Read"),
     ),
     Source(
-        "applications-silent",
-        _("Applicants who have not replied"),
-        lambda person: queue(status=Status.INFORMATION_REQUESTED),
-        PAGE,
+        name="applications-silent",
+        title=_("Decide on the applicants who have not replied"),
+        records=lambda person: queue(status=Status.INFORMATION_REQUESTED),
+        page=PAGE,
         moment="answer_by",
-        hint=_("Close for no answer, or set a new date"),
-        whole_list=f"{LIST}?status=information_requested",
+        row_title=_("Close the application of %(name)s, or set a new date"),
+        hint=_("The time to answer has run out"),
+        icon="clock",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Decide"),
     ),
     Source(
-        "applications-approved",
-        _("Approved by the founders"),
-        lambda person: queue(status=Status.APPROVED),
-        PAGE,
-        moment="decided_at",
-        hint=_("Admit the organisation"),
-        whole_list=f"{LIST}?status=approved",
-    ),
-    Source(
-        "applications-inquorate",
-        _("No quorum"),
-        lambda person: queue(~all_recused(), status=Status.LAPSED),
-        PAGE,
+        name="applications-inquorate",
+        title=_("Decide on the votes without a quorum"),
+        records=lambda person: queue(~ALL_RECUSED, status=Status.LAPSED),
+        page=PAGE,
         moment="ballot__closed_at",
-        hint=_("Extend the vote or reject the application"),
-        whole_list=f"{LIST}?status=lapsed",
+        row_title=_("Extend the vote on %(name)s, or reject it"),
+        hint=_("No quorum"),
+        icon="vote",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Decide"),
     ),
     Source(
-        "applications-recused",
-        _("All founders have recused themselves"),
-        lambda person: queue(all_recused(), status=Status.LAPSED),
-        PAGE,
+        name="applications-recused",
+        title=_("Take the applications to the general meeting"),
+        records=lambda person: queue(ALL_RECUSED, status=Status.LAPSED),
+        page=PAGE,
         moment="ballot__closed_at",
-        hint=_("Ask the general meeting to decide, then admit or reject"),
-        whole_list=f"{LIST}?status=lapsed",
+        row_title=_("Ask the general meeting to decide on %(name)s"),
+        hint=_("All founders have recused themselves"),
+        icon="vote",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Decide"),
     ),
     Source(
-        "applications-rejected",
-        _("Rejected by the founders"),
-        lambda person: queue(status=Status.REJECTED),
-        PAGE,
+        name="applications-rejected",
+        title=_("Tell the rejected applicants"),
+        records=lambda person: queue(status=Status.REJECTED),
+        page=PAGE,
         moment="decided_at",
-        hint=_("Tell the applicant and give the reason"),
-        whole_list=f"{LIST}?status=rejected",
+        row_title=_("Tell %(name)s the decision"),
+        hint=_("Rejected by the founders"),
+        icon="user-x",
+        urgency=Urgency.DECISION,
+        button=_("Tell…"),
+        button_page="admin:applications_application_reject",
     ),
     Source(
-        "applications-access",
-        _("Asking for access to an application"),
-        lambda person: ApplicationAccessRequest.waiting_for_coordinator(),
-        "applications:access-request",
+        name="applications-access",
+        title=_("Answer the requests for access to applications"),
+        records=lambda person: ApplicationAccessRequest.waiting_for_coordinator(),
+        page="applications:access-request",
         label="organisation__name",
         moment="asked_at",
-        hint=_("The applicant has not answered: find out who it is, then answer"),
+        row_title=_("Answer a request for access to the application of %(name)s"),
+        hint=_("The applicant has not answered: find out who asks"),
+        icon="key-round",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Answer"),
         area=DeskArea.APPLICATIONS,
     ),
 ]
 
 DATES = [
     Source(
-        "applications-votes",
-        _("Voting ends"),
-        lambda person: Application.objects.filter(status=Status.VOTING),
-        PAGE,
-        moment=Coalesce("ballot__closes_early_at", "ballot__closes_at"),
+        name="applications-votes",
+        title=_("Voting ends"),
+        records=lambda person: Application.objects.filter(status=Status.VOTING),
+        page=PAGE,
+        moment=BALLOT_ENDS_AT,
+        row_title=_("Voting ends"),
+        describe=_describe_ballot,
+        details={"voted": VOTED, "entitled": ENTITLED},
     ),
     Source(
-        "applications-answers",
-        _("Answer expected"),
-        lambda person: Application.objects.filter(answer_by__gte=timezone.localdate()),
-        PAGE,
+        name="applications-answers",
+        title=_("Answer expected"),
+        records=lambda person: Application.objects.filter(answer_by__gte=timezone.localdate()),
+        page=PAGE,
         moment="answer_by",
+        row_title=_("Answer expected"),
+        describe=lambda row: row.label,
     ),
 ]
+
+
+def open_ballots() -> Figure | None:
+    """Count the votes under way, and say when the first of them ends."""
+    ballots = Application.objects.filter(status=Status.VOTING).aggregate(count=Count("pk"), first=Min(BALLOT_ENDS_AT))
+    if not ballots["count"]:
+        return None
+    day = date_format(timezone.localdate(ballots["first"]), "MONTH_DAY_FORMAT")
+    line = gettext("The next closes on %(day)s")
+    if ballots["count"] == 1:
+        line = gettext("Closes on %(day)s")
+    return Figure(
+        label=gettext("Open ballots"),
+        number=ballots["count"],
+        url=reverse("admin:applications_application_changelist", query={"status": Status.VOTING}),
+        line=line % {"day": day},
+    )
+
+
+FIGURES = [FigureSource(open_ballots, DeskArea.APPLICATIONS)]
 
 CHECKLIST = [
     Item(
@@ -158,22 +245,13 @@ def search_applications(term: str) -> QuerySet:
 
 SEARCHED = [
     Source(
-        "applications",
-        _("Applications"),
-        search_applications,
-        PAGE,
+        name="applications",
+        title=_("Applications"),
+        records=search_applications,
+        page=PAGE,
         moment=Coalesce(F("submitted_at"), F("created_at")),
+        describe=lambda row: facts(Status(row.details["status"]).label, day_in_words(row.day)),
+        details={"status": "status"},
+        icon="file-text",
     )
 ]
-
-
-def votes_under_way() -> QuerySet:
-    """Return the applications in voting that have the nearest deadlines, at most `VOTES_SHOWN` of them.
-
-    Each is annotated with `under_way`, the total number of applications in voting.
-    """
-    voting = Application.objects.filter(status=Status.VOTING).annotate(under_way=Window(Count("*")))
-    return voting.with_ballot().order_by("ballot__closes_at", "pk")[:VOTES_SHOWN]
-
-
-VOTES = Part("applications/desk/votes.html", votes_under_way, DeskArea.APPLICATIONS)

@@ -1,4 +1,4 @@
-"""PostgreSQL helpers that the ORM lacks: switching roles, explicit locks and the names of violated constraints."""
+"""PostgreSQL helpers that the ORM lacks: switching roles, locks, counting subqueries and constraints' names."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -72,3 +72,10 @@ def violated_constraint(error: IntegrityError) -> str:
     """
     diagnostics = getattr(error.__cause__, "diag", None)
     return getattr(diagnostics, "constraint_name", None) or ""
+
+
+def count_of(rows: models.QuerySet[Any]) -> models.Subquery:
+    """Return a query expression for the number of `rows`, which may refer to the outer query with `OuterRef`."""
+    # Django's `Count` would add a GROUP BY, and then give no row where there is nothing to count.
+    count = models.Func("pk", function="COUNT", output_field=models.IntegerField())
+    return models.Subquery(rows.order_by().values(count=count))

@@ -26,7 +26,7 @@ from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account, is_coordinator, staff, works_on
-from cluster_portal.desk.rows import Source
+from cluster_portal.desk.rows import Row, Source
 
 
 def page_of(record: models.Model | None) -> str:
@@ -299,27 +299,34 @@ def orphaned_tasks(person: Account) -> models.QuerySet:
     return Task.objects.open().filter(visible_to(person)).exclude(assignee_has_access)
 
 
+def _describe_task(row: Row) -> str:
+    """Say when the task was due."""
+    return gettext("Your task, due %(when)s") % {"when": row.age}
+
+
 TASK_PAGE = "admin:desk_task_change"
 # The start page lists tasks that are due or orphaned as to-do items, and later tasks as upcoming dates.
 WAITING = [
     Source(
         name="tasks",
-        title=_("Tasks"),
+        title=_("Do your tasks"),
         records=lambda person: tasks_of(person).filter(due_on__lte=timezone.localdate()),
         page=TASK_PAGE,
         label="text",
         moment="due_on",
-        whole_list="admin:desk_task_changelist",
+        describe=_describe_task,
+        icon="square-check",
     ),
     Source(
         name="tasks-left-behind",
-        title=_("Unassigned tasks"),
+        title=_("Reassign the tasks of former colleagues"),
         records=orphaned_tasks,
         page=TASK_PAGE,
         label="text",
         moment="due_on",
-        hint=_("The person assigned no longer works on this: choose someone else"),
-        whole_list="admin:desk_task_changelist",
+        row_title=_("Reassign the task “%(name)s”"),
+        describe=lambda row: gettext("The person assigned no longer works on this: choose someone else"),
+        icon="square-check",
     ),
 ]
 DATES = [
@@ -330,5 +337,6 @@ DATES = [
         page=TASK_PAGE,
         label="text",
         moment="due_on",
+        hint=_("Your task"),
     )
 ]

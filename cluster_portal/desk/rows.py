@@ -1,19 +1,31 @@
 """Uniform lists of records from several tables, for the desk's to-do items, upcoming dates and search results."""
 
-from collections.abc import Callable, Iterable
-from dataclasses import dataclass
-from datetime import datetime
-from functools import cached_property
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date, datetime
+from operator import attrgetter
 from typing import Any
+from urllib.parse import urlsplit
 
-from django.db.models import Count, DateTimeField, QuerySet, TextField, Window
+from django.db.models import Count, DateTimeField, QuerySet, TextChoices, TextField, Value, Window
 from django.db.models.expressions import Combinable
-from django.db.models.functions import Cast
+from django.db.models.functions import Cast, JSONObject
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.functional import Promise
-from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
+from django.utils.translation import gettext, ngettext, pgettext_lazy
+from django.utils.translation import gettext_lazy as _
+
+SHORT_FACT = 16
+OPEN = pgettext_lazy("to do", "Open")
+
+
+class Urgency(TextChoices):
+    """The sections of the to-do list, in their order."""
+
+    DECISION = "decision", _("Needs your decision")
+    FOLLOW_UP = "follow-up", _("Follow up")
+    HOUSEKEEPING = "housekeeping", _("Housekeeping")
 
 
 @dataclass(frozen=True)
@@ -21,22 +33,45 @@ class Source:
     """A set of records for the desk's start page or search, and how to display each of them as a row."""
 
     name: str
+    # What the records are called together. For to-do items it starts with a verb.
     title: str | Promise
     # A function that returns the records. It gets the current user or, in a search, the query.
     records: Callable[[Any], QuerySet]
     # The URL name of a record's page, which takes its primary key.
     page: str
-    # The fields or expressions for a row's text and its time.
+    # The fields or expressions for a record's name and its time.
     label: str | Combinable = "name"
     moment: str | Combinable = "created_at"
+    # The grey line of every row, unless `describe` writes one for each.
     hint: str | Promise = ""
-    # The URL name of a list of all these records, optionally followed by "?" and a filter. The link appears if some
-    # records are not shown, or if `step` is set.
+    # The URL name of a desk list in which these records can be handled together, optionally followed by "?" and a
+    # filter, and the label of the button that opens it.
     whole_list: str = ""
-    # The label of an action that can be taken on all the records at once in that list.
     step: str | Promise = ""
     # The `DeskArea` that grants access. It is needed only if `page` does not belong to a model admin.
     area: str = ""
+    # The title of a row, in which "%(name)s" stands for the record's name.
+    row_title: str | Promise = "%(name)s"
+    # A function that writes the grey line of a row, and the further fields or expressions that it finds in
+    # `Row.details`.
+    describe: "Callable[[Row], str] | None" = None
+    details: Mapping[str, str | Combinable] = field(default_factory=dict)
+    # The name of a Lucide icon.
+    icon: str = "circle-dot"
+    # The section of the to-do list.
+    urgency: Urgency = Urgency.FOLLOW_UP
+    # The label of a to-do item's button, and the URL name of the step that it opens if that is not `page`.
+    button: str | Promise = OPEN
+    button_page: str = ""
+    # Whether the date tiles of these records stand out as events.
+    is_event: bool = False
+
+    @property
+    def whole_list_address(self) -> str:
+        """Return the URL of the desk list in which the records can be handled together, or "" if there is none."""
+        if not self.whole_list:
+            return ""
+        return address_of(self.whole_list)
 
 
 @dataclass(frozen=True)
@@ -44,24 +79,47 @@ class Row:
     """One record of a `Source`, as a list displays it."""
 
     source: Source
-    key: int | str
+    key: str
     label: str
     moment: datetime
-    # The number of records in the source, including those that are not shown.
-    total: int
+    details: Mapping[str, Any]
+
+    @property
+    def title(self) -> str:
+        """Return the row's title, such as "Admit Alfa"."""
+        return str(self.source.row_title) % {"name": self.label}
+
+    @property
+    def line(self) -> str:
+        """Return the grey line below the title."""
+        if self.source.describe:
+            return self.source.describe(self)
+        return str(self.source.hint)
 
     @property
     def address(self) -> str:
         """Return the URL of the record's page."""
         return reverse(self.source.page, args=[self.key])
 
-    @cached_property
+    @property
+    def button_address(self) -> str:
+        """Return the URL of the step that completes this to-do item."""
+        return reverse(self.source.button_page or self.source.page, args=[self.key])
+
+    @property
+    def day(self) -> date:
+        """Return the local date of the row's `moment`."""
+        return timezone.localdate(self.moment)
+
+    @property
     def age(self) -> str:
-        """Return the time since the row's `moment` as translated text, such as "today" or "3 days"."""
-        days = (timezone.localdate() - timezone.localtime(self.moment).date()).days
+        """Return how long ago the row's `moment` was, such as "today" or "3 days ago"."""
+        days = (timezone.localdate() - self.day).days
         if days <= 0:
-            return _("today")
-        return ngettext("%(count)d day", "%(count)d days", days) % {"count": days}
+            return gettext("today")
+        if days == 1:
+            return gettext("yesterday")
+        return ngettext("%(count)d day ago", "%(count)d days ago", days) % {"count": days}
 
 
 @dataclass(frozen=True)
@@ -70,48 +128,62 @@ class Group:
 
     source: Source
     rows: list[Row]
+    # The number of records in the source, including those that are not shown.
+    total: int
 
     @property
-    def total(self) -> int:
-        """Return the number of records in this group, including those that are not shown."""
-        return self.rows[0].total
-
-    @property
-    def whole_list(self) -> str:
-        """Return the URL of the admin list with all of this group's records, or "" if no link is needed or possible.
-
-        A link is needed if some records are not shown, or if the list offers an action on all of them.
-        """
-        url_name, _mark, query = self.source.whole_list.partition("?")
-        is_needed = self.source.step or self.total > len(self.rows)
-        if not url_name or not is_needed:
-            return ""
-        return f"{reverse(url_name)}?{query}"
+    def left_out(self) -> int:
+        """Return the number of records that are not shown."""
+        return self.total - len(self.rows)
 
 
-def rows_of(source: Source, records: QuerySet, most: int, newest_first: bool = False) -> list[Row]:
-    """Turn up to `most` of the records into display rows with a label and a time, oldest first by default.
+def address_of(page: str) -> str:
+    """Return the URL of `page`, which is a URL name that a query string or a fragment may follow."""
+    parts = urlsplit(f"/{page}")
+    return parts._replace(path=reverse(parts.path.removeprefix("/"))).geturl()
 
-    `source` says which fields give the label and the time. Each row also has the total number of records.
+
+def facts(*parts: str | Promise | None) -> str:
+    """Join the parts of a grey line with dots, leaving out the empty ones. Short parts do not break across lines."""
+    texts = []
+    for text in map(str, filter(None, parts)):
+        if len(text) <= SHORT_FACT:
+            text = text.replace(" ", "\N{NO-BREAK SPACE}")
+        texts.append(text)
+    return " · ".join(texts)
+
+
+def groups_of(found: Sequence[tuple[Source, QuerySet]], most: int, newest_first: bool = False) -> list[Group]:
+    """Return a group of up to `most` rows, oldest first by default, for each source that has any records.
+
+    `found` pairs each source with its records. One query reads them all, because the start page has dozens of sources.
     """
-    annotated = records.order_by().annotate(
+    if not found:
+        return []
+    first, *others = [_columns(source, records, most, newest_first) for source, records in found]
+    sources = {source.name: source for source, _records in found}
+    groups: dict[str, Group] = {}
+    for values in first.union(*others, all=True):
+        source = sources[values["row_source"]]
+        row = Row(source, values["row_key"], values["row_label"], values["row_moment"], values["row_details"])
+        groups.setdefault(source.name, Group(source, [], values["row_total"])).rows.append(row)
+    # A union does not promise to keep the order of its parts or of their rows.
+    for group in groups.values():
+        group.rows.sort(key=attrgetter("moment"), reverse=newest_first)
+    return [groups[name] for name in sources if name in groups]
+
+
+def _columns(source: Source, records: QuerySet, most: int, newest_first: bool) -> QuerySet:
+    """Return the first `most` records in columns that have the same types for every source."""
+    columns = records.values(
+        row_source=Value(source.name),
+        row_key=Cast("pk", TextField()),
         row_label=Cast(source.label, TextField()),
         row_moment=Cast(source.moment, DateTimeField()),
+        row_details=JSONObject(**source.details),
         row_total=Window(Count("*")),
     )
-    ordered = annotated.order_by("-row_moment" if newest_first else "row_moment", "pk")
-    return [
-        Row(source=source, key=pk, label=label, moment=moment, total=total)
-        for pk, label, moment, total in ordered.values_list("pk", "row_label", "row_moment", "row_total")[:most]
-    ]
-
-
-def groups(sources: Iterable[Source], found: Iterable[list[Row]]) -> list[Group]:
-    """Return a `Group` of display rows for each source (a list on the start page or in the search) that has any.
-
-    `found` has one list of rows for each source, in the same order.
-    """
-    return [Group(source, rows) for source, rows in zip(sources, found, strict=True) if rows]
+    return columns.order_by("-row_moment" if newest_first else "row_moment", "pk")[:most]
 
 
 SEARCH_RESULTS_SHOWN = 10
@@ -126,5 +198,5 @@ def search(words: str, sources: list[Source]) -> list[Group]:
     """
     if not any(character.isalnum() for character in words):
         return []
-    found = [rows_of(source, source.records(words), SEARCH_RESULTS_SHOWN, newest_first=True) for source in sources]
-    return groups(sources, found)
+    found = [(source, source.records(words)) for source in sources]
+    return groups_of(found, SEARCH_RESULTS_SHOWN, newest_first=True)

@@ -1,7 +1,6 @@
 """The admin site for the coordinator's desk: its start page, search, log, help and access checks."""
 
 from collections.abc import Callable, Iterable
-from datetime import timedelta
 from functools import update_wrapper
 from typing import Any, TypeVar, cast
 
@@ -20,7 +19,7 @@ from django.template.response import TemplateResponse
 from django.urls import URLPattern, URLResolver, path, re_path, reverse
 from django.utils.decorators import method_decorator
 from django.utils.functional import Promise
-from django.utils.timezone import localdate, now
+from django.utils.timezone import localdate
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_POST
@@ -29,13 +28,13 @@ from django.views.generic import RedirectView
 from cluster_portal import __version__
 from cluster_portal.base.required import required
 from cluster_portal.base.text.cleaning import clean_line
-from cluster_portal.desk import start_page
+from cluster_portal.desk import start_page, to_do
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.entrance import answer_before
 from cluster_portal.desk.filters import SavedFilterForm, filter_of
 from cluster_portal.desk.log import LogForm, log
 from cluster_portal.desk.models import SavedFilter, Snooze
-from cluster_portal.desk.navigation import HELP, SECTIONS, navigation
+from cluster_portal.desk.navigation import HELP, SECTIONS, Link, navigation
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, keeps_rights, works_on
 from cluster_portal.desk.rows import SEARCHED, Source, search
 
@@ -85,6 +84,7 @@ class CoordinatorSite(admin.AdminSite):
             path("search/", self.admin_view(self.search), name="search"),
             path("log/", self.admin_view(self.log), name="log"),
             path("snooze/", self.admin_view(require_POST(self.snooze)), name="snooze"),
+            path("to-do/<slug:name>/", self.admin_view(self.to_do_list), name="to-do"),
             path("help/", self.admin_view(self.help), name="help"),
             path("settings/", self.admin_view(self.settings), name="settings"),
             path("filters/", self.admin_view(require_POST(self.saved_filters)), name="saved-filters"),
@@ -149,17 +149,43 @@ class CoordinatorSite(admin.AdminSite):
         )
 
     def index(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> TemplateResponse:
-        """Show the start page: the setup checklist, to-do items, upcoming dates and the parts that apps add."""
+        """Show the start page: today's event, key figures, the to-do list, the setup checklist and upcoming dates."""
+        person = request.user
+        groups = to_do.waiting_for(person, self.visible_sources(start_page.WAITING, request))
         return self.show(
             request,
             "admin/desk.html",
-            _("To do"),
-            checklist=start_page.checklist(request.user),
-            groups=start_page.waiting_for(request.user, self.visible_sources(start_page.WAITING, request)),
-            dates=start_page.dates_to_come(request.user, self.visible_sources(start_page.DATES, request)),
-            parts=[(part.template, part.content()) for part in start_page.PARTS if works_on(request.user, part.area)],
-            snoozed=Snooze.objects.filter(person=required(request.user.pk), until__gt=localdate()).count(),
-            in_a_week=localdate() + timedelta(days=7),
+            _("Today"),
+            greeting=start_page.greeting(),
+            today=localdate(),
+            new_entries=start_page.new_entries(person),
+            todays_rows=start_page.earliest_rows(person, self.visible_sources(start_page.TODAY, request)),
+            parts=start_page.parts(person),
+            figures=start_page.figures(person),
+            sections=to_do.sections(groups),
+            snoozed=to_do.snoozed_count(person),
+            snooze_until=to_do.usual_snooze_day(),
+            checklist=start_page.checklist(person),
+            dates=start_page.earliest_rows(person, self.visible_sources(start_page.DATES, request)),
+        )
+
+    def to_do_list(self, request: HttpRequest, name: str) -> HttpResponse:
+        """List the to-do items of one source, which the start page shows as a single item if there are many."""
+        sources = [source for source in self.visible_sources(start_page.WAITING, request) if source.name == name]
+        if not sources:
+            raise Http404
+        groups = to_do.waiting_for(request.user, sources, to_do.LISTED)
+        if not groups:
+            return redirect("admin:index")
+        (group,) = groups
+        return self.show(
+            request,
+            "admin/to_do/list.html",
+            group.source.title,
+            group=group,
+            items=[to_do.item_for(row) for row in group.rows],
+            snooze_until=to_do.usual_snooze_day(),
+            back_link=Link(_("To do"), reverse("admin:index")),
         )
 
     def help(self, request: HttpRequest) -> TemplateResponse:
@@ -191,22 +217,18 @@ class CoordinatorSite(admin.AdminSite):
         messages.error(request, " ".join(str(error) for errors in form.errors.values() for error in errors))
 
     def snooze(self, request: HttpRequest) -> HttpResponse:
-        """Hide the posted to-do item from the user's start page, and redirect to that page.
+        """Hide the posted to-do item from the user's start page, and redirect to the page that showed it.
 
         It is hidden until the posted date or, without a date, until its record changes. If the POST has `wake`, instead
         show again all items that the user has hidden until a date.
         """
-        user_pk = required(request.user.pk)
-        form = start_page.SnoozeForm(request.POST)
+        form = to_do.SnoozeForm(request.POST)
         if "wake" in request.POST:
-            Snooze.objects.filter(person=user_pk).exclude(until=None).delete()
+            Snooze.objects.filter(person=required(request.user.pk)).exclude(until=None).delete()
         elif form.is_valid():
-            Snooze.objects.update_or_create(
-                person_id=user_pk,
-                source=form.cleaned_data["source"],
-                record=form.cleaned_data["record"],
-                defaults={"until": form.cleaned_data["until"], "snoozed_at": now()},
-            )
+            form.save(request.user, self.visible_sources(start_page.WAITING, request))
+            if "from_list" in request.POST:
+                return redirect("admin:to-do", form.cleaned_data["source"])
         else:
             self.report_errors(request, form)
         return redirect("admin:index")

@@ -1,33 +1,26 @@
-"""The desk's start page: the setup checklist, to-do items, upcoming dates and the parts that apps add.
+"""What the desk's start page shows: today's events, key figures, the setup checklist, dates and the menu "New".
 
-`contents.py` lists the contents of each.
+`contents.py` lists the contents of each. `to_do.py` builds the to-do list.
 """
 
-import re
 from collections.abc import Callable
 from dataclasses import dataclass
-from datetime import date, timedelta
 from operator import attrgetter
 from typing import Any
 
-from django import forms
 from django.contrib.auth import get_user_model
-from django.core.exceptions import ValidationError
-from django.db.models import DateTimeField, Exists, OuterRef, Q, QuerySet, TextField
-from django.db.models.functions import Cast
-from django.urls import reverse
+from django.db.models import Exists, OuterRef
 from django.utils import timezone
 from django.utils.functional import Promise
-from django.utils.translation import gettext_lazy as _
+from django.utils.translation import gettext
 
-from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.required import required
+from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account, works_on
-from cluster_portal.desk.rows import Group, Row, Source, groups, rows_of
+from cluster_portal.desk.rows import Row, Source, address_of, groups_of
 
-WAITING_SHOWN = 5
-DATES_SHOWN = 10
+DATES_SHOWN = 6
+FIGURES_SHOWN = 4
 
 
 @dataclass(frozen=True)
@@ -46,13 +39,12 @@ class Item:
     @property
     def address(self) -> str:
         """Return the URL of the page on which the user can complete this checklist item."""
-        url_name, suffix = required(re.fullmatch(r"([\w:-]+)(.*)", self.page)).groups()
-        return reverse(url_name) + suffix
+        return address_of(self.page)
 
 
 @dataclass(frozen=True)
 class Part:
-    """A custom block on the start page, for the staff who work on `area`.
+    """A custom block above the start page's figures, for the staff who work on `area`.
 
     `content` is called on each visit, and the template gets its result as `part`. If that is empty, nothing is shown.
     """
@@ -62,6 +54,34 @@ class Part:
     area: str
 
 
+@dataclass(frozen=True)
+class FigureSource:
+    """A function that computes a key figure for the staff who work on `area`. It returns None if there is nothing."""
+
+    figure: Callable[[], Figure | None]
+    area: str
+
+
+@dataclass(frozen=True)
+class NewEntry:
+    """An entry in the menu "New", for the staff who work on `area`."""
+
+    title: str | Promise
+    hint: str | Promise
+    # The name of a Lucide icon.
+    icon: str
+    # The URL name of the form, optionally with a query string.
+    page: str
+    area: str
+    # The label of a link that opens the form in one press, for the forms that are needed most often.
+    shortcut: str | Promise = ""
+
+    @property
+    def address(self) -> str:
+        """Return the URL of the form."""
+        return address_of(self.page)
+
+
 # Nobody ticks an item off. Whether it is done is computed from the data.
 CHECKLIST: list[Item] = []
 # The value of `Snooze.source` for the checklist.
@@ -69,33 +89,22 @@ CHECKLIST_SNOOZED = "checklist"
 # The to-do items. An item disappears when its work is done. Until then it can be snoozed until a date, or marked as
 # seen. A seen item returns when its record changes, or when the record needs attention again after it was done.
 WAITING: list[Source] = []
+# What takes place today, which comes before everything else.
+TODAY: list[Source] = []
 DATES: list[Source] = []
+FIGURES: list[FigureSource] = []
 PARTS: list[Part] = []
+NEW: list[NewEntry] = []
 
 
-def snooze_source_choices() -> list[tuple[str, str]]:
-    """Return the choices for what staff can hide from the start page: each to-do list and the checklist."""
-    names = [source.name for source in WAITING] + [CHECKLIST_SNOOZED]
-    return [(name, name) for name in names]
-
-
-class SnoozeForm(Prompts, forms.Form):
-    """The form that hides a to-do item until a date or, without a date, until its record changes."""
-
-    source = forms.ChoiceField(choices=snooze_source_choices)
-    record = forms.CharField(max_length=40)
-    until = forms.DateField(required=False, error_messages={"invalid": _("Choose a day to snooze until.")})
-
-    def clean_until(self) -> date | None:
-        """Return the date until which the to-do item is hidden, or None. It must be from tomorrow to a year from now.
-
-        An item that was hidden for longer would be forgotten.
-        """
-        until = self.cleaned_data["until"]
-        today = timezone.localdate()
-        if until and not today < until <= today + timedelta(days=366):
-            raise ValidationError(_("Choose a day from tomorrow to a year from now."))
-        return until
+def greeting() -> str:
+    """Return the greeting for the local time of day."""
+    hour = timezone.localtime().hour
+    if hour < 12:
+        return gettext("Good morning")
+    if hour < 18:
+        return gettext("Good afternoon")
+    return gettext("Good evening")
 
 
 def checklist(person: Account) -> list[Item]:
@@ -110,37 +119,25 @@ def checklist(person: Account) -> list[Item]:
     return [item for item, is_done in zip(items, done, strict=False) if not is_done]
 
 
-def waiting_for(person: Account, sources: list[Source]) -> list[Group]:
-    """Return the to-do items for the person's start page, as one group for each list in `sources` that has any.
-
-    A group has its oldest WAITING_SHOWN items. Items that the person has hidden (snoozed) are left out.
-    """
-    # Most sources have no snoozes. Checking for them in every source's query would take a third of the page's time.
-    snoozed_sources = set(Snooze.objects.filter(person=person.pk).values_list("source", flat=True))
-    rows_by_source = []
-    for source in sources:
-        records = source.records(person)
-        if source.name in snoozed_sources:
-            records = without_snoozed(records, source, person)
-        rows_by_source.append(rows_of(source, records, WAITING_SHOWN))
-    return groups(sources, rows_by_source)
+def figures(person: Account) -> list[Figure]:
+    """Return the first FIGURES_SHOWN key figures that the person may see and that have something to count."""
+    shown = [source.figure() for source in FIGURES if works_on(person, source.area)]
+    return [figure for figure in shown if figure][:FIGURES_SHOWN]
 
 
-def without_snoozed(records: QuerySet, source: Source, person: Account) -> QuerySet:
-    """Return the `records` of the to-do list `source`, without those that the person has hidden from the start page.
-
-    A record is hidden until a chosen date or, if it was marked as seen, until it changes.
-    """
-    records = records.annotate(waiting_since=Cast(source.moment, DateTimeField()))
-    snoozes = Snooze.objects.filter(person=person.pk, source=source.name, record=Cast(OuterRef("pk"), TextField()))
-    until_later = Q(until__gt=timezone.localdate())
-    seen_since_last_change = Q(until=None, snoozed_at__gte=OuterRef("waiting_since"))
-    return records.filter(~Exists(snoozes.filter(until_later | seen_since_last_change)))
+def parts(person: Account) -> list[tuple[str, object]]:
+    """Return the template and the content of each custom block that the person may see and that is not empty."""
+    contents = [(part.template, part.content()) for part in PARTS if works_on(person, part.area)]
+    return [(template, content) for template, content in contents if content]
 
 
-def dates_to_come(person: Account, sources: list[Source]) -> list[Row]:
-    """Return the first DATES_SHOWN upcoming dates, such as deadlines, for the person's start page, earliest first."""
-    rows = []
-    for source in sources:
-        rows += rows_of(source, source.records(person), DATES_SHOWN)
+def new_entries(person: Account) -> list[NewEntry]:
+    """Return the entries of the menu "New" that the person may open."""
+    return [entry for entry in NEW if works_on(person, entry.area)]
+
+
+def earliest_rows(person: Account, sources: list[Source]) -> list[Row]:
+    """Return the first DATES_SHOWN rows of all these sources together, earliest first."""
+    groups = groups_of([(source, source.records(person)) for source in sources], DATES_SHOWN)
+    rows = [row for group in groups for row in group.rows]
     return sorted(rows, key=attrgetter("moment"))[:DATES_SHOWN]

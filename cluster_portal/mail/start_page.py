@@ -1,18 +1,22 @@
-"""The outbox's entries on the desk's start page: problem emails, a checklist item and search results."""
+"""The outbox's entries on the desk's start page: delivery problems, a checklist item and search results."""
 
-from django.db.models import Exists, F, Func, Q, QuerySet, TextField, Value
-from django.db.models.functions import Concat
+from datetime import timedelta
+
+from django.db.models import Count, Exists, F, Func, Q, QuerySet, TextField, Value
+from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base import erased
+from cluster_portal.base.dates import day_in_words
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.rows import Source
-from cluster_portal.desk.start_page import Item
-from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.desk.rows import Source, facts
+from cluster_portal.desk.start_page import Item, Part
+from cluster_portal.mail.delivery import can_send
+from cluster_portal.mail.models import OutgoingMail, Stoppage
 
 PAGE = "admin:mail_outgoingmail_change"
 LIST = "admin:mail_outgoingmail_changelist"
-LABEL = Concat(F("subject"), Value(" → "), F("to"), output_field=TextField())
+LATE = timedelta(minutes=10)
 
 
 def search_emails(query: str) -> QuerySet:
@@ -29,24 +33,45 @@ def unaccented(text: F | Value) -> Func:
     return Func(text, function="f_unaccent", output_field=TextField())
 
 
+def delivery_problems() -> dict[str, object]:
+    """Return whether emails are late, no mail server is configured, or the server accepts nothing.
+
+    The result is empty if all is well.
+    """
+    counts = OutgoingMail.objects.filter(status="queued").aggregate(
+        queued=Count("pk"), late=Count("pk", filter=Q(created_at__lt=timezone.now() - LATE))
+    )
+    problems = {"late": counts["late"], "goes_nowhere": not can_send()}
+    if counts["queued"]:
+        problems["stoppage"] = Stoppage.objects.first()
+    return {name: problem for name, problem in problems.items() if problem}
+
+
+PARTS = [Part("admin/mail/attention.html", delivery_problems, DeskArea.SETTINGS)]
 WAITING = [
     Source(
-        "emails-uncertain",
-        _("Uncertain emails"),
-        lambda person: OutgoingMail.objects.filter(status="uncertain"),
-        PAGE,
-        label=LABEL,
-        hint=_("They may not have arrived: ask, or send them again"),
-        whole_list=f"{LIST}?status__exact=uncertain",
+        name="emails-failed",
+        title=_("Resend or delete the failed emails"),
+        records=lambda person: OutgoingMail.objects.filter(status="failed"),
+        page=PAGE,
+        label="to",
+        row_title=_("Resend or delete a failed email to %(name)s"),
+        describe=lambda row: facts(row.details["subject"], row.age),
+        details={"subject": "subject"},
+        whole_list=f"{LIST}?status__exact=failed",
+        icon="mail-x",
     ),
     Source(
-        "emails-failed",
-        _("Failed emails"),
-        lambda person: OutgoingMail.objects.filter(status="failed"),
-        PAGE,
-        label=LABEL,
-        hint=_("Read the server’s answer, then send them again or delete them"),
-        whole_list=f"{LIST}?status__exact=failed",
+        name="emails-uncertain",
+        title=_("Check whether emails arrived"),
+        records=lambda person: OutgoingMail.objects.filter(status="uncertain"),
+        page=PAGE,
+        label="to",
+        row_title=_("Check whether an email reached %(name)s"),
+        describe=lambda row: facts(row.details["subject"], row.age),
+        details={"subject": "subject"},
+        whole_list=f"{LIST}?status__exact=uncertain",
+        icon="mail-warning",
     ),
 ]
 CHECKLIST = [
@@ -58,4 +83,15 @@ CHECKLIST = [
         DeskArea.SETTINGS,
     ),
 ]
-SEARCHED = [Source("emails", _("Emails"), search_emails, PAGE, label=LABEL)]
+SEARCHED = [
+    Source(
+        name="emails",
+        title=_("Emails"),
+        records=search_emails,
+        page=PAGE,
+        label="subject",
+        describe=lambda row: facts(row.details["to"], day_in_words(row.day)),
+        details={"to": "to"},
+        icon="mail",
+    )
+]

@@ -3,6 +3,7 @@
 from django.contrib.auth.base_user import AbstractBaseUser
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils import timezone
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.permissions import DeskArea
@@ -33,11 +34,13 @@ def overdue_backup(user: AbstractBaseUser) -> QuerySet[Backup]:
 WAITING = [
     Source(
         name="backups-too-old",
-        title=_("No newer backup than this one"),
+        title=_("Ask the server administrator why backups have stopped"),
         records=overdue_backup,
         page="admin:operations_backup_change",
         label="path",
         moment="made_at",
-        hint=_("Ask the server administrator why"),
+        row_title=_("Ask the server administrator why backups have stopped"),
+        describe=lambda row: gettext("The last one was made %(when)s") % {"when": row.age},
+        icon="triangle-alert",
     ),
 ]

@@ -1,23 +1,29 @@
-"""What members and people add to the desk's start page (dates, to-do lists, checklists) and to its search."""
+"""What members and people add to the desk's start page (dates, to-do items, figures, checklists) and to its search."""
+
+from datetime import date
 
 from allauth.mfa.models import Authenticator
 from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
-from django.db.models import Case, CharField, Exists, F, OuterRef, Q, QuerySet, Value, When
-from django.db.models.functions import Cast, Concat, Replace
+from django.db.models import Case, CharField, Count, Exists, F, OuterRef, Q, QuerySet, Value, When
+from django.db.models.functions import Concat, Replace
+from django.urls import reverse
 from django.utils import timezone
+from django.utils.translation import gettext, ngettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base import erased
+from cluster_portal.base.dates import day_in_words
 from cluster_portal.country.lt.search import bare
+from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.rows import Source
-from cluster_portal.desk.start_page import Item
+from cluster_portal.desk.rows import Row, Source, Urgency, facts
+from cluster_portal.desk.start_page import FigureSource, Item, NewEntry
 from cluster_portal.mail.models import BadAddress
 from members.accounts.second_factor import FACTORS
 from members.models import Member, MemberAccessRequest, User, YearlyConfirmation
 from members.people.contact_persons import unrepresented
 
 MEMBER_PAGE = "admin:members_member_change"
+MEMBER_FORM = "admin:members_member_change"
 MEMBER_LIST = "admin:members_member_changelist"
 FOUNDER_LIST = f"{MEMBER_LIST}?is_founder__exact=1"
 ERASE_PERSON_PAGE = "admin:members_user_anonymise"
@@ -47,6 +53,12 @@ def leaving_members(condition: Q) -> QuerySet[Member]:
     return Member.objects.filter(condition, departures__outcome="waiting")
 
 
+def _describe_erasure(row: Row) -> str:
+    """Say by which day the law requires the data to be erased."""
+    day = day_in_words(date.fromisoformat(row.details["due_on"]))
+    return gettext("At the person’s request: the law allows until %(day)s") % {"day": day}
+
+
 DATES = [
     Source(
         name="erasures",
@@ -55,6 +67,8 @@ DATES = [
         page=ERASE_PERSON_PAGE,
         label="email",
         moment="erasure_requests__due_on",
+        row_title=_("Personal data must be erased"),
+        describe=lambda row: row.label,
     ),
     Source(
         name="departures",
@@ -62,103 +76,162 @@ DATES = [
         records=lambda person: leaving_members(Q(departures__confirmed_day__gte=timezone.localdate())),
         page=END_MEMBERSHIP_PAGE,
         moment="departures__confirmed_day",
+        row_title=_("The membership ends"),
+        describe=lambda row: row.label,
     ),
 ]
 WAITING = [
     Source(
         name="erasures",
-        title=_("People who ask for their data to be erased"),
+        title=_("Erase the data of the people who ask for it"),
         records=lambda person: people_requesting_erasure(),
         page=ERASE_PERSON_PAGE,
-        label=Concat(
-            "email",
-            Value(" – "),
-            Value(_("by"), CharField()),
-            Value(" "),
-            Cast("erasure_requests__due_on", CharField()),
-        ),
+        label="email",
         moment="erasure_requests__asked_at",
-        hint=_("Within a month of the request, as the law asks"),
+        row_title=_("Erase the data of %(name)s"),
+        describe=_describe_erasure,
+        details={"due_on": "erasure_requests__due_on"},
+        icon="eraser",
+        urgency=Urgency.DECISION,
+        button=_("Erase…"),
     ),
     Source(
         name="record-changes",
-        title=_("Members that ask to change their record"),
+        title=_("Approve the changes that members ask for"),
         records=lambda person: Member.objects.filter(recordchanges__outcome="waiting"),
         page="admin:members_member_record_change",
         moment="recordchanges__asked_at",
-        hint=_("Accept or refuse the new name, code, kind, municipality or logo"),
+        row_title=_("Approve a change for %(name)s"),
+        hint=_("A new name, code, kind, municipality or logo"),
+        icon="file-pen",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Review"),
     ),
     Source(
         name="departures",
-        title=_("Members that leave"),
+        title=_("Confirm that members leave"),
         records=lambda person: leaving_members(
             Q(departures__confirmed_day=None) | Q(departures__confirmed_day__lt=timezone.localdate())
         ),
         page=END_MEMBERSHIP_PAGE,
         moment="departures__asked_at",
-        hint=_("Confirm from which day the membership ends"),
-    ),
-    Source(
-        name="founders-without-voter",
-        title=_("Founders without a voter"),
-        records=lambda person: Member.objects.public().lacking("voter"),
-        page=MEMBER_PAGE,
-        hint=_("Appoint a representative who votes for the founder"),
-        whole_list=f"{MEMBER_LIST}?status__exact=active&lacks=voter",
-    ),
-    Source(
-        name="addresses-bad",
-        title=_("Addresses that do not accept email"),
-        records=lambda person: undeliverable_addresses(),
-        page="admin:members_user_address",
-        label="address",
-        moment="since",
-        hint=_("Ask the person for another address, and change it"),
-    ),
-    Source(
-        name="members-edited",
-        title=_("Changed by their representatives"),
-        records=lambda person: Member.objects.exclude(edited_at=None),
-        page=MEMBER_PAGE,
-        moment="edited_at",
-        hint=_("Look at the change in the member’s history"),
-    ),
-    Source(
-        name="members-without-owner",
-        title=_("Members without a main representative"),
-        records=lambda person: unrepresented(),
-        page=MEMBER_PAGE,
-        whole_list=f"{MEMBER_LIST}?status__exact=active&lacks=owner",
-        step=_("Invite them or enter their addresses"),
-        hint=_("Appoint a person who keeps the member’s page up to date"),
+        row_title=_("Confirm that %(name)s leaves"),
+        hint=_("Choose the day on which the membership ends"),
+        icon="log-out",
+        urgency=Urgency.DECISION,
+        button=_("Confirm…"),
     ),
     Source(
         name="members-access",
-        title=_("Asking for access to a member"),
+        title=_("Answer the requests for access to members"),
         records=lambda person: MemberAccessRequest.waiting_for_coordinator(),
         page="access-request",
         label="organisation__name",
         moment="asked_at",
-        hint=_("The member’s representatives have not answered: find out who it is, then answer"),
+        row_title=_("Answer a request for access to %(name)s"),
+        hint=_("Its representatives have not answered: find out who asks"),
+        icon="key-round",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Answer"),
         area=DeskArea.MEMBERS,
     ),
     Source(
+        name="founders-without-voter",
+        title=_("Appoint the founders’ voters"),
+        records=lambda person: Member.objects.public().lacking("voter"),
+        page=MEMBER_PAGE,
+        row_title=_("Appoint a voter for %(name)s"),
+        describe=lambda row: gettext("A founder without a voter cannot vote"),
+        icon="vote",
+        button=pgettext_lazy("to do", "Appoint"),
+        button_page=MEMBER_FORM,
+    ),
+    Source(
+        name="addresses-bad",
+        title=_("Replace the addresses that do not accept email"),
+        records=lambda person: undeliverable_addresses(),
+        page="admin:members_user_address",
+        label="address",
+        moment="since",
+        row_title=_("Replace the address %(name)s"),
+        hint=_("It does not accept email: ask for another"),
+        icon="mail-x",
+        button=pgettext_lazy("to do", "Replace"),
+    ),
+    Source(
+        name="members-edited",
+        title=_("Check what members changed on their pages"),
+        records=lambda person: Member.objects.exclude(edited_at=None),
+        page=MEMBER_PAGE,
+        moment="edited_at",
+        row_title=_("Check what %(name)s changed"),
+        describe=lambda row: facts(_("Changed by its representatives"), row.age),
+        icon="history",
+        urgency=Urgency.HOUSEKEEPING,
+        button=pgettext_lazy("to do", "Review"),
+    ),
+    Source(
+        name="members-without-owner",
+        title=_("Invite the members’ main representatives"),
+        records=lambda person: unrepresented(),
+        page=MEMBER_PAGE,
+        row_title=_("Invite a main representative for %(name)s"),
+        hint=_("Nobody keeps the member’s page up to date"),
+        whole_list=f"{MEMBER_LIST}?status__exact=active&lacks=owner",
+        step=pgettext_lazy("to do", "Invite"),
+        icon="user-plus",
+        urgency=Urgency.HOUSEKEEPING,
+        button=pgettext_lazy("to do", "Invite"),
+    ),
+    Source(
         name="members-unconfirmed",
-        title=_("Members whose main representatives have not confirmed their details"),
+        title=_("Call the members that have not confirmed their details"),
         records=lambda person: Member.objects.public().filter(confirmations__in=YearlyConfirmation.objects.silent()),
         page=MEMBER_PAGE,
         moment="confirmations__asked_at",
-        hint=_("They were asked by email three times: call them, and ask them to save the page of the organisation"),
-        whole_list=f"{MEMBER_LIST}?status__exact=active&lacks=confirmation",
+        row_title=_("Call %(name)s to confirm its details"),
+        hint=_("Three emails went unanswered: ask them to save the organisation’s page"),
+        icon="phone",
+        urgency=Urgency.HOUSEKEEPING,
     ),
     Source(
         name="members-without-english",
-        title=_("Members without an English summary"),
+        title=_("Translate the members’ summaries"),
         records=lambda person: Member.objects.public().lacking("english"),
         page=MEMBER_PAGE,
+        row_title=_("Translate the summary of %(name)s"),
         hint=_("English pages show the Lithuanian text until there is one"),
-        whole_list=f"{MEMBER_LIST}?status__exact=active&lacks=english",
+        icon="languages",
+        urgency=Urgency.HOUSEKEEPING,
+        button=pgettext_lazy("to do", "Translate"),
+        button_page=MEMBER_FORM,
     ),
+]
+
+
+def active_members() -> Figure | None:
+    """Count the active members, and those among them that joined this year."""
+    this_year = Q(joined_on__year=timezone.localdate().year)
+    members = Member.objects.public().aggregate(count=Count("pk"), new=Count("pk", filter=this_year))
+    if not members["count"]:
+        return None
+    line = ""
+    if members["new"]:
+        line = ngettext("%(new)d joined this year", "%(new)d joined this year", members["new"]) % members
+    url = reverse(MEMBER_LIST, query={"status__exact": Member.Status.ACTIVE})
+    return Figure(label=gettext("Members"), number=members["count"], url=url, line=line)
+
+
+FIGURES = [FigureSource(active_members, DeskArea.MEMBERS)]
+NEW = [
+    NewEntry(
+        title=pgettext_lazy("something new", "Email"),
+        hint=_("To all or some members"),
+        icon="mail",
+        page="admin:members_mailing_add",
+        area=DeskArea.MEMBERS,
+        shortcut=_("Write to members"),
+    )
 ]
 
 FOUNDERS_CHECKLIST = [
@@ -211,20 +284,29 @@ def search_members(text: str) -> QuerySet:
     return members.annotate(shown=Case(When(matches_former_name, then=with_former_names), default=F("name")))
 
 
-def search_people(text: str) -> QuerySet:
-    """Search people by name or email address. People whose data were erased are left out."""
-    people = User.objects.exclude(email__endswith=f"@{erased.DOMAIN}").annotate(names=bare("first_name", "last_name"))
-    return people.filter(names__contains=bare(Value(text))) | people.filter(email__icontains=text)
-
-
 SEARCHED = [
-    Source(name="members", title=_("Members"), records=search_members, page=MEMBER_PAGE, label="shown"),
+    Source(
+        name="members",
+        title=_("Members"),
+        records=search_members,
+        page=MEMBER_PAGE,
+        label="shown",
+        describe=lambda row: facts(Member.Status(row.details["status"]).label, row.details["contact"]),
+        details={"status": "status", "contact": "contact_name"},
+        icon="building-2",
+    ),
     Source(
         name="people",
         title=_("People"),
-        records=search_people,
+        records=User.objects.sought,
         page="admin:members_user_change",
         label="email",
         moment="date_joined",
+        describe=lambda row: facts(row.details["name"].strip(), row.details["job"]),
+        details={
+            "name": Concat("first_name", Value(" "), "last_name", output_field=CharField()),
+            "job": "job_title",
+        },
+        icon="user",
     ),
 ]

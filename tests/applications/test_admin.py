@@ -19,6 +19,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
 from news.models import Post
 from tests import factories
+from tests.desk_pages import shown, waits
 from tests.forms import filled_in
 from tests.markup import markup
 
@@ -99,33 +100,29 @@ def test_the_index_shows_what_waits(desk, applicant, coordinator, founders):
     page = desk.get(reverse("admin:index")).content.decode()
     assert waiting.name in page
     assert under_way.name in page
-    assert "balsavo 0 iš 5." in page
 
 
 def test_the_index_counts_the_votes_under_way_as_the_tally_does(desk, applicant, coordinator, founders):
-    application = factories.voting(applicant, coordinator)
+    application = factories.voting(applicant, coordinator, name="Alfa")
     voting.cast_vote(application, founders[0].voter, "for")
     voting.recuse(application, founders[0].voter, "competitor")
     voting.record_votes(application, coordinator, {founders[1]: "against"}, timezone.localdate(), "Posėdis Nr. 7")
     voting.object_to_vote(application, founders[1].voter, "Posėdyje nebuvome.")
     voting.cast_vote(application, founders[2].voter, "abstain")
-    page = desk.get("/admin/").content.decode()
-    assert "Už – 0, prieš – 0, susilaikė – 1; balsavo 1 iš 4." in page
+    tally = Application.objects.get().ballot.tally()
+    assert (tally.voted, tally.entitled) == (1, 4)
+    assert shown(desk.get("/admin/").context["dates"]) == [("Balsavimas baigiasi", "Alfa · balsavo 1 iš 4")]
 
 
-def test_the_index_tells_a_vote_without_a_quorum_from_one_that_all_founders_left(
-    desk, applicant, coordinator, founders
-):
-    lapsed = [factories.voting(person, coordinator) for person in (applicant, factories.person())]
+def test_the_index_tells_a_vote_without_a_quorum_from_one_that_all_founders_left(desk, coordinator, founders):
+    lapsed = [factories.voting(factories.person(), coordinator, name=name) for name in ("Alfa", "Beta")]
     for founder in founders:
         voting.recuse(lapsed[0], founder.voter, "competitor")
     voting.recuse(lapsed[1], founders[0].voter, "competitor")
     with guard_lifted():
         Application.objects.filter(pk=lapsed[1].pk).update(status=Status.LAPSED)
-    groups = desk.get("/admin/").context["groups"]
-    found = {str(group.source.title): [row.key for row in group.rows] for group in groups}
-    assert found["Nėra kvorumo"] == [lapsed[1].pk]
-    assert found["Nusišalino visi steigėjai"] == [lapsed[0].pk]
+    found = waits(desk)
+    assert (found["applications-recused"], found["applications-inquorate"]) == (["Alfa"], ["Beta"])
 
 
 def test_after_a_withdrawal_nobody_has_not_voted_yet(desk, applicant, coordinator, founders):
@@ -344,12 +341,12 @@ def test_a_former_member_takes_up_its_record_again(desk, applicant, coordinator,
 
 def test_the_desk_says_so_when_nothing_waits(desk, applicant):
     Member.objects.all().delete()  # Founders without a main representative would be listed as pending work.
-    words = "Šiuo metu nieko atlikti nereikia"
+    words = "Šiuo metu nieko skubaus nėra"
     assert words in desk.get("/admin/").content.decode()
     factories.submitted(applicant, name="Alfa")
     page = desk.get("/admin/").content.decode()
     assert words not in page
-    assert re.search(r"Nauji prašymai.*Alfa", page, re.DOTALL)
+    assert "Peržiūrėti prašymą: Alfa" in page
 
 
 @pytest.mark.parametrize("path", ["mail/outgoingmail/?status__exact=%00", "members/member/?q=%00"])

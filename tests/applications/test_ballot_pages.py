@@ -9,7 +9,6 @@ from django.core.files.base import ContentFile
 from django.urls import reverse
 from django.utils import timezone, translation
 
-from applications.desk.start_page import votes_under_way
 from applications.models import Application, Attachment, Ballot, Recusal, Status, Vote
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
@@ -292,7 +291,6 @@ def test_ballots_that_end_on_one_day_stand_in_the_order_in_which_they_were_opene
         return [application for application, _mine in client.get(reverse("ballots:list")).context[name]]
 
     assert listed("waiting") == opened
-    assert list(votes_under_way()) == opened
     for application in opened:
         voting.cast_vote(application, founders[0].voter, "abstain")
     assert listed("under_way") == opened

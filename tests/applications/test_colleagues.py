@@ -14,6 +14,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative, User
 from members.people.invitations import ask
 from tests import factories
+from tests.desk_pages import waits
 from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
@@ -189,5 +190,4 @@ def test_a_colleague_asks_for_access_and_the_applicant_gives_it(applicant, coord
     User.objects.filter(pk=applicant.pk).update(is_active=False)
     other = ask(ApplicationAccessRequest(person=factories.person(), organisation=application, asked_for="301844044"))
     assert ApplicationAccessRequest.waiting_for_coordinator().get() == other
-    groups = browser(coordinator).get("/admin/").context["groups"]
-    assert "applications-access" in [group.source.name for group in groups]
+    assert "applications-access" in waits(browser(coordinator))

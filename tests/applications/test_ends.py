@@ -17,6 +17,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Member
 from tests import factories
 from tests.applications.test_workflow import LEADS_TO
+from tests.desk_pages import waits
 from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
@@ -271,8 +272,7 @@ def test_the_applicant_is_reminded_a_week_and_a_day_before_and_then_waits_at_the
 
     def waiting() -> list[str]:
         desk.force_login(coordinator)
-        groups = desk.get("/admin/").context["groups"]
-        return [row.label for group in groups if group.source.name == "applications-silent" for row in group.rows]
+        return waits(desk).get("applications-silent", [])
 
     assert "Laukiama atsakymo" in desk.get("/admin/").content.decode()
     assert waiting() == []

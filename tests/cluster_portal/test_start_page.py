@@ -1,6 +1,6 @@
 """Tests of the desk's start page (pending items, their age and snoozing), its search and its navigation."""
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 
 import pytest
@@ -9,14 +9,18 @@ from django.contrib.contenttypes.models import ContentType
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.desk import start_page
 from cluster_portal.desk.models import Snooze, Task
 from cluster_portal.desk.navigation import SECTIONS
-from cluster_portal.desk.start_page import WAITING_SHOWN
+from cluster_portal.desk.rows import SEARCHED, Row, Source
 from cluster_portal.desk.tasks import forget_snoozed
+from cluster_portal.desk.templatetags.components import icon
+from cluster_portal.desk.to_do import ROWS_SHOWN, ToDo
 from cluster_portal.operations.models import Backup
 from members.models import Member, User
 from news.models import Post
 from tests import factories
+from tests.desk_pages import shown, waits
 from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -28,21 +32,131 @@ def desk(client, coordinator):
     return client
 
 
-def waits(desk) -> dict[str, list[str]]:
-    """Return the labels of the start page's pending items, by source."""
-    return {
-        group.source.name: [row.label for row in group.rows]
-        for group in desk.get(reverse("admin:index")).context["groups"]
-    }
+def items(desk) -> dict[str, list[ToDo]]:
+    """Return the items of the to-do list, by section."""
+    return {section.urgency: section.items for section in desk.get("/admin/").context["sections"]}
 
 
-def test_what_waits_is_there_with_its_age_until_it_is_done(desk):
+def figures(desk) -> list[tuple[str, int]]:
+    return [(figure.label, figure.number) for figure in desk.get("/admin/").context["figures"]]
+
+
+def test_what_waits_is_there_until_it_is_done(desk):
     member = factories.member("Alfa")
-    Member.objects.filter(pk=member.pk).update(created_at=timezone.now() - timedelta(days=21))
     assert waits(desk)["members-without-owner"] == ["Alfa"]
-    assert ">21 diena</time>" in markup(desk.get("/admin/"))
     member.representatives.create(user=factories.person(), role="owner")
     assert "members-without-owner" not in waits(desk)
+
+
+@pytest.mark.parametrize(("days", "age"), [(0, "šiandien"), (1, "vakar"), (21, "prieš 21 dieną")])
+def test_a_decision_says_how_long_it_has_waited(desk, monkeypatch, days, age):
+    asked_at = datetime(2027, 5, 4, 12, tzinfo=timezone.get_default_timezone())
+    monkeypatch.setattr("django.utils.timezone.now", lambda: asked_at)
+    factories.submitted(factories.person(), name="100% <b>")
+    monkeypatch.setattr("django.utils.timezone.now", lambda: asked_at + timedelta(days=days))
+    desk.force_login(factories.person(is_staff=True))
+    ((title, line),) = shown(items(desk)["decision"])
+    assert (title, line.rpartition(" · ")[2]) == ("Peržiūrėti prašymą: 100% <b>", age)
+
+
+def test_decisions_come_first_and_lead_to_their_step_and_only_housekeeping_is_folded(desk, coordinator, founders):
+    approved = factories.approved(factories.person(), coordinator, founders, name="Alfa")
+    Backup.objects.create(made_at=timezone.now() - timedelta(days=3), path="a.tar", size=1, is_apart=True)
+    found = items(desk)
+    assert list(found) == ["decision", "follow-up", "housekeeping"]
+    (admit,) = found["decision"]
+    tally = approved.ballot.tally()
+    assert shown([admit]) == [("Priimti į klasterį: Alfa", f"Steigėjai pritarė, {tally.for_} iš 5 · šiandien")]
+    assert admit.button_address == reverse("admin:applications_application_admit", args=[approved.pk])
+    before_the_fold = markup(desk.get("/admin/")).partition('<details class="fold">')[0]
+    assert before_the_fold.count('class="sign decide"') == 1
+    assert "nebedaromos atsarginės kopijos" in before_the_fold
+    assert "Pakviesti pagrindinius" not in before_the_fold
+
+
+def test_many_records_are_one_item_that_opens_their_list(desk):
+    names = ["Alfa", "Beta", "Gama", "Delta", "Zeta"]
+    members = [factories.member(name, edited_at=timezone.now()) for name in names]
+    (item,) = (item for item in items(desk)["housekeeping"] if item.source.name == "members-edited")
+    assert (item.count, item.line) == (5, "Alfa, Beta, Gama ir dar 2")
+    seen = {"source": "members-edited", "record": members[0].pk, "from_list": ""}
+    rest = desk.post(reverse("admin:snooze"), seen, follow=True)
+    assert rest.wsgi_request.path == item.address
+    assert [item.record for item in rest.context["items"]] == [str(member.pk) for member in members[1:]]
+    Member.objects.update(edited_at=None)
+    assert desk.get(item.address).url == "/admin/"
+
+
+def test_putting_off_many_records_at_once_does_not_hide_later_ones(desk):
+    for _number in range(ROWS_SHOWN + 1):
+        factories.member()
+    tomorrow = timezone.localdate() + timedelta(days=1)
+    for _press in range(2):
+        desk.post(reverse("admin:snooze"), {"source": "members-without-owner", "record": "all", "until": tomorrow})
+    factories.member("Alfa")
+    assert waits(desk)["members-without-owner"] == ["Alfa"]
+
+
+def test_staff_get_only_the_figures_forms_and_lists_of_their_areas(desk):
+    factories.member("Alfa")
+    factories.call()
+    desk.force_login(factories.person(is_staff=True, desk_areas=["news"]))
+    assert figures(desk) == [("Vykstančios paieškos", 1)]
+    assert [entry.address for entry in desk.get("/admin/").context["new_entries"]] == [
+        f"/admin/news/post/add/?kind={kind}" for kind in ("news", "event", "call")
+    ]
+    assert desk.get(reverse("admin:to-do", args=["members-without-owner"])).status_code == 404
+    desk.post(reverse("admin:snooze"), {"source": "members-without-owner", "record": "all"})
+    assert not Snooze.objects.filter(record=Member.objects.get().pk).exists()
+
+
+def test_a_figure_appears_once_there_is_something_to_count_and_opens_its_list(desk, coordinator):
+    assert figures(desk) == []
+    factories.founders()
+    factories.member("Buvęs", status="suspended")
+    factories.voting(factories.person(), coordinator)
+    factories.submitted(factories.person())
+    factories.call()
+    factories.call("uzdarytas", is_closed_early=True)
+    assert figures(desk) == [("Nariai", 5), ("Vykstantys balsavimai", 1), ("Vykstančios paieškos", 1)]
+    members, ballots, calls = desk.get("/admin/").context["figures"]
+    assert [desk.get(figure.url).context["cl"].result_count for figure in (members, ballots)] == [5, 1]
+    assert "Stendas" in desk.get(calls.url).text
+
+
+def test_the_bar_counts_the_applications_that_wait_for_a_decision(desk, coordinator, founders):
+    factories.submitted(factories.person())
+    factories.voting(factories.person(), coordinator)
+    factories.approved(factories.person(), coordinator, founders)
+    badges = {section.name: section.badge for section in desk.get("/admin/help/").context["navigation"]}
+    assert badges["applications"] == 2
+
+
+@pytest.mark.parametrize(
+    ("language", "hour", "greeting"),
+    [("lt", 11, "Labas rytas"), ("en", 12, "Good afternoon, Rasa"), ("en", 18, "Good evening, Rasa")],
+)
+def test_the_greeting_follows_the_hour_and_has_a_name_only_in_english(client, monkeypatch, language, hour, greeting):
+    moment = datetime(2027, 5, 4, hour, tzinfo=timezone.get_default_timezone())
+    monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
+    client.force_login(factories.person(is_staff=True, first_name="Rasa", language=language))
+    assert f"<h1>{greeting}</h1>" in markup(client.get("/admin/"))
+
+
+def test_every_source_has_an_icon_and_pages_that_exist():
+    for source in [*start_page.WAITING, *start_page.TODAY, *start_page.DATES, *SEARCHED]:
+        row = Row(source, "1", "Alfa", timezone.now(), {})
+        assert all([icon(source.icon), row.title, row.address, row.button_address]), source.name
+
+
+def test_a_source_with_only_the_released_arguments_is_shown(desk, monkeypatch):
+    source = Source(
+        "own", "Savi", lambda person: Member.objects.all(), "admin:members_member_change", hint="100% tikra"
+    )
+    monkeypatch.setattr(start_page, "WAITING", [source])
+    factories.member("Alfa")
+    ((title, line),) = shown(items(desk)["follow-up"])
+    assert (title, line.partition(" · ")[0]) == ("Alfa", "100% tikra")
 
 
 def test_a_snoozed_row_comes_back_on_its_day_and_only_its_person_misses_it(desk):
@@ -92,13 +206,11 @@ def test_the_start_page_asks_the_same_however_much_waits(desk, django_assert_max
 
     add(1)
     desk.get("/admin/")  # The first request of a process also fills Django's cache of content types.
-    with django_assert_max_num_queries(50) as few:
+    with django_assert_max_num_queries(18) as few:
         desk.get("/admin/")
-    add(WAITING_SHOWN + 1)
+    add(ROWS_SHOWN + 1)
     with django_assert_max_num_queries(len(few)):
-        page = desk.get("/admin/")
-    (group,) = (group for group in page.context["groups"] if group.source.name == "members-edited")
-    assert (len(group.rows), group.total) == (WAITING_SHOWN, WAITING_SHOWN + 2)
+        desk.get("/admin/")
 
 
 def test_one_box_finds_members_people_applications_posts_and_emails(desk, applicant):

@@ -36,14 +36,14 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand = Hand(desk)
 
     hand.begin()  # Close a spam application.
-    hand.press("link", "Pelningi kreditai")
+    hand.open("Pelningi kreditai")
     hand.press("link", "Baigti be sprendimo")
     hand.press("radio", "brukalas")
     hand.press("button", "Baigti nagrinėti")
     hand.said("Prašymo nagrinėjimas baigtas.")
 
     hand.begin()  # Record the votes of a meeting.
-    hand.press("link", "Gintaro robotika")
+    hand.open("Gintaro robotika")
     hand.press("link", "Įrašyti posėdyje ar raštu atiduotus balsus")
     desk.get_by_label("Rašto ar posėdžio data").fill(timezone.localdate().isoformat())
     desk.get_by_label("Dokumento rekvizitai").fill("Posėdžio protokolas Nr. 7")
@@ -53,8 +53,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.said("Balsai įrašyti")
 
     hand.begin()  # Admit an organisation.
-    hand.press("link", "Žaliosios dangos")
-    hand.press("link", "Priimti į klasterį")
+    desk.get_by_role("link", name="Priimti…").click()
     hand.press("button", "Priimti nariu")
     hand.said("Priimta: nario puslapis ir naujiena paskelbti")
 

@@ -40,7 +40,7 @@ def test_a_logo_from_svg_is_seen_accepted_and_shown(opened_by, owner, coordinato
     assert shown.evaluate("image => [image.naturalWidth, image.naturalHeight]") == [480, 120]
 
     desk = opened_by(coordinator, "/admin/")
-    desk.locator("a[href$='/record-change/']").click()
+    desk.get_by_role("link", name="Patvirtinti duomenų pakeitimą: Alfa", exact=True).click()
     expect(desk.get_by_role("img", name="Naujas logotipas", exact=True)).to_be_visible()
     desk.get_by_role("button", name="Pritarti", exact=True).click()
     expect(desk.get_by_text("Nario duomenys pakeisti.")).to_be_visible()

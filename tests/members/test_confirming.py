@@ -15,7 +15,7 @@ from django.utils import timezone
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import Member, Representative, YearlyConfirmation
 from members.organisation.confirming import ask_owners, link
-from tests import factories
+from tests import desk_pages, factories
 from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -44,9 +44,9 @@ def let_pass(days: int) -> None:
 
 def waits(client, coordinator) -> bool:
     client.force_login(coordinator)
-    groups = client.get(reverse("admin:index")).context["groups"]
+    waiting = desk_pages.waits(client)
     client.logout()
-    return "members-unconfirmed" in {group.source.name for group in groups}
+    return "members-unconfirmed" in waiting
 
 
 def test_an_owner_is_asked_once_and_reminded_twice_and_then_the_coordinator_sees_it(client, owner, coordinator):

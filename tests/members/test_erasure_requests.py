@@ -7,6 +7,7 @@ from django.db import IntegrityError, transaction
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.base.dates import day_in_words
 from cluster_portal.mail.models import OutgoingMail
 from members.models import ErasureRequest, Member, Representative, User
 from members.privacy import erasure
@@ -51,7 +52,8 @@ def test_the_desk_shows_who_asks_and_until_when(client, coordinator, applicant):
     due = in_a_month(timezone.localdate())
     log_in(client, coordinator)
     start = client.get(reverse("admin:index")).content.decode()
-    assert f"{applicant.email} – iki {due}" in start
+    assert f"Ištrinti asmens duomenis: {applicant.email}" in start
+    assert f"iki {day_in_words(due)}" in start
     assert erasing(applicant) in start
     assert "BDAR 12 straipsnio 3 dalis" in client.get(erasing(applicant)).content.decode()
 

@@ -11,6 +11,7 @@ from members.desk.merging import obstacles
 from members.models import Departure, Member, MembershipStep, Representative
 from members.tasks import end_memberships
 from tests import factories
+from tests.desk_pages import waits
 from tests.forms import filled_in
 
 pytestmark = pytest.mark.django_db
@@ -63,7 +64,7 @@ def test_an_owner_announces_it_everybody_is_told_and_the_coordinator_ends_the_me
     assert (Member.objects.get().status, ended.kind, ended.reason) == ("former", "end", "Keičiame veiklą.")
     assert Departure.objects.get().outcome == "accepted"
     assert {mail.to for mail in OutgoingMail.objects.all()} == {"ona@example.org", "petras@example.org"}
-    assert "departures" not in {group.source.name for group in client.get(reverse("admin:index")).context["groups"]}
+    assert "departures" not in waits(client)
     client.logout()
     assert client.get(member.get_absolute_url()).status_code == 410
     for answer in (signed(client, people[0]).get(LEAVE), client.post(STAY)):
@@ -91,7 +92,7 @@ def test_a_day_ahead_is_confirmed_everybody_told_once_and_the_membership_ends_on
     emails = list(OutgoingMail.objects.values_list("to", "subject"))
     assert sorted(emails) == [(person.email, "Patvirtinta: „Alfa“ išstoja iš klasterio") for person in people]
     start = client.get(reverse("admin:index"))
-    assert "departures" not in {group.source.name for group in start.context["groups"]}
+    assert "departures" not in waits(client)
     assert [(row.label, timezone.localdate(row.moment)) for row in start.context["dates"]] == [("Alfa", day)]
     assert (end_memberships(), Member.objects.get().status, MembershipStep.objects.count()) == (0, "active", 0)
     assert client.get(member.get_absolute_url()).status_code == 200
@@ -158,8 +159,7 @@ def test_a_member_that_coordinates_by_then_waits_at_the_desk(client, member, peo
     Member.objects.update(is_founder=True, is_coordinator=True)
     Departure.objects.update(confirmed_day=timezone.localdate() - timedelta(days=1))
     assert (end_memberships(), Member.objects.get().status) == (0, "active")
-    start = signed(client, coordinator).get(reverse("admin:index"))
-    assert "departures" in {group.source.name for group in start.context["groups"]}
+    assert "departures" in waits(signed(client, coordinator))
 
 
 def test_a_member_whose_leaving_is_confirmed_is_merged_away_once_it_has_left(client, member, people, coordinator):

@@ -20,6 +20,7 @@ from members.people.invitations import ask_for_access
 from members.people.voters import create_voter
 from members.privacy.erasure import anonymise
 from tests import factories
+from tests.desk_pages import waits
 from tests.forms import filled_in
 from tests.markup import markup
 from tests.members.test_entrance import by_code
@@ -313,7 +314,7 @@ def test_who_asks_for_access_learns_nothing_and_the_owner_answers(alfa, owner):
     assert mail.to == "ona@example.org"
     assert "Petras (petras@example.org)" in mail.text
     assert "Dirbu rinkodaroje." in mail.text
-    assert "asked" not in [group.source.name for group in waiting()]
+    assert "asked" not in waiting()
     page = asked.get_absolute_url()
     content = browser(person).get(page).content.decode()
     assert "301844044" in content
@@ -332,13 +333,13 @@ def test_who_asks_for_access_learns_nothing_and_the_owner_answers(alfa, owner):
     assert ("petras@example.org", "editor") in roles(alfa)
 
 
-def waiting() -> list[Any]:
+def waiting() -> dict[str, list[str]]:
     client = browser(User.objects.filter(is_staff=True).first() or factories.person(is_staff=True))
-    return client.get("/admin/").context["groups"]
+    return waits(client)
 
 
 def waits_at_the_desk() -> bool:
-    return "members-access" in [group.source.name for group in waiting()]
+    return "members-access" in waiting()
 
 
 def test_the_coordinator_answers_where_there_is_no_owner_or_none_has_answered(alfa, owner, coordinator):
@@ -394,7 +395,7 @@ def test_one_press_invites_the_contact_person_of_every_member_without_a_main_rep
     shown = desk.get("/admin/members/member/")
     assert set(shown.context["with_address"]) == {*many}
     assert "Be adreso</a></li>" in markup(shown)
-    assert "members-without-owner" in [group.source.name for group in waiting()]
+    assert "members-without-owner" in waiting()
     for _press in range(2):
         desk.post("/admin/members/member/invite/")
     assert set(MemberInvitation.objects.values_list("organisation", "role")) == {

@@ -2,6 +2,8 @@
 
 from typing import Any
 
+from django.db.models import F, TextField, Value
+from django.db.models.functions import Coalesce, NullIf
 from django.utils.translation import get_language
 
 
@@ -21,6 +23,16 @@ class Bilingual:
             return self
         preferred, fallback = field_order(self.name)
         return getattr(instance, preferred) or getattr(instance, fallback)
+
+
+class BilingualF(F):
+    """A query expression that reads a pair of fields as `Bilingual` does, in the current language."""
+
+    def resolve_expression(self, *args: Any, **kwargs: Any) -> Any:
+        """Resolve to the field of the current language, or to the other one where that is empty."""
+        preferred, fallback = field_order(self.name)
+        text = Coalesce(NullIf(preferred, Value("")), fallback, output_field=TextField())
+        return text.resolve_expression(*args, **kwargs)
 
 
 def field_order(name: str) -> tuple[str, str]:

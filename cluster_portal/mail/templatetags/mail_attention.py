@@ -1,30 +1,16 @@
-"""Template tags that warn the coordinator of delivery problems and link to the emails sent to somebody."""
+"""Template tags that warn the coordinator of rejected addresses and link to the emails sent to somebody."""
 
 from collections.abc import Iterable
-from datetime import timedelta
 from typing import Any
 
 from django import template
-from django.db.models import Count, Q, QuerySet
+from django.db.models import QuerySet
 from django.template import Context
-from django.utils.timezone import now
 
-from cluster_portal.mail.delivery import can_send
-from cluster_portal.mail.models import BadAddress, OutgoingMail, Stoppage
+from cluster_portal.mail.models import BadAddress
 from cluster_portal.mail.outbox import Recipient
 
 register = template.Library()
-LATE = timedelta(minutes=10)
-
-
-@register.inclusion_tag("admin/mail/attention.html")
-def mail_attention() -> dict[str, Any]:
-    """Render a warning if emails are late, no mail server is configured, or the server accepts nothing."""
-    counts = OutgoingMail.objects.filter(status="queued").aggregate(
-        queued=Count("pk"), late=Count("pk", filter=Q(created_at__lt=now() - LATE))
-    )
-    stoppage = Stoppage.objects.first() if counts["queued"] else None
-    return {"late": counts["late"], "goes_nowhere": not can_send(), "stoppage": stoppage}
 
 
 @register.inclusion_tag("admin/mail/mails_to.html", takes_context=True)

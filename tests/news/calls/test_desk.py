@@ -15,7 +15,7 @@ from news import erasure
 from news.calls import upkeep
 from news.models import Post
 from news.tasks import mail_new_posts, remind_of_calls
-from tests import factories
+from tests import desk_pages, factories
 from tests.forms import filled_in
 from tests.members.test_my_data import downloaded
 from tests.news.calls.answers import answer, logged_in, said
@@ -165,10 +165,10 @@ def test_it_waits_at_the_desk_after_each_answer_and_its_last_day_until_it_has_an
     def waits(day: int) -> bool:
         """Return whether the call is on the desk's to-do list on this day, and then snooze it."""
         clock(at(day, 12))
-        groups = desk.get("/admin/").context["groups"]
+        waiting = desk_pages.waits(desk)
         desk.post("/admin/snooze/", {"source": "calls-answered", "record": call.pk})
         Snooze.objects.update(snoozed_at=at(day, 12))
-        return "calls-answered" in [group.source.name for group in groups]
+        return "calls-answered" in waiting
 
     assert not waits(4)
     clock(at(5, 9))

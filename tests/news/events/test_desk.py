@@ -205,12 +205,12 @@ def test_attendance_is_ticked_from_the_day_on_and_two_at_the_door_keep_each_othe
 
     assert tick(present=[ona]) == []
     clock(at(14, 13))
-    assert "Renginiai, kurių dalyviai nepažymėti" in desk.get("/admin/").text
+    assert "Pažymėti, kas dalyvavo: Mokymai" in desk.get("/admin/").text
     assert tick(present=[ona, "x"]) == [ona]
     assert tick(present=[zilvinas, jonas]) == [zilvinas, ona, jonas]
     assert tick(shown=[ona, jonas]) == [zilvinas]
     assert tick(all="") == [zilvinas, ona]
-    assert "Renginiai, kurių dalyviai nepažymėti" not in desk.get("/admin/").text
+    assert "Pažymėti, kas dalyvavo: Mokymai" not in desk.get("/admin/").text
 
 
 def test_the_attendance_of_a_thousand_people_is_saved_and_corrected(desk, clock):

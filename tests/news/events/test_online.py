@@ -39,11 +39,11 @@ def test_a_link_that_comes_later_reaches_everybody_who_has_or_gets_a_place(desk,
     register(event, "jonas")
     assert "nuorodą atsiųsime vėliau" in mails("ona")[0].text
     clock(at(8, 9))
-    assert "Mokymai – trūksta prisijungimo nuorodos" in desk.get("/admin/").text
+    assert "trūksta prisijungimo nuorodos" in desk.get("/admin/").text
 
     edit(desk, event, online_url=LINK)
 
-    assert "Mokymai – trūksta prisijungimo nuorodos" not in desk.get("/admin/").text
+    assert "trūksta prisijungimo nuorodos" not in desk.get("/admin/").text
     assert (LINK in mails("ona")[-1].text, entry(mails("ona")[-1])["location"]) == (True, LINK)
     assert "Pasikeitė vieta" not in mails("ona")[-1].text
     assert [LINK in mail.text for mail in mails("jonas")] == [False]

@@ -1,0 +1,177 @@
+"""The to-do list of the desk's start page, and putting its items off until later."""
+
+from dataclasses import dataclass
+from datetime import date, timedelta
+from functools import cached_property
+
+from django import forms
+from django.core.exceptions import ValidationError
+from django.db.models import DateTimeField, Exists, OuterRef, Q, QuerySet, TextField
+from django.db.models.functions import Cast
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.functional import Promise
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.desk.models import Snooze
+from cluster_portal.desk.permissions import Account
+from cluster_portal.desk.rows import Group, Row, Source, Urgency, facts, groups_of
+from cluster_portal.desk.start_page import CHECKLIST_SNOOZED, WAITING
+
+# More records of one source than this become a single item, which opens their list.
+ROWS_SHOWN = 3
+# The length of that list.
+LISTED = 100
+# The value of the form's field `record` that stands for all records of a source.
+ALL = "all"
+
+
+@dataclass(frozen=True)
+class ToDo:
+    """An item of the to-do list. It stands for one record of its source or, if it has a `count`, for all of them."""
+
+    source: Source
+    record: str
+    title: str | Promise
+    address: str
+    line: str
+    button: str | Promise
+    button_address: str
+    count: int | None = None
+
+    @property
+    def can_be_marked_seen(self) -> bool:
+        """Return whether the item can be hidden without a date. Decisions must be seen one by one."""
+        return self.count is None or self.source.urgency != Urgency.DECISION
+
+
+@dataclass(frozen=True)
+class Section:
+    """The to-do items of one urgency. There is at least one."""
+
+    urgency: Urgency
+    groups: list[Group]
+
+    @cached_property
+    def items(self) -> list[ToDo]:
+        """Return an item for each record, but a single one for a source that has many."""
+        items = []
+        for group in self.groups:
+            if group.left_out:
+                items.append(item_for_all(group))
+            else:
+                items += [item_for(row) for row in group.rows]
+        return items
+
+
+def item_for(row: Row) -> ToDo:
+    """Return the to-do item for one record. A plain hint also says how long the record has waited, if that matters."""
+    source = row.source
+    line = row.line
+    if source.describe is None and source.urgency != Urgency.HOUSEKEEPING:
+        line = facts(line, row.age)
+    return ToDo(source, row.key, row.title, row.address, line, source.button, row.button_address)
+
+
+def item_for_all(group: Group) -> ToDo:
+    """Return the single to-do item for a source with many records, which names the first of them."""
+    source = group.source
+    address = reverse("admin:to-do", args=[source.name])
+    names = ", ".join(row.label for row in group.rows)
+    return ToDo(
+        source=source,
+        record=ALL,
+        title=source.title,
+        address=address,
+        line=gettext("%(names)s and %(count)d more") % {"names": names, "count": group.left_out},
+        button=source.step or gettext("Show the list"),
+        button_address=source.whole_list_address or address,
+        count=group.total,
+    )
+
+
+def sections(groups: list[Group]) -> list[Section]:
+    """Sort the groups into the sections of the to-do list, leaving out the empty sections."""
+    every = [Section(urgency, [group for group in groups if group.source.urgency == urgency]) for urgency in Urgency]
+    return [section for section in every if section.groups]
+
+
+def waiting_for(person: Account, sources: list[Source], most: int = ROWS_SHOWN) -> list[Group]:
+    """Return the oldest `most` records of each source that has any, without those that the person has snoozed."""
+    # Most sources have no snoozes. Checking for them in every source's query would take a third of the page's time.
+    snoozed_sources = set(Snooze.objects.filter(person=person.pk).values_list("source", flat=True))
+    found = []
+    for source in sources:
+        records = source.records(person)
+        if source.name in snoozed_sources:
+            records = _without_snoozed(records, source, person)
+        found.append((source, records))
+    return groups_of(found, most)
+
+
+def _without_snoozed(records: QuerySet, source: Source, person: Account) -> QuerySet:
+    """Return the `records` of the to-do list `source`, without those that the person has hidden from the start page.
+
+    A record is hidden until a chosen date or, if it was marked as seen, until it changes.
+    """
+    records = records.annotate(waiting_since=Cast(source.moment, DateTimeField()))
+    snoozes = Snooze.objects.filter(person=person.pk, source=source.name, record=Cast(OuterRef("pk"), TextField()))
+    until_later = Q(until__gt=timezone.localdate())
+    seen_since_last_change = Q(until=None, snoozed_at__gte=OuterRef("waiting_since"))
+    return records.filter(~Exists(snoozes.filter(until_later | seen_since_last_change)))
+
+
+def usual_snooze_day() -> date:
+    """Return the day until which the forms offer to put an item off."""
+    return timezone.localdate() + timedelta(days=7)
+
+
+def snoozed_count(person: Account) -> int:
+    """Return how many items the person has put off until a day that has not come yet."""
+    return Snooze.objects.filter(person=person.pk, until__gt=timezone.localdate()).count()
+
+
+def _source_choices() -> list[tuple[str, str]]:
+    """Return the choices for what staff can hide from the start page: each to-do list and the checklist."""
+    names = [source.name for source in WAITING] + [CHECKLIST_SNOOZED]
+    return [(name, name) for name in names]
+
+
+class SnoozeForm(Prompts, forms.Form):
+    """The form that hides a to-do item until a date or, without a date, until its record changes."""
+
+    source = forms.ChoiceField(choices=_source_choices)
+    record = forms.CharField(max_length=40)
+    until = forms.DateField(required=False, error_messages={"invalid": _("Choose a day to snooze until.")})
+
+    def clean_until(self) -> date | None:
+        """Return the date until which the to-do item is hidden, or None. It must be from tomorrow to a year from now.
+
+        An item that was hidden for longer would be forgotten.
+        """
+        until = self.cleaned_data["until"]
+        today = timezone.localdate()
+        if until and not today < until <= today + timedelta(days=366):
+            raise ValidationError(_("Choose a day from tomorrow to a year from now."))
+        return until
+
+    def save(self, person: Account, sources: list[Source]) -> None:
+        """Hide the item from the person, who may see `sources`.
+
+        An item for all records of a source hides those that it shows at present, so that later ones still appear.
+        """
+        name = self.cleaned_data["source"]
+        keys = [self.cleaned_data["record"]]
+        for source in sources:
+            if source.name == name and keys == [ALL]:
+                shown = _without_snoozed(source.records(person), source, person)
+                keys = sorted({str(key) for key in shown.values_list("pk", flat=True)})
+        until = self.cleaned_data["until"]
+        Snooze.objects.bulk_create(
+            [Snooze(person_id=person.pk, source=name, record=key, until=until) for key in keys],
+            update_conflicts=True,
+            unique_fields=["person", "source", "record"],
+            update_fields=["until", "snoozed_at"],
+        )
