@@ -72,6 +72,7 @@ import news.events.reports
 import news.events.start_page
 import news.mail_kinds
 import news.mistakes
+import news.permissions
 import news.recalling
 import news.scheduled_changes
 import news.start_page
@@ -162,6 +163,10 @@ def register_desk_navigation() -> None:
     navigation.MENU |= {
         "applications": [Application],
         "members": [Member, User],
+        "events": [
+            Page(_("Events"), "admin:news_post_events", news.permissions.may_manage_posts),
+            Page(_("Calls"), "admin:news_post_calls", news.permissions.may_manage_posts),
+        ],
         "news": [Post],
         "mail": [Mailing, OutgoingMail],
         "reports": [
@@ -196,6 +201,7 @@ def register_desk_navigation() -> None:
     navigation.HELP |= {
         "applications": "applications/desk/help.html",
         "members": "members/desk/help.html",
+        "events": "news/events/help.html",
         "news": "news/help.html",
         "mail": "admin/mail/help.html",
         "reports": "reports/help.html",

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 SECTIONS: dict[str, str | Promise] = {
     "applications": _("Applications"),
     "members": _("Members"),
+    "events": _("Events"),
     "news": _("News"),
     "mail": _("Emails"),
     "reports": _("Reports"),
