@@ -69,7 +69,7 @@ class StateFilter(admin.SimpleListFilter):
 
 
 @admin.register(Post)
-class PostAdmin(PublishingPages, InvitingPages, OverviewPage, KindLists, FormPage, EventPages, CallPages):
+class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLists, FormPage, CallPages):
     """The desk's pages for posts. A post is written as a draft, then published or unpublished by a step."""
 
     section = "news"

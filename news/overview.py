@@ -14,8 +14,8 @@ from news.models import Post
 class OverviewPage(AdminWithOverview[Post]):
     """The part of `PostAdmin` that shows a post's overview, and marks the section of its kind in the bar."""
 
-    def overview(self, request: HttpRequest, record: Post) -> HttpResponse:
-        """Render the post's overview with the tab that `?tab=` names."""
+    def overview(self, request: HttpRequest, record: Post, **extra: object) -> HttpResponse:
+        """Render the post's overview with the tab that `?tab=` names. `extra` is added to the context."""
         kind = record.kind
         context = {
             "section": kind.desk_section,
@@ -25,6 +25,7 @@ class OverviewPage(AdminWithOverview[Post]):
             # Only the details show the timeline, so the other tabs do not load it.
             "timeline": SimpleLazyObject(lambda: Timeline(request, record, logged_entries(record))),
             **kind.overview_context(request),
+            **extra,
         }
         return self.show(request, kind.overview_template, record.title, **context)
 

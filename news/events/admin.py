@@ -117,6 +117,6 @@ class RegistrationAdmin(DeskAdmin):
         self.log_done(request, obj.post, gettext_noop("A registration was corrected."))
 
     def response_change(self, request: HttpRequest, obj: Registration) -> HttpResponse:
-        """Confirm that the registration was saved, and redirect to its event's admin page."""
+        """Confirm that the registration was saved, and redirect to its event's overview."""
         self.message_user(request, gettext("Saved."))
-        return redirect("admin:news_post_change", obj.post_id)
+        return redirect("admin:news_post_overview", obj.post_id)

@@ -1,64 +1,33 @@
-"""An event at the desk: the list of participants on the post's page, attendance, and the downloads."""
+"""An event at the desk: saving attendance, adding a person, the downloads, and the messages after an edit."""
 
-from typing import Any
+from dataclasses import asdict
+from http import HTTPStatus
 
 from django.contrib import messages
-from django.http import Http404, HttpRequest, HttpResponse
+from django.contrib.admin.models import LogEntry
+from django.contrib.contenttypes.models import ContentType
+from django.core.exceptions import PermissionDenied
+from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect
+from django.template.loader import render_to_string
 from django.urls import URLPattern, path
 from django.utils import timezone
 from django.utils.http import content_disposition_header
 from django.utils.translation import gettext, gettext_noop, pgettext
-from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.country.lt.sorting import sort_key
-from cluster_portal.desk.admin import DeskAdmin, parse_pk
+from cluster_portal.desk.admin import submitted_data
+from cluster_portal.desk.navigation import Subject
 from cluster_portal.reports.documents import of_cluster
 from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
-from news.events import registering
+from news.events import door, overview, registering
 from news.events.checks import warnings_after_change
-from news.events.steps import recipients, unreachable
+from news.events.steps import AddAttendee, recipients, unreachable
 from news.models import Post, Registration
-from news.models.registration import RegistrationQuerySet
+from news.overview import OverviewPage
 
 # The sign-in sheet has this many empty lines for people who come without registering.
 BLANK_LINES = 5
-
-
-def by_name(rows: RegistrationQuerySet) -> list[Registration]:
-    """Return the registrations sorted by name in Lithuanian order."""
-    return sorted(rows.select_related("member"), key=lambda row: sort_key(row.name))
-
-
-def takes_attendance(post: Post) -> bool:
-    """Return whether staff can mark who attended: the event is not cancelled, and its first day has come.
-
-    The start time does not matter, because people arrive early.
-    """
-    return not post.cancelled_at and timezone.localdate(post.starts_at) <= timezone.localdate()
-
-
-def attendees(post: Post) -> dict[str, Any] | None:
-    """Return the admin page's context for an event's participants, waiting list, cancellations and attendance.
-
-    The result is None if the post is not an event, or is a draft or scheduled post without registrations.
-    """
-    rows = post.registrations
-    if not post.is_event or (post.is_hidden and not rows.exists()):
-        return None
-    participants = by_name(rows.participants())
-    waiting = rows.waiting().filter(attended=False).select_related("member")
-    return {
-        "groups": [(_("Participants"), participants), (_("Waiting list"), list(waiting))],
-        "has_people": bool(participants or waiting),
-        "cancelled": by_name(rows.filter(status=Registration.State.CANCELLED)),
-        "takes_attendance": takes_attendance(post),
-        "ticked": " ".join(str(row.pk) for row in participants if row.attended),
-        "present": sum(row.attended for row in participants),
-        "is_expected": post.is_ahead and rows.active().exists(),
-        "coming": rows.coming().count(),
-    }
 
 
 def as_announced(post: Post) -> str:
@@ -75,7 +44,7 @@ def as_announced(post: Post) -> str:
 
 def attendance_list(post: Post) -> bytes:
     """Return the sign-in sheet as a PDF. Funders ask for the participants' signatures."""
-    people = [[str(row), row.comes_from] for row in by_name(post.registrations.participants())]
+    people = [[str(row), row.comes_from] for row in door.by_name(post.registrations.participants())]
     texts = {
         "title": gettext("List of participants"),
         "event": post.title,
@@ -114,12 +83,6 @@ def _attendance_label(row: Registration, post: Post) -> str:
     return ""
 
 
-def _keys(values: list[str]) -> set[int]:
-    """Return the valid registration primary keys in posted values. A value may hold several, separated by spaces."""
-    keys = [parse_pk(Registration, word) for word in " ".join(values).split()]
-    return {key for key in keys if key is not None}
-
-
 def notify_of_change(request: HttpRequest, post: Post, before: Post) -> None:
     """Email the registered people whom a saved edit of the event affects, and report the result to the coordinator.
 
@@ -145,11 +108,20 @@ def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:
         messages.warning(request, message % {"names": ", ".join(map(str, guests))})
 
 
-class EventPages(DeskAdmin):
+def _door_state(post: Post, counts: door.Counts) -> dict[str, object]:
+    """Return what `static/js/door.js` shows after a tick: who is present, the counts, and the figures as HTML."""
+    return {
+        "present": list(post.registrations.listed().filter(attended=True).values_list("pk", flat=True)),
+        "counts": asdict(counts),
+        "figures": render_to_string("admin/components/figures.html", {"figures": overview.figures(post, counts)}),
+    }
+
+
+class EventPages(OverviewPage):
     """The views that events add to the admin of posts."""
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs that download an event's participants and that save who attended."""
+        """Add the URLs that download an event's participants, add a participant and save who attended."""
         wrap = self.admin_site.admin_view
         downloads = [
             path(f"<int:pk>/participants.{kind}", wrap(self.file_view), kwargs={"kind": kind}, name=f"news_post_{kind}")
@@ -157,6 +129,7 @@ class EventPages(DeskAdmin):
         ]
         return [
             *downloads,
+            path("<int:pk>/add-person/", wrap(self.add_person_view), name="news_post_add-person"),
             path("<int:pk>/attendance/", wrap(self.attendance_view), name="news_post_attendance"),
             *super().get_urls(),
         ]
@@ -179,26 +152,66 @@ class EventPages(DeskAdmin):
         disposition = content_disposition_header(as_attachment=True, filename=name)
         return HttpResponse(content, content_type=FILES[kind], headers={"Content-Disposition": disposition})
 
-    def attendance_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Save who attended the event.
-
-        Only the checkboxes that differ from what the page showed are saved, so that two people at the door do not undo
-        each other's work.
-        """
+    def add_person_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Put the posted person on the event's list, or else show the overview with the form for that open."""
+        if not request.user.is_authenticated:
+            raise PermissionDenied
         if request.method == "POST":
             self.lock(str(pk))
         post = self.get_event_or_404(request, pk)
-        if request.method == "POST" and takes_attendance(post):
-            ticked = _keys(request.POST.getlist("present"))
-            shown = _keys(request.POST.getlist("shown"))
-            rows = post.registrations.listed()
-            rows.filter(pk__in=ticked - shown).update(attended=True)
-            rows.filter(pk__in=shown - ticked).update(attended=False)
-            if "all" in request.POST:
-                rows.coming().update(attended=True)
-            self.log_done(request, post, gettext_noop("Attendance was marked."))
-            present = rows.filter(attended=True).count()
-            messages.success(request, gettext("Saved. Present: %(count)d.") % {"count": present})
-        elif request.method == "POST":
-            messages.error(request, gettext("Nothing was saved: the event was cancelled or moved to a later day."))
-        return redirect("admin:news_post_change", pk)
+        step = AddAttendee(submitted_data(request), record=post)
+        obstacle = step.obstacle(post)
+        if obstacle and not step.is_bound:
+            messages.error(request, obstacle)
+            return self.overview(request, post)
+        if obstacle:
+            step.add_error(None, obstacle)
+        if step.is_valid():
+            try:
+                messages.success(request, step.take(request.user))
+            except registering.RegistrationRefused as refusal:
+                step.add_error(None, str(refusal))
+            else:
+                self.log_done(request, post, gettext_noop("Add a participant"))
+                return redirect(step.success_url())
+        return self.overview(request, post, tab="participants", adding=step, is_adding=True)
+
+    def attendance_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Save the posted attendance, and return to the row that was ticked. The page's script is answered in JSON."""
+        if request.method != "POST":
+            post = self.get_event_or_404(request, pk)
+            # The log-in page leads here if the session had ended before a tick.
+            messages.warning(request, gettext("The last tick was not saved. Press the name again."))
+            return redirect(Subject(Post, post.pk).address)
+
+        self.lock(str(pk))
+        post = self.get_event_or_404(request, pk)
+        wants_json = request.get_preferred_type(["text/html", "application/json"]) == "application/json"
+        url = Subject(Post, pk).address
+        present, absent = door.posted_ticks(post, request.POST)
+        try:
+            changed = door.mark(post, present, absent)
+        except registering.RegistrationRefused as refusal:
+            if wants_json:
+                return JsonResponse({"error": str(refusal)}, status=HTTPStatus.CONFLICT)
+            messages.error(request, str(refusal))
+            return redirect(url)
+        if changed:
+            self.log_attendance(request, post)
+
+        counts = door.counts(post)
+        message = gettext("Saved. Present: %(count)d.") % {"count": counts.present}
+        if wants_json:
+            return JsonResponse({"message": message, **_door_state(post, counts)})
+        messages.success(request, message)
+        named = present | absent
+        if len(named) == 1:
+            url += door.Selection(request.POST).leading_to(named.pop())
+        return redirect(url)
+
+    def log_attendance(self, request: HttpRequest, post: Post) -> None:
+        """Log that the user marked attendance, once a day, because an entry for each tick would flood the log."""
+        what = gettext_noop("Attendance was marked.")
+        entries = LogEntry.objects.filter(content_type=ContentType.objects.get_for_model(Post), object_id=str(post.pk))
+        if not entries.filter(user=request.user.pk, change_message=what, action_time__date=timezone.localdate()):
+            self.log_done(request, post, what)

@@ -8,12 +8,14 @@ from django.contrib.auth.models import AnonymousUser
 from django.http import HttpRequest, HttpResponseBase
 from django.utils import timezone
 from django.utils.formats import date_format
-from django.utils.translation import gettext, pgettext
+from django.utils.translation import gettext, ngettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.required import required
 from members.models import User
-from news.events import answering, calendar, checks, desk, views
+from news import audiences
+from news.events import answering, calendar, checks, desk, overview, views
+from news.events.copying import CopyEvent
 from news.events.outsiders import addresses_of_outsiders
 from news.events.steps import STEPS
 from news.kinds import PostKind
@@ -76,13 +78,12 @@ class EventKind(PostKind):
     desk_list_url_name = "admin:news_post_events"
     desk_list_title = _("Events")
     desk_filter = ("events", _("events"))
-    steps = STEPS
-    desk_buttons_template = "admin/news/post/event_buttons.html"
-    desk_section_template = "admin/news/post/attendees.html"
+    steps = {**STEPS, "copy": CopyEvent}
+    overview_template = "admin/news/event/overview.html"
 
-    def desk_context(self) -> dict[str, Any]:
-        """Return the extra context of the event's admin page: the post as `event`, and its people as `attendees`."""
-        return {"event": self.post, "attendees": desk.attendees(self.post)}
+    def overview_context(self, request: HttpRequest) -> dict[str, Any]:
+        """Return the event's state, figures, people and next actions for its overview."""
+        return overview.context(request, self.post)
 
     def details(self) -> "list[tuple[StrOrPromise, object]]":
         """Return the event's time, venue and terms of registration, followed by the details of every post."""
@@ -109,8 +110,17 @@ class EventKind(PostKind):
     # Publishing
 
     def publishing_notes(self) -> list[str]:
-        """Return a list of one note for the publishing page: the event's time, venue and conditions of registration."""
-        return [desk.as_announced(self.post)]
+        """Return the publishing page's notes: the event's time, venue and terms, and the waiting list it invites."""
+        notes = [desk.as_announced(self.post)]
+        count = sum(len(audience.people) for audience in audiences.waiting_list(self.post))
+        if count:
+            message = ngettext(
+                "%(count)d person from the earlier event’s waiting list is invited.",
+                "%(count)d people from the earlier event’s waiting list are invited.",
+                count,
+            )
+            notes.append(message % {"count": count})
+        return notes
 
     def why_too_late(self, at: datetime) -> str:
         """Return an error message if registration would be closed at the publication time `at`, or else ""."""

@@ -252,7 +252,6 @@ class CancelEvent(EventStep):
 
 # Each key is the last segment of the step's URL.
 STEPS: dict[str, type[Step]] = {
-    "add-person": AddAttendee,
     "give-place": GivePlace,
     "cancel-registration": CancelRegistration,
     "erase-registration": EraseRegistration,

@@ -1,15 +1,16 @@
-"""Browser test of a training event from announcement to annual report, with a real worker and SMTP server."""
+"""Browser tests of an event: from announcement to annual report with a real worker and SMTP server, and at its door."""
 
 import re
 from datetime import timedelta
 
 import pytest
+from django.contrib.sessions.models import Session
 from django.test import Client
 from django.utils import timezone
 from playwright.sync_api import expect
 
 from members.models import Representative
-from news.models import Post
+from news.models import Post, Registration
 from news.tasks import mail_new_posts
 from tests import factories
 from tests.journeys.hand import Hand
@@ -33,11 +34,9 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     desk, day = person(coordinator.email), timezone.localdate() + timedelta(days=10)
     hand = Hand(desk)
     hand.begin()
-    hand.press("link", "Nauja naujiena")
+    hand.new("Renginys")
     desk.locator("[name=title_lt]").fill("Meistrų mokymai")
     desk.locator("[name=body_lt]").fill("Trys valandos ceche.")
-    expect(desk.locator("[name=venue]")).to_be_hidden()
-    hand.press("checkbox", "Tai renginys su registracija (mokymai, vizitas, paroda)")
     desk.locator("[name=starts_at]").fill(f"{day}T10:00")
     expect(desk.locator("[name=ends_at]")).to_have_value(f"{day}T12:00")
     desk.locator("[name=venue]").fill("Kaunas")
@@ -83,8 +82,9 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     assert [file.get_filename() for file in email("jonas", "Jums skirta vieta").iter_attachments()] == ["renginys.ics"]
 
     hand.begin()
-    hand.press("link", "Meistrų mokymai")
-    expect(desk.locator(".desk-attendees")).to_contain_text("Užimta vietų: 20 iš 20")
+    hand.open("Meistrų mokymai")
+    expect(desk.locator(".figures")).to_contain_text("Užimta vietų 20 / 20")
+    hand.press("link", "Redaguoti")
     desk.locator("[name=starts_at]").fill(f"{day}T14:00")
     hand.press("button", "Išsaugoti")
     hand.said("Siunčiama laiškų apie pakeitimą: 5.")
@@ -96,15 +96,65 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     Post.objects.update(starts_at=start, ends_at=start + timedelta(hours=2))
     desk.set_viewport_size({"width": 360, "height": 800})
     hand.begin()
-    hand.press("link", "Meistrų mokymai")
+    hand.open("Meistrų mokymai")
     for name in ("Kolegė", "Narys 1", "Meistras narys2 0", "Jonas"):
-        desk.get_by_role("checkbox", name=name).check()
-    hand.press("button", "Išsaugoti, kas dalyvavo")
-    hand.said("Dalyvavo: 4.")
+        desk.get_by_role("button", name=name, pressed=False).first.click()
+    expect(desk.locator(".figures")).to_contain_text("Dalyvavo 4 / 20")
 
     desk.goto(f"/admin/reports/year/?year={start.year}")
     for label, count in (("Renginiai", 1), ("Renginių dalyviai", 4), ("Renginiuose dalyvavę nariai", 2)):
         expect(desk.get_by_role("row", name=f"{label} {count}", exact=True)).to_be_visible()
+
+
+@pytest.fixture
+def door(coordinator):
+    """Return the URL of a full event that is under way, has a long title, and expects twenty people."""
+    title = "Mažų serijų suvirinimas bendradarbiaujančiaisiais robotais: praktiniai mokymai vadovams ir meistrams"
+    event = factories.event(title_lt=title, places=20, starts_at=timezone.now() - timedelta(minutes=5))
+    names = [f"Dalyvis {number}" for number in range(18)] + ["Šarūnas Ąžuolas", "Žydrė Ąžuolė"]
+    Registration.objects.bulk_create(Registration(post=event, name=name, status="coming") for name in names)
+    return f"/admin/news/post/{event.pk}/"
+
+
+@pytest.mark.parametrize("scripts", [True, False])
+def test_at_the_door_a_name_is_found_and_ticked_and_a_walk_in_is_added(person, coordinator, door, scripts):
+    phone = person(coordinator.email, width=390, java_script_enabled=scripts)
+    hand = Hand(phone)
+    phone.goto(door)
+    phone.get_by_label("Rasti vardą").fill("azuol")
+    phone.keyboard.press("Enter")
+    expect(phone.locator(".tick:visible b")).to_have_text(["Šarūnas Ąžuolas", "Žydrė Ąžuolė"])
+    phone.locator(".tick", has_text="Žydrė").click()
+    expect(phone.get_by_role("button", name="Žydrė", pressed=True)).to_be_focused()
+    expect(phone.locator(".figures")).to_contain_text("Atvyko 1 / 20")
+    expect(phone.locator(".tick:visible")).to_have_count(2)
+
+    hand.press("link", "Įrašyti atvykusį")
+    expect(phone.get_by_label("Vardas ir pavardė")).to_be_focused()
+    phone.keyboard.type("Agnė Liepaitė")
+    hand.press("button", "Įrašyti į sąrašą")
+    hand.said("Agnė Liepaitė: atvyko be registracijos.")
+    expect(phone.get_by_role("button", name="Agnė", pressed=True)).to_be_in_viewport(ratio=1)
+
+
+def test_a_tick_is_announced_and_one_that_was_not_saved_says_so(person, coordinator, door):
+    phone = person(coordinator.email, width=390)
+    phone.goto(door)
+    tick = phone.locator(".tick", has_text="Žydrė")
+    phone.context.set_offline(True)
+    tick.click()
+    expect(phone.get_by_role("alert")).to_contain_text("Žydrė Ąžuolė. Neišsaugota. Patikrinkite ryšį")
+    expect(tick).to_have_attribute("aria-pressed", "false")
+
+    phone.context.set_offline(False)
+    tick.dblclick(delay=100)
+    expect(phone.locator("#door-status")).to_have_text("Žydrė Ąžuolė. Išsaugota. Dalyvavo: 1.")
+    expect(phone.get_by_role("alert")).to_have_count(0)
+
+    Session.objects.all().delete()
+    tick.click()
+    expect(phone.get_by_role("alert")).to_contain_text("Neišsaugota: baigėsi seansas.")
+    assert Registration.objects.get(attended=True).name == "Žydrė Ąžuolė"
 
 
 def test_an_end_that_was_typed_stays_when_the_start_is_changed_after_it(person, coordinator):

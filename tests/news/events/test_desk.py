@@ -149,13 +149,13 @@ def test_a_guest_is_found_corrected_and_erased_without_a_trace(desk, event):
     alfa = Member.objects.get()
     page = f"/admin/news/registration/{jonas.pk}/change/"
     assert page in desk.get("/admin/search/?q=jonas").text
-    assert desk.post(page, {"name": "Jonas Jonaitis", "member": alfa.pk}).url == step(event, "change/")
+    assert desk.post(page, {"name": "Jonas Jonaitis", "member": alfa.pk}).url == step(event, "")
     assert event.registrations.get(name="Jonas Jonaitis").member == alfa
     of_ona = f"/admin/news/registration/{event.registrations.get(name='Ona').pk}/change/"
     assert "Žilvinas jau yra sąraše." in desk.post(of_ona, {"name": "Žilvinas"}).text
     desk.post(step(event, f"erase-registration/?who={jonas.pk}"))
     assert (statuses(event)[""], mails("jonas")) == ("cancelled", [])
-    assert [path for path in (page, "/admin/log/", step(event, "change/")) if "Jonaitis" in desk.get(path).text] == []
+    assert [path for path in (page, "/admin/log/", step(event, "")) if "Jonaitis" in desk.get(path).text] == []
 
 
 def test_an_event_is_postponed_after_its_start_only_while_nobody_was_there(desk, event, clock):
@@ -218,9 +218,9 @@ def test_the_attendance_of_a_thousand_people_is_saved_and_corrected(desk, clock)
     people = [Registration(post=event, name=f"Dalyvis {number}", status="coming") for number in range(1000)]
     keys = [row.pk for row in Registration.objects.bulk_create(people)]
     clock(at(14, 11))
-    for ticked in (keys, keys[1:]):
-        shown = filled_in(desk.get(step(event, "change/")), "present")
-        assert desk.post(step(event, "attendance/"), {**shown, "present": ticked}).status_code == 302
+    for shown, ticked in (([], keys), (keys, keys[1:])):
+        sent = {"shown": " ".join(map(str, shown)), "present": ticked}
+        assert desk.post(step(event, "attendance/"), sent).status_code == 302
         assert event.registrations.filter(attended=True).count() == len(ticked)
 
 

@@ -1,0 +1,190 @@
+"""The content of an event's overview at the desk: its state, its figures, its people and what comes next."""
+
+from typing import NamedTuple
+
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext, pgettext
+
+from cluster_portal.base.dates import day_in_words
+from cluster_portal.desk.figures import Figure
+from cluster_portal.desk.navigation import Subject
+from news.events import door
+from news.events.steps import AddAttendee
+from news.inviting import InvitationsSent, invitations_sent
+from news.models import Post, Registration
+
+
+class State(NamedTuple):
+    """The arguments of the template tag `status`."""
+
+    word: str
+    tone: str
+    shape: str = ""
+
+
+class Action(NamedTuple):
+    """A link to something that the coordinator is likely to do next. `icon` names a Lucide icon."""
+
+    label: str
+    url: str
+    icon: str
+    hint: str = ""
+
+
+def context(request: HttpRequest, post: Post) -> dict[str, object]:
+    """Return the context of the event's overview. The number of queries does not depend on the number of people."""
+    counts = door.counts(post)
+    invited = invitations_sent(post)
+    invitation = _invitation(post, invited)
+    main = _main_action(post, counts, invited)
+    has_list = not post.is_hidden or post.registrations.exists()
+    values: dict[str, object] = {
+        "tab": _tab(request.GET.get("tab", ""), has_list),
+        "state": _state(post),
+        "hours": _hours(post),
+        "counts": counts,
+        "invitation": invitation,
+        "main_action": main,
+        "is_door_open": post.takes_attendance and not post.is_over,
+        "has_list": has_list,
+    }
+    if not has_list:
+        return values
+
+    selection = door.Selection(request.GET)
+    rows = post.registrations
+    participants = selection.lines(door.by_name(rows.participants()))
+    waiting = selection.lines(list(rows.waiting().filter(attended=False).select_related("member")))
+    if not AddAttendee.obstacle(post):
+        values["adding"] = AddAttendee(record=post)
+    return values | {
+        "figures": figures(post, counts),
+        "selection": selection,
+        "participants": participants,
+        "waiting": waiting,
+        "is_nobody_found": selection.search and not any(line.is_found for line in participants + waiting),
+        "cancelled": door.by_name(rows.filter(status=Registration.State.CANCELLED)),
+        "next_actions": [action for action in _next_actions(post, counts, invitation) if action != main],
+    }
+
+
+def figures(post: Post, counts: door.Counts) -> list[Figure]:
+    """Return the figures above the tabs: places, attendance from the event's day on, and the waiting list."""
+    overview = Subject(Post, post.pk).address
+    if post.places and not post.cancelled_at:
+        found = [Figure(gettext("Places taken"), counts.coming, overview, total=post.places)]
+    else:
+        found = [Figure(pgettext("number of people", "Registered"), counts.coming, overview)]
+    if post.takes_attendance:
+        label = pgettext("number of people", "Arrived")
+        if post.is_over:
+            label = pgettext("number of people", "Attended")
+        found.append(Figure(label, counts.present, overview, total=counts.participants))
+    elif invited := invitations_sent(post).people:
+        found.append(Figure(pgettext("number of people", "Invited"), invited, f"{overview}?tab=emails"))
+    if counts.waiting:
+        label = pgettext("number of people", "Waiting")
+        if post.is_over or post.cancelled_at:
+            label = gettext("Got no place")
+        found.append(Figure(label, counts.waiting, f"{overview}#waiting"))
+    return found
+
+
+def _tab(wanted: str, has_list: bool) -> str:
+    """Return the name of the tab to show. An event for which nobody could register yet opens at its details."""
+    if wanted in ("emails", "details"):
+        return wanted
+    if has_list:
+        return "participants"
+    return "details"
+
+
+def _state(post: Post) -> State | None:
+    """Return the state to show beside the title, or None if it is enough to say that the post is not published."""
+    if post.cancelled_at:
+        return State(pgettext("event", "Cancelled"), "late", "x")
+    if post.is_hidden:
+        return None
+    if post.is_over:
+        return State(pgettext("event", "Over"), "neutral", "check")
+    if post.has_begun:
+        return State(pgettext("event", "Under way"), "good", "play")
+    if not post.is_open:
+        return State(pgettext("event", "Registration closed"), "neutral", "lock")
+    if post.free_places() == 0:
+        return State(pgettext("event", "Full"), "neutral", "users")
+    return State(pgettext("event", "Registration open"), "good")
+
+
+def _hours(post: Post) -> str:
+    """Return the event's day and hours briefly, as in "Today, 10:00–13:00"."""
+    start = timezone.localtime(post.starts_at)
+    end = timezone.localtime(post.ends_at)
+    day = day_in_words(start)
+    if start.date() == timezone.localdate():
+        day = gettext("Today")
+    if start.date() == end.date():
+        return f"{day}, {start:%H:%M}–{end:%H:%M}"
+    return f"{day}, {start:%H:%M} – {day_in_words(end)}, {end:%H:%M}"
+
+
+def _invitation(post: Post, invited: InvitationsSent) -> Action | None:
+    """Return the action that sends the first or another invitation, or None if nobody can register."""
+    if post.is_hidden or not post.is_open:
+        return None
+    url = reverse("admin:news_post_invite", args=[post.pk])
+    if not invited.people:
+        return Action(gettext("Send the invitation"), url, "send")
+    hint = gettext("Last invitation: %(day)s") % {"day": day_in_words(invited.last_at)}
+    return Action(gettext("Invite again"), url, "send", hint)
+
+
+def _slides(post: Post) -> Action:
+    """Return the action that writes to the people who attended."""
+    url = reverse("admin:news_post_write", args=[post.pk], query={"group": "attended"})
+    return Action(gettext("Send slides to those who came"), url, "mail")
+
+
+def _main_action(post: Post, counts: door.Counts, invited: InvitationsSent) -> Action | None:
+    """Return the action for the header's filled button, or None.
+
+    A draft's filled button is "Publish", and on the event's day it is "Add a walk-in".
+    """
+    if post.is_hidden or post.cancelled_at:
+        return None
+    if post.is_over and counts.present:
+        return _slides(post)
+    # The invitation that was ordered with the publication is queued a moment later.
+    is_invited = invited.people or post.to_members_by_id
+    if is_invited or post.takes_attendance or post.free_places() == 0:
+        return None
+    return _invitation(post, invited)
+
+
+def _next_actions(post: Post, counts: door.Counts, invitation: Action | None) -> list[Action]:
+    """Return what the coordinator is likely to do next in the event's present state, the most pressing first."""
+    form = reverse("admin:news_post_change", args=[post.pk])
+    is_held = post.has_begun and not post.cancelled_at
+    actions = []
+    if post.is_online and not post.online_url and not (post.cancelled_at or post.is_over):
+        hint = gettext("Those who have a place are emailed the link.")
+        actions.append(Action(gettext("Add the link to join"), f"{form}#id_online_url", "video", hint))
+    if invitation and post.free_places() != 0:
+        actions.append(invitation)
+    if post.is_ahead and counts.waiting:
+        hint = gettext("They go to those who are waiting.")
+        actions.append(Action(gettext("Add places"), f"{form}#id_places", "user-plus", hint))
+    if post.is_ahead and post.address and counts.participants:
+        url = reverse("admin:news_post_pdf", args=[post.pk])
+        actions.append(Action(gettext("Print the sign-in sheet"), url, "printer"))
+    if is_held and counts.participants and (counts.present or not post.is_over):
+        actions.append(_slides(post))
+    if not post.is_ahead or counts.waiting:
+        url = reverse("admin:news_post_copy", args=[post.pk])
+        actions.append(Action(gettext("Copy to a new date"), url, "copy"))
+    if is_held and post.is_over and counts.participants:
+        url = reverse("admin:news_post_xlsx", args=[post.pk])
+        actions.append(Action(gettext("Download the list"), url, "download"))
+    return actions
