@@ -39,6 +39,7 @@ import members.cluster_file
 import members.desk.admin
 import members.desk.areas
 import members.desk.colleagues
+import members.desk.involvement
 import members.desk.log
 import members.desk.mailings
 import members.desk.merging
@@ -70,6 +71,7 @@ import news.events.mail_kinds
 import news.events.registering
 import news.events.reports
 import news.events.start_page
+import news.involvement
 import news.mail_kinds
 import news.mistakes
 import news.permissions
@@ -252,7 +254,11 @@ def register_desk_search_and_log() -> None:
 
 
 def register_member_hooks() -> None:
-    """Register the other apps' checks and clean-ups for when a member is renamed, merged or removed as a mistake."""
+    """Register the other apps' checks and clean-ups for when a member is renamed, merged or removed as a mistake.
+
+    Also register the activities by which a member's involvement is judged.
+    """
+    members.desk.involvement.ACTIVITIES += news.involvement.ACTIVITIES
     members.desk.renaming.TITLED += news.start_page.SEARCHED
     members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
     members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer, news.calls.upkeep.keep_one_partnership]

@@ -290,7 +290,7 @@ KINDS = [
         "members/emails/member_edited",
         _("To the coordinator: a member’s page was changed"),
         main_link(
-            _("link: the member at the coordinator’s desk"), view_path("admin:members_member_change", "member.pk")
+            _("link: the member at the coordinator’s desk"), view_path("admin:members_member_overview", "member.pk")
         ),
         MEMBER,
         REPRESENTATIVE,

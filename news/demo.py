@@ -110,7 +110,7 @@ def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> No
         if position == 0:
             registration.organisation = "Pavyzdinė kolegija"
         else:
-            registration.member = members[position % len(members)]
+            registration.member = members[(position - 1) % len(members)]
         if position >= registered:
             registration.status = Registration.State.CANCELLED
         elif post.places and position >= post.places:

@@ -57,7 +57,7 @@ def participation(year: int) -> list[ReportRow]:
     rows = []
     for founder in Member.objects.filter(ballots__in=ballots).distinct():
         values = [voted[founder.pk], recused[founder.pk], did_not_vote[founder.pk]]
-        rows.append(ReportRow(founder.name, values, reverse("admin:members_member_change", args=[founder.pk])))
+        rows.append(ReportRow(founder.name, values, reverse("admin:members_member_overview", args=[founder.pk])))
     return rows
 
 

@@ -29,6 +29,7 @@ SHOWN_AT_FIRST = 10
 # The number of entries that each press of "Show earlier" adds.
 SHOWN_EARLIER = 30
 NOTES = "notes"
+NOTE_ICONS: dict[str, str] = {Note.Kind.CALL: "phone", Note.Kind.MEETING: "users", Note.Kind.EMAIL: "mail"}
 
 
 @dataclass(frozen=True)
@@ -147,7 +148,7 @@ def _note_entries(record: Model) -> list[Entry]:
         entries.append(
             Entry(
                 at=note.created_at,
-                icon="pencil",
+                icon=NOTE_ICONS.get(note.kind, "pencil"),
                 what="",
                 subject=capfirst(title),
                 address=reverse("admin:desk_note_change", args=[note.pk]),

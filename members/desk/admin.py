@@ -1,60 +1,36 @@
-"""The member register at the desk: the list, each member's page, and the views for its steps."""
+"""The member register at the desk: each member's form, and the views for its steps."""
 
 from functools import partial
-from io import BytesIO
 from typing import Any
 
 from django import forms
 from django.contrib import admin, messages
-from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.utils import unquote
-from django.core.exceptions import PermissionDenied
 from django.db import models
-from django.db.models import Q
-from django.http import FileResponse, Http404, HttpRequest, HttpResponse, HttpResponseBase
+from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import URLPattern, path, reverse
-from django.utils.decorators import method_decorator
-from django.utils.html import format_html
-from django.utils.safestring import SafeString
 from django.utils.translation import gettext, ngettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.dates import short_date
-from cluster_portal.base.history import HistoryEntry
-from cluster_portal.country.lt.search import array, query_words, searched
-from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
+from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from members.desk import merging
 from members.desk.certificates import CertificateSteps
 from members.desk.entering import EntryForm
-from members.desk.filters import (
-    AreaFilter,
-    JoinedFilter,
-    LackingFilter,
-    LeftFilter,
-    MemberOnFilter,
-    MunicipalityFilter,
-    OffersFilter,
-    SeeksFilter,
-)
+from members.desk.member_list import MemberList
 from members.desk.mistakes import EnteredByMistake
+from members.desk.overview import member_overview
 from members.desk.record_changes import ChangeAnswer
 from members.desk.renaming import Rename
 from members.desk.representatives import RepresentativeInline, show_consequences
-from members.desk.steps import STEPS, legal_steps
-from members.directory.highlight import former_name
-from members.directory.views import EXPORTS
-from members.files.downloads import DownloadForm, chosen_filters
-from members.mailings import new_mailing
-from members.models import Member, MemberInvitation, Representative, Transfer
+from members.desk.steps import STEPS
+from members.models import Member, MemberInvitation, Representative
 from members.organisation.forms import MemberForm
-from members.organisation.history import revisions
 from members.organisation.logo import scale_logo
-from members.people.access_list import everybody_with_access, losses_on_removal, why_without_access
+from members.people.access_list import everybody_with_access, losses_on_removal
 from members.people.access_pages import revoke
-from members.people.contact_persons import invite_contacts, outdated, to_invite, unrepresented, with_contact
+from members.people.contact_persons import invite_contacts, outdated, unrepresented
 from members.people.shutting_out import contact_replaced
 from members.permissions import signed_in
 
@@ -62,7 +38,7 @@ MERGE_CANDIDATES_SHOWN = 20
 
 
 @admin.register(Member)
-class MemberAdmin(CertificateSteps):
+class MemberAdmin(MemberList, CertificateSteps):
     """The admin for members.
 
     New members normally come from an admission or an import. Staff correct their records here and take steps such as
@@ -72,27 +48,8 @@ class MemberAdmin(CertificateSteps):
     section = "members"
     takes_notes = True
     form = MemberForm
-    list_title = _("Members")
     add_title = _("Enter a member")
     change_title = _("The member’s record")
-    list_display = ["called", "number", "kind", "municipality", "status", "is_founder", "joined"]
-    list_filter = [
-        "status",
-        LackingFilter,
-        "kind",
-        "is_founder",
-        ("areas", AreaFilter),
-        "municipality__county",
-        ("municipality", MunicipalityFilter),
-        OffersFilter,
-        SeeksFilter,
-        MemberOnFilter,
-        JoinedFilter,
-        LeftFilter,
-    ]
-    list_select_related = ["municipality"]
-    search_fields = ["name", "legal_name", "company_code", "search_name"]
-    search_help_text = _("Search by name, code, contact person, or what they do, offer and look for")
     fieldsets = [
         (None, {"fields": ["legal_name", "status", "kind", "company_code", "municipality", "joined_on"]}),
         (_("Public contacts"), {"fields": ["website", "email", "phone", "address", "takes_messages"]}),
@@ -133,16 +90,6 @@ class MemberAdmin(CertificateSteps):
         models.ManyToManyField: {"widget": forms.CheckboxSelectMultiple},
     }
     inlines = [RepresentativeInline]
-    actions = ["write"]
-
-    def lookups(self, request: HttpRequest) -> set[str]:
-        """Return the allowed URL filter parameters, including those that links in the reports use."""
-        return super().lookups(request) | {"steps__kind", "summary_en__gt", "id__in"}
-
-    @admin.action(description=_("Write to their representatives …"))
-    def write(self, request: HttpRequest, members: models.QuerySet) -> HttpResponse:
-        """Create a draft email to the representatives of the selected members and redirect to it."""
-        return redirect("admin:members_mailing_change", new_mailing(members, signed_in(request)).pk)
 
     def lock(self, object_id: str | None) -> None:
         """Lock the tables of members and representatives before a change. `object_id` is ignored.
@@ -152,19 +99,6 @@ class MemberAdmin(CertificateSteps):
         """
         lock_table(Member)
         lock_table(Representative)
-
-    @admin.display(description=_("name"), ordering="name")
-    def called(self, member: Member) -> str | SafeString:
-        """Return the member's name for the list, followed by its former name if the search matched that."""
-        former = former_name(member, getattr(member, "words", []))
-        if not former:
-            return str(member)
-        return format_html("{} <small>{} {}</small>", member, gettext("formerly"), former)
-
-    @admin.display(description=_("joined on"), ordering="joined_on")
-    def joined(self, member: Member) -> str:
-        """Return the member's joining date in the user's date format."""
-        return short_date(member.joined_on)
 
     def has_add_permission(self, request: HttpRequest, obj: Member | None = None) -> bool:
         """Return False, so that Django shows no "add" button beside the fields that select a member.
@@ -185,25 +119,17 @@ class MemberAdmin(CertificateSteps):
         if form.is_valid() and form.check_for_duplicates():
             member = form.enter(signed_in(request))
             messages.success(request, gettext("Entered: %(member)s.") % {"member": member})
-            return redirect("admin:members_member_change", member.pk)
+            return redirect("admin:members_member_overview", member.pk)
         return self.show(request, "admin/members/member/add.html", self.add_title, form=form)
 
-    def view_on_site(self, member: Member) -> str | None:
-        """Return the URL of the member's public page, or None if the member is not active and so has no page."""
-        if member.status != Member.Status.ACTIVE:
-            return None
-        return member.get_absolute_url()
+    def overview(self, request: HttpRequest, record: Member) -> HttpResponse:
+        """Show the member's overview."""
+        return member_overview(request, self, record)
 
     def has_change_permission(self, request: HttpRequest, obj: Member | None = None) -> bool:
         """Make records read-only if they were merged into another or entered by mistake."""
         is_closed = obj is not None and obj.status in (Member.Status.MERGED, Member.Status.MISTAKE)
         return super().has_change_permission(request, obj) and not is_closed
-
-    def get_queryset(self, request: HttpRequest) -> models.QuerySet[Member]:
-        """Return the members, leaving out those entered by mistake unless the list is filtered by that status."""
-        if request.GET.get("status__exact") == Member.Status.MISTAKE:
-            return Member.with_mistakes.all()
-        return super().get_queryset(request)
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Member | None:
         """Return the member with this primary key, or None.
@@ -213,36 +139,10 @@ class MemberAdmin(CertificateSteps):
         found = super().get_object(request, object_id, from_field)
         return found or Member.with_mistakes.filter(pk=parse_pk(Member, object_id)).first()
 
-    def get_search_results(
-        self, request: HttpRequest, queryset: models.QuerySet[Member], search_term: str
-    ) -> tuple[models.QuerySet[Member], bool]:
-        """Filter the members by the directory's full-text search, or by part of their name or contact details.
-
-        Former members are included. Records that were merged into another are left out, unless the list is filtered by
-        that status. If nothing matches, the search is repeated with corrected spelling.
-        """
-        if request.GET.get("status__exact") != Member.Status.MERGED:
-            queryset = queryset.exclude(status=Member.Status.MERGED)
-        text, _too_long = searched(search_term)
-        if not text:
-            return queryset, False
-        words = query_words(text)
-        if not words:
-            return queryset.none(), False
-        queryset = queryset.annotate(words=array(words))
-        full_text_matches = Member.with_mistakes.search_words(words).order_by().values("pk")
-        substring_matches = Member.with_mistakes.sought(text).order_by().values("pk")
-        found = queryset.filter(Q(pk__in=substring_matches) | Q(pk__in=full_text_matches))
-        if found.exists():
-            return found, False
-        corrected_matches = Member.objects.search_words(Member.objects.corrected(words)).order_by().values("pk")
-        return queryset.filter(pk__in=corrected_matches), False
-
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs for exporting the list, for invitations, and for actions on a member such as renaming it."""
+        """Add the URLs for invitations, and for actions on a member such as renaming it."""
         wrap = self.admin_site.admin_view
         return [
-            path("export/", wrap(self.export), name="members_member_export"),
             path("invite/", wrap(self.invite_view), name="members_member_invite"),
             path("invitation/<int:pk>/revoke/", wrap(self.revoke_invitation_view), name="members_member_revoke"),
             path("<int:pk>/end/", wrap(partial(self.membership_view, kind="end")), name="members_member_end"),
@@ -257,14 +157,6 @@ class MemberAdmin(CertificateSteps):
             path("<int:pk>/mistake/", wrap(self.mistake_view), name="members_member_mistake"),
             *super().get_urls(),
         ]
-
-    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Show the admin's member list, and add context for inviting contact persons.
-
-        The context covers members that have no main representative and no open invitation. `with_address` has the next
-        batch whose contact person can be invited, and `without_address` has those whose contact person cannot.
-        """
-        return super().changelist_view(request, {**to_invite(), **(extra_context or {})})
 
     def invite_view(self, request: HttpRequest) -> HttpResponse:
         """On POST, email invitations to the contact persons of members that have no main representative.
@@ -281,19 +173,19 @@ class MemberAdmin(CertificateSteps):
             message = ngettext("%(count)d invitation is being sent.", "%(count)d invitations are being sent.", count)
             messages.success(request, message % {"count": count})
         if member_pk:
-            return redirect("admin:members_member_change", member_pk)
+            return redirect("admin:members_member_overview", member_pk)
         return redirect("admin:members_member_changelist")
 
     def revoke_invitation_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Revoke the invitation, or resend it if the POST has `again`, and redirect to its member's page."""
         invitation = get_object_or_404(MemberInvitation, pk=pk)
         revoke(request, invitation)
-        return redirect("admin:members_member_change", invitation.organisation_id)
+        return redirect("admin:members_member_overview", invitation.organisation_id)
 
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the member's edit page, with the possible membership actions and the people who have access.
+        """Show or save the member's form, which says what its people would lose together with their access.
 
         A POST for a member that was merged into another in the meantime saves nothing and redirects to that other
         member.
@@ -313,19 +205,12 @@ class MemberAdmin(CertificateSteps):
             if response:
                 return response
 
-        steps = []
-        if self.has_change_permission(request, member):
-            steps = legal_steps(member)
-        with_access = everybody_with_access(member)
-        context = {
-            "steps": steps,
-            "with_address": with_contact(unrepresented()).filter(pk=member.pk),
-            **(extra_context or {}),
-            "with_access": with_access,
-            "losses": losses_on_removal(member, with_access),
-            "without_access": why_without_access(member),
-        }
+        context = {"losses": losses_on_removal(member, everybody_with_access(member)), **(extra_context or {})}
         return super().change_view(request, object_id, form_url, context)
+
+    def _history_context(self, record: models.Model) -> dict[str, Any]:
+        """Return nothing for the form's page, because the overview's timeline has the history and the notes."""
+        return {}
 
     def changeform_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:
         """Resize an uploaded logo before any lock is taken, then show or process the member's form."""
@@ -352,10 +237,6 @@ class MemberAdmin(CertificateSteps):
             consequences = contact_replaced(form.instance, form.initial["contact_email"], form.initial["contact_name"])
             show_consequences(request, consequences)
 
-    def history_of(self, record: Member) -> list[HistoryEntry]:
-        """Return the member's past edits, newest first, for the history section of its admin page."""
-        return revisions(record)
-
     def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
         """Confirm (GET) or perform (POST) the change of membership that `kind` names, such as "suspend" or "end"."""
         if kind not in STEPS:
@@ -370,7 +251,7 @@ class MemberAdmin(CertificateSteps):
         if request.method == "POST":
             self.lock(str(pk))
         if Member.with_mistakes.filter(pk=pk, status=Member.Status.MISTAKE).exists():
-            return redirect("admin:members_member_change", pk)
+            return redirect("admin:members_member_overview", pk)
         return self.step_view(request, pk, EnteredByMistake)
 
     def merge_view(self, request: HttpRequest, pk: int) -> HttpResponse:
@@ -412,41 +293,4 @@ class MemberAdmin(CertificateSteps):
             record=member,
             typed=search_term,
             members=candidates[:MERGE_CANDIDATES_SHOWN],
-        )
-
-    @method_decorator(refused_while_busy)
-    def export(self, request: HttpRequest) -> HttpResponseBase:
-        """Show the download options, and on POST return the listed members or their representatives as a file.
-
-        The member list's current search and filters apply. Each download is logged as a `Transfer` row.
-        """
-        if not self.has_view_permission(request):
-            raise PermissionDenied
-        try:
-            changelist = self.get_changelist_instance(request)
-        except IncorrectLookupParameters:
-            return redirect("admin:members_member_changelist")
-        members = changelist.get_queryset(request)
-        filters = chosen_filters(changelist)
-        form = DownloadForm(submitted_data(request))
-        if form.is_valid():
-            with EXPORTS.slot():
-                content, filename, row_count = form.make(members)
-            Transfer.objects.create(
-                person=signed_in(request),
-                what=form.cleaned_data["what"],
-                file=filename,
-                rows=row_count,
-                details=filters,
-            )
-            return FileResponse(BytesIO(content), as_attachment=True, filename=filename)
-        back = f"{reverse('admin:members_member_changelist')}?{request.GET.urlencode()}"
-        return self.show(
-            request,
-            "admin/members/member/download.html",
-            _("Download this list"),
-            form=form,
-            count=changelist.result_count,
-            chosen=filters,
-            back=back,
         )

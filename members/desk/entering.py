@@ -68,8 +68,7 @@ class EntryForm(Prompts, forms.ModelForm):
         ]
         links = format_html_join(
             "",
-            '<br><a href="../{pk}/change/">{name}</a> ({status}): {reasons}'
-            '<input type="hidden" name="alike" value="{pk}">',
+            '<br><a href="../{pk}/">{name}</a> ({status}): {reasons}<input type="hidden" name="alike" value="{pk}">',
             rows,
         )
         question = gettext("Is it one of these? If it is another organisation, save again.")

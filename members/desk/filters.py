@@ -12,6 +12,7 @@ from django.utils.html import escape
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.filters import TextFilter
+from members.desk.involvement import inactive
 from members.directory.query import TITLES
 from members.models import Member, Representative, Tag
 from members.models.member import LACKS, MemberQuerySet
@@ -56,6 +57,23 @@ class LackingFilter(admin.SimpleListFilter):
             return queryset.filter(pk__in=unrepresented().values("pk"))
         if value in LACKS:
             return cast(MemberQuerySet, queryset).lacking(value)
+        return queryset
+
+
+class InactiveFilter(admin.SimpleListFilter):
+    """A filter for the members that have taken part in nothing for 12 months."""
+
+    title = _("involvement")
+    parameter_name = "involvement"
+
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
+        """Offer the one choice."""
+        return [("none", _("inactive for 12 months"))]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
+        """Filter to the inactive members if that is chosen."""
+        if self.value() == "none":
+            return inactive(queryset)
         return queryset
 
 

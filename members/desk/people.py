@@ -8,7 +8,7 @@ from django import forms
 from django.contrib import admin, messages
 from django.core.exceptions import PermissionDenied
 from django.db.models import Q, QuerySet
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import URLPattern, path, reverse
 from django.utils import translation
@@ -19,7 +19,8 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.base.database import lock_table
 from cluster_portal.country.lt.search import query_words, searched
-from cluster_portal.desk.admin import DeskAdmin, submitted_data
+from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
+from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.models import BadAddress
 from members import emails
@@ -35,12 +36,24 @@ from members.privacy.download import data_of
 from members.privacy.erasure import obstacles, open_request
 
 
+def inviting_member(request: HttpRequest) -> Member | None:
+    """Return the member from whose overview a new person is being invited (the query parameter `member`), or None."""
+    pk = parse_pk(Member, request.GET.get("member", ""))
+    if pk is None:
+        return None
+    return Member.objects.unmerged().filter(pk=pk).first()
+
+
 class RoleInline(RepresentativeInline):
     """The inline that lists a person's roles on that person's page."""
 
     verbose_name = _("add a member")
     verbose_name_plural = _("acts for")
     autocomplete_fields = ["member"]
+
+    def get_extra(self, request: HttpRequest, obj: User | None = None, **kwargs: Any) -> int:
+        """Offer a row for the role if the person is being invited to a member."""
+        return 1 if inviting_member(request) else 0
 
 
 @admin.register(User)
@@ -159,6 +172,31 @@ class UserAdmin(DeskAdmin):
         if obj.pk == request.user.pk or (obj.is_staff and not request.user.is_superuser):
             fields.append("is_active")
         return fields
+
+    def add_view(
+        self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        """Show or save the form for a new person. It leads back to the member that they are invited to, if any."""
+        context = dict(extra_context or {})
+        if member := inviting_member(request):
+            context["back_link"] = Link(member.name, Subject(Member, member.pk).address)
+        return super().add_view(request, form_url, context)
+
+    def get_formset_kwargs(self, request: HttpRequest, obj: User, inline: Any, prefix: str) -> dict[str, Any]:
+        """Prefill the role of a person who is being invited to a member."""
+        arguments = super().get_formset_kwargs(request, obj, inline, prefix)
+        member = inviting_member(request)
+        # A submitted row that equals its initial values would count as empty, and would not be saved.
+        if member and request.method == "GET":
+            role = Representative.Role.EDITOR if member.owners().exists() else Representative.Role.OWNER
+            arguments["initial"] = [{"member": member.pk, "role": role}]
+        return arguments
+
+    def response_post_save_add(self, request: HttpRequest, obj: User) -> HttpResponseRedirect:
+        """Redirect to the member that the person was invited to, or else to the list of people."""
+        if member := inviting_member(request):
+            return HttpResponseRedirect(Subject(Member, member.pk).address)
+        return super().response_post_save_add(request, obj)
 
     def save_model(self, request: HttpRequest, obj: User, form: forms.ModelForm, change: bool) -> None:
         """Save the account, and send log-in instructions to a new or corrected email address.

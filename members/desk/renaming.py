@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.editing import digests
+from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.rows import Group, Source, search
 from cluster_portal.desk.steps import Preview, Step
 from members.models import Member, MemberAddress, User
@@ -94,7 +95,7 @@ def refuse_taken_name(name: str, member: Member) -> None:
     other = Member.objects.called(name).exclude(pk=member.pk).first()
     if other:
         message = gettext("There is a member with this name: {member}. If it is the same organisation, merge the two.")
-        link = format_html('<a href="../../{}/change/">{}</a>', other.pk, other)
+        link = format_html('<a href="{}">{}</a>', Subject(Member, other.pk).address, other)
         raise forms.ValidationError(format_html(message, member=link))
 
 

@@ -60,7 +60,7 @@ def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[Repor
     """Return one report row for each (member, date) pair, sorted by date and linked to the member's admin page."""
     rows = []
     for member, day in sorted(members_and_dates, key=itemgetter(1)):
-        url = reverse("admin:members_member_change", args=[member.pk])
+        url = reverse("admin:members_member_overview", args=[member.pk])
         rows.append(ReportRow(member.name, [short_date(day)], url))
     return rows
 

@@ -22,7 +22,7 @@ from members.accounts.second_factor import FACTORS
 from members.models import Member, MemberAccessRequest, User, YearlyConfirmation
 from members.people.contact_persons import unrepresented
 
-MEMBER_PAGE = "admin:members_member_change"
+MEMBER_PAGE = "admin:members_member_overview"
 MEMBER_FORM = "admin:members_member_change"
 MEMBER_LIST = "admin:members_member_changelist"
 FOUNDER_LIST = f"{MEMBER_LIST}?is_founder__exact=1"

@@ -69,11 +69,11 @@ def losses_on_removal(member: Member, holders: list[AccessHolder]) -> list[tuple
     return losses
 
 
-def why_without_access(member: Member) -> list[str]:
-    """Return messages for staff on why the member's contact address, or everyone, lacks members-only access.
+def remarks_on_access(member: Member) -> list[str]:
+    """Return messages for staff on how members-only access differs from what the member's people suggest.
 
-    The list is empty if the member is active, somebody has access through it, and its contact address, if it has one,
-    has access too.
+    The list is empty in the usual case: its representatives and its contact address, if it has one, have access, and
+    nobody else has.
     """
     if member.status != Member.Status.ACTIVE:
         return [_("Nobody has access, because the membership is not active.")]
@@ -85,6 +85,10 @@ def why_without_access(member: Member) -> list[str]:
                 "The contact address has no access: that person was removed as a representative, or their account is "
                 "closed. Enter another address, or make the person a representative again."
             )
+        )
+    if listed and listed != member.contact_email:
+        sentences.append(
+            _("The public email has members’ access while there is no representative and no contact address.")
         )
     if not listed and not member.representatives.filter(user__is_active=True).exists():
         sentences.append(_("Nobody has access. Add a representative, or enter a contact address."))

@@ -75,7 +75,7 @@ def button_of_history(page: Any) -> list[str]:
 def test_a_page_leads_to_its_history_below_or_in_the_log(client, coordinator):
     client.force_login(coordinator)
     mail = OutgoingMail.objects.create(to="ona@example.org", subject="A", key="a", due_at=timezone.now())
-    for name, record in (("mail_outgoingmail", mail), ("members_member", factories.member())):
+    for name, record in (("mail_outgoingmail", mail), ("members_user", factories.person())):
         page = client.get(reverse(f"admin:{name}_change", args=[record.pk]))
         log = f"/admin/log/?of={name.replace('_', '.')}:{record.pk}"
         assert button_of_history(page) == (["#history"] if 'id="history"' in page.content.decode() else [log])
@@ -127,7 +127,7 @@ def test_emails_are_called_by_whom_they_were_sent_to(client, coordinator, founde
     client.force_login(coordinator)
     page = markup(client.get(reverse("admin:members_user_change", args=[founders[0].voter.pk])))
     assert ">Laiškai šiuo adresu</a>" in page
-    page = markup(client.get(reverse("admin:members_member_change", args=[founders[0].pk])))
+    page = markup(client.get(reverse("admin:members_member_overview", args=[founders[0].pk])))
     assert ">Laiškai nario atstovams</a>" in page
 
 
@@ -161,15 +161,17 @@ def test_the_way_from_a_record_to_its_page_leads_to_no_other_table(client, coord
     client.force_login(coordinator)
     member = factories.member("Uosis")
     assert client.get("/admin/r/1/1/").status_code == 404
-    page = client.get(reverse("admin:members_member_change", args=[member.pk]))
-    assert page.context["absolute_url"] == member.get_absolute_url()
+    page = client.get(reverse("admin:members_member_overview", args=[member.pk]))
+    assert f'href="{member.get_absolute_url()}"' in page.text
 
 
 def test_yes_and_no_are_read_aloud_in_the_persons_language(client, coordinator, founders):
     client.force_login(coordinator)
-    factories.member("Uosis")
+    event = factories.event()
+    for attended in (True, False):
+        event.registrations.create(name="Ona", attended=attended)
     record = reverse("admin:members_member_change", args=[founders[0].pk])
-    for path in (reverse("admin:members_member_changelist"), record):
+    for path in (reverse("admin:news_registration_changelist"), record):
         page = markup(client.get(path))
         assert {*re.findall(r'<img class="yes-or-no" [^>]*alt="(\w+)"', page)} == {"taip", "ne"}
         assert not re.search('alt="(True|False)"', page)

@@ -7,6 +7,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.desk.models import Note, Task
+from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.notes import tasks_of
 from members.privacy.erasure import anonymise
 from tests import factories
@@ -28,7 +29,7 @@ def test_a_note_stands_in_the_records_history_and_is_the_staffs_alone(client, co
         "members_user": applicant,
         "applications_application": application,
     }[name]
-    page = reverse(f"admin:{name}_change", args=[record.pk])
+    page = Subject(type(record), record.pk).address
     client.force_login(coordinator)
     typed = {"about": about(markup(client.get(page))), "kind": "call", "day": timezone.localdate()}
     empty = client.post(reverse("admin:desk_note_add"), {**typed, "text": "   "})
@@ -45,7 +46,7 @@ def test_a_note_stands_in_the_records_history_and_is_the_staffs_alone(client, co
 @pytest.mark.parametrize("wrong", ["", "x-1", "1-x", "99999-1", "{}-0"])
 def test_a_note_about_nothing_keeps_its_text(client, coordinator, wrong):
     client.force_login(coordinator)
-    kind = about(client.get(reverse("admin:members_member_change", args=[factories.member().pk])).content.decode())
+    kind = about(client.get(reverse("admin:members_member_overview", args=[factories.member().pk])).content.decode())
     typed = {"about": wrong.format(kind.partition("-")[0]), "kind": "other", "day": "2026-01-01", "text": "Svarbu"}
     page = client.post(reverse("admin:desk_note_add"), typed).content.decode()
     assert "Svarbu" in page
@@ -68,7 +69,7 @@ def test_notes_and_tasks_are_opened_corrected_and_removed(client, coordinator, i
         record.refresh_from_db()
         assert (record.text, record.record) == ("Nauja", member)
         shown = client.get(address).content.decode()
-        assert not member or f'href="{reverse("admin:members_member_change", args=[member.pk])}"' in shown
+        assert not member or f'href="{reverse("admin:members_member_overview", args=[member.pk])}"' in shown
         removal = address.replace("change", "delete")
         assert "pašalinta visam laikui" in client.get(removal).content.decode()
         client.post(removal, {"post": "yes"})
@@ -92,7 +93,7 @@ def test_notes_and_tasks_are_of_those_who_work_on_what_they_are_about(client, co
     today = timezone.localdate()
     writer = factories.person(is_staff=True, desk_areas=["news"])
     client.force_login(coordinator)
-    page = client.get(reverse("admin:applications_application_change", args=[application.pk])).content.decode()
+    page = client.get(Subject(type(application), application.pk).address).content.decode()
     task = {"about": about(page), "text": "Paskambinti", "due_on": today}
     refused = client.post(reverse("admin:desk_task_add"), {**task, "assignee": writer.pk})
     assert "tokių įrašų netvarko" in refused.content.decode()

@@ -255,7 +255,7 @@ def test_the_settings_are_one_page_that_says_what_each_is_for(desk):
 def test_a_task_waits_for_its_assignee_from_its_day_until_it_is_done(desk, coordinator):
     member = factories.member("Alfa")
     today = timezone.localdate()
-    page = desk.get(reverse("admin:members_member_change", args=[member.pk]))
+    page = desk.get(reverse("admin:members_member_overview", args=[member.pk]))
     about = markup(page).split('name="about" value="')[1].split('"')[0]
     typed = {"about": about, "text": "Paskambinti", "due_on": today + timedelta(days=3), "assignee": coordinator.pk}
     assert desk.post(reverse("admin:desk_task_add"), typed).url == page.wsgi_request.path

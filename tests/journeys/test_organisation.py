@@ -73,8 +73,7 @@ def test_the_browser_asks_before_a_page_is_left_with_what_nobody_has_saved(opene
 
 
 def test_the_browser_asks_before_another_forms_button_loses_what_is_being_written(opened_by, owner, coordinator):
-    member = owner.representations.get().member
-    desk = opened_by(coordinator, f"/admin/members/member/{member.pk}/change/")
+    desk = opened_by(coordinator, f"/admin/members/user/{owner.pk}/change/")
     desk.get_by_text("Pridėti pastabą").click()
     note, save = desk.locator("#note-text"), desk.locator("[name=_save]")
     people = opened_by(owner, "/mano-organizacija/alfa/zmones/")

@@ -23,6 +23,7 @@ from applications.exceptions import NotEntitled
 from applications.models import Application, Status, Vote
 from applications.workflow import joining, voting
 from cluster_portal.base.required import required
+from cluster_portal.desk.navigation import Subject
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, Municipality, Representative, User
 from members.permissions import founder_of
@@ -213,7 +214,7 @@ def test_a_row_that_somebody_else_has_removed_is_named_once_and_the_others_are_s
 
 def test_a_change_of_status_says_what_it_does_and_does_it(desk, founders):
     member = founders[0]
-    record_page = desk.get(page("member_change", member.pk)).content.decode()
+    record_page = desk.get(page("member_overview", member.pk)).content.decode()
     address = page("member_step", member.pk, "end")
     assert address in record_page
     question = desk.get(address).content.decode()
@@ -223,7 +224,7 @@ def test_a_change_of_status_says_what_it_does_and_does_it(desk, founders):
     assert desk.post(address, {"reason": "Paprašė."}).status_code == 302
     member.refresh_from_db()
     assert (member.status, founder_of(member.voter)) == ("former", None)
-    history = desk.get(page("member_change", member.pk)).content.decode().split('id="history"')[1]
+    history = desk.get(page("member_overview", member.pk)).content.decode().split('id="timeline"')[1]
     assert "aktyvus → buvęs" in history
     assert "coordinator@example.org" in history
     assert "Nieko nepakeista" in desk.post(address, follow=True).content.decode()
@@ -501,7 +502,8 @@ def test_nothing_english_is_left_on_the_registers_pages(desk, founders, name):
     import re
 
     first = {"member": founders[0], "user": founders[0].voter}[name]
-    for address in (page(f"{name}_changelist"), page(f"{name}_change", first.pk)):
+    addresses = {page(f"{name}_changelist"), page(f"{name}_change", first.pk), Subject(type(first), first.pk).address}
+    for address in addresses:
         text = re.sub(r"<script.*?</script>|<style.*?</style>|<[^>]+>", " ", markup(desk.get(address)), flags=re.S)
         found = re.findall(r"\b(?:Add|Change|Delete|Save|View|History|Search|Member|Person|Select|and|the|of)\b", text)
         assert found == []

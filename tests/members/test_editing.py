@@ -10,6 +10,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.html import strip_tags
 from PIL import Image
 
 from cluster_portal.base.required import required
@@ -77,7 +78,7 @@ def test_the_coordinators_staff_are_told_what_was_changed_each_in_their_language
         assert f"> {was} –\n> {now} {name}" in mail.text
         assert "lazeriai" in mail.html
         assert "Ona" in mail.text
-        assert reverse("admin:members_member_change", args=[member.pk]) in mail.text
+        assert re.search(rf"/admin/members/member/{member.pk}/(?!change)", mail.text)
         assert "alfa.example.org" not in mail.text  # The website was not changed.
 
 
@@ -187,13 +188,18 @@ def test_what_was_typed_while_the_session_had_ended_is_in_the_form_after_the_log
     assert member.summary_lt == "Nauja santrauka"
 
 
+def timeline(client, member: Member) -> str:
+    """Return the text of the timeline on the member's overview at the desk."""
+    page = client.get(reverse("admin:members_member_overview", args=[member.pk])).text
+    return " ".join(strip_tags(page.split('<ol class="timeline">')[1]).split())
+
+
 def test_the_members_record_shows_who_changed_what_and_when(client, member, people, coordinator):
     client.post(PAGE, opened(client, people[0]) | {"summary_lt": "Nauja santrauka"})
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    page = markup(client.get(reverse("admin:members_member_change", args=[member.pk])))
-    history = re.sub(r"\s+", " ", page.split('id="history"')[1])
-    assert "(Ona)</small><ul><li>Santrauka (lietuviškai): Sena santrauka → Nauja santrauka</li></ul>" in history
-    assert "Įrašas sukurtas" in history
+    history = timeline(client, member)
+    assert "Pakeisti duomenys · Ona Santrauka (lietuviškai): Sena santrauka → Nauja santrauka" in history
+    assert "Sukurta" in history
     log = markup(client.get(reverse("admin:members_member_history", args=[member.pk]), follow=True))
     assert "Nauja santrauka" in log
 
@@ -208,10 +214,9 @@ def test_areas_alone_changed_are_in_the_record_and_told_to_who_edits_next(client
     client.force_login(people[1], backend="django.contrib.auth.backends.ModelBackend")
     assert "Ona" in markup(client.post(PAGE, stale | {"offers": "lazeriai"}))
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    page = markup(client.get(reverse("admin:members_member_change", args=[member.pk])))
-    history = re.sub(r"\s+", " ", page.split('id="history"')[1])
-    assert f"(Ona)</small><ul><li>Veiklos sritys: {first.name_lt} → {second.name_lt}</li></ul>" in history
-    assert f"Veiklos sritys: – → {first.name_lt}" in history
+    history = timeline(client, member)
+    assert f"Pašalinta veiklos sritis: {first.name_lt} · Ona Pridėta veiklos sritis: {second.name_lt}" in history
+    assert f"Pridėta veiklos sritis: {first.name_lt}" in history
 
 
 def test_every_change_of_rights_is_recorded_by_the_database(member, people):

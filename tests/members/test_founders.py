@@ -33,11 +33,11 @@ def step(member: Member, name: str) -> str:
 
 
 def record(member: Member) -> str:
-    return reverse("admin:members_member_change", args=[member.pk])
+    return reverse("admin:members_member_overview", args=[member.pk])
 
 
 def history(desk: Client, member: Member) -> str:
-    return desk.get(record(member)).content.decode().split('id="history"')[1]
+    return desk.get(record(member)).content.decode().split('id="timeline"')[1]
 
 
 def test_a_new_founder_votes_on_what_is_put_to_the_vote_later(desk, coordinator, founders):

@@ -1,5 +1,6 @@
 """Tests of removing an organisation that was entered by mistake. Only its history remains."""
 
+import re
 from datetime import date
 
 import pytest
@@ -101,7 +102,7 @@ def test_it_leaves_every_list(client, desk, coordinator, firm):
 
 def test_the_history_keeps_the_record_which_nothing_changes_any_more(desk, firm):
     page = remove(desk, firm)
-    assert "Įvesta per klaidą: Ne tas failas" in page.text
+    assert re.search(r"Įvesta per klaidą \(.*\): Ne tas failas", page.text)
     assert CODE in page.text
     assert NAME in desk.get("/admin/log/").text
     assert NAME in desk.get("/admin/members/member/?status__exact=mistake&q=svetima").text

@@ -413,14 +413,14 @@ def test_one_press_invites_the_contact_person_of_every_member_without_a_main_rep
 def test_the_coordinator_revokes_an_invitation_that_went_to_a_wrong_address(coordinator):
     member = factories.member("Beta", contact_email="petras@example.org")
     desk = browser(coordinator)
-    page = f"/admin/members/member/{member.pk}/change/"
+    page = f"/admin/members/member/{member.pk}/"
     desk.post("/admin/members/member/invite/", {"member": member.pk})
     button = f"/admin/members/member/invitation/{MemberInvitation.objects.get().pk}/revoke/"
     assert f'action="{button}"' in desk.get(page).content.decode()
     assert desk.post(button).url == page
     assert browser(factories.person("petras@example.org")).post(link(), NAME).status_code == 410
     again = desk.get(page)
-    assert (button in again.content.decode(), list(again.context["with_address"])) == (False, [member])
+    assert (button in again.content.decode(), "Pakviesti petras@example.org" in markup(again)) == (False, True)
     desk.post("/admin/members/member/invite/", {"member": member.pk})
     browser(User.objects.get(email="petras@example.org")).post(link(), NAME)
     late = desk.post(

@@ -91,7 +91,7 @@ def test_a_name_that_a_member_has_is_refused_with_a_link_to_it(desk):
     alfa = factories.member("Žalia <b>alfa</b>")
     other = factories.member("Beta")
     answer = markup(desk.post(page("rename", other), {"name": "ZALIA <b>ALFA</b>"}))
-    assert f'<a href="../../{alfa.pk}/change/">Žalia &lt;b&gt;alfa' in answer
+    assert f'<a href="{LIST}{alfa.pk}/">Žalia &lt;b&gt;alfa' in answer
     assert Member.objects.get(pk=other.pk).name == "Beta"
 
 
@@ -136,9 +136,9 @@ def test_two_records_become_one_with_the_chosen_values_and_all_that_was_the_othe
     assert (kept.logo.name, [default_storage.exists(logo) for logo in logos]) == (logos[1], [False, True])
     assert (other.status, other.merged_into, other.company_code) == ("merged", kept, "")
     assert desk.get("/nariai/alfa-uab/")["Location"] == "/nariai/alfa/"
-    assert f'<a href="{page("change", other)}">Alfa UAB</a>' in markup(answer)
+    assert f'<a href="{LIST}{other.pk}/">Alfa UAB</a>' in markup(answer)
     assert names(desk.get(LIST)) == ["Alfa"]
-    assert "Šis įrašas prijungtas prie kito" in markup(desk.get(page("change", other)))
+    assert "Šis įrašas prijungtas prie kito" in markup(desk.get(f"{LIST}{other.pk}/"))
     assert desk.get(page("rename", other)).status_code == 403
     stale = desk.post(page("change", other), {"website": "https://nauja.example"}, follow=True)
     assert stale.redirect_chain == [(page("change", kept), 302)]
@@ -321,10 +321,10 @@ def test_a_member_admitted_elsewhere_is_entered_with_its_decision_and_its_contac
     assert Member.objects.count() == 1
     answer = desk.post(f"{LIST}add/", {**filled_in(asked), "company_code": "301844044"})
     member = Member.objects.get(company_code="301844044")
-    assert (answer.url, member.joined_on) == (page("change", member), date(2024, 5, 14))
+    assert (answer.url, member.joined_on) == (f"{LIST}{member.pk}/", date(2024, 5, 14))
     step = member.steps.get()
     assert (step.kind, step.day, step.reason, step.by) == ("admit", date(2024, 5, 14), typed["decision"], coordinator)
     assert member.memberinvitations.get().email == "ona@example.org"
-    corrected = {**filled_in(desk.get(answer.url), "joined_on"), "joined_on": "2024-06-01"}
-    assert desk.post(answer.url, corrected).status_code == 302
+    corrected = {**filled_in(desk.get(page("change", member)), "joined_on"), "joined_on": "2024-06-01"}
+    assert desk.post(page("change", member), corrected).status_code == 302
     assert Member.objects.get(pk=member.pk).joined_on == date(2024, 6, 1)

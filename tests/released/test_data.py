@@ -64,7 +64,7 @@ PAGES_1_0_0 = {
     "coordinator": {
         "/admin/": ["Pieno laboratorija (pavyzdys)"],
         "/admin/applications/application/4/change/": ["Gintaro robotika (pavyzdys)", "/balsavimai/dokumentai/1/"],
-        "/admin/members/member/7/change/": ["Žada atsiųsti naują logotipą."],
+        "/admin/members/member/7/": ["Žada atsiųsti naują logotipą."],
         "/admin/members/member/?q=beržo+detalės": ["Beržo mechanika (pavyzdys)", "Beržo detalės (pavyzdys)"],
     },
 }

@@ -27,10 +27,11 @@ from cluster_portal.base.numbering import next_number
 from cluster_portal.base.required import required
 from cluster_portal.base.uploads.redrawing import drawn
 from cluster_portal.country.lt.codes import company_code_is_valid
+from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.identity.cluster_file import OWN_FILE, File, read_file, record_of
 from cluster_portal.mail.models import OutgoingMail
-from members.models import Area, Member, Representative, Tag, User
+from members.models import Area, Mailing, Member, Representative, Tag, User
 from members.organisation.logo import LOGO_SIDE
 from members.people.voters import create_voter
 from members.permissions import founder_of
@@ -111,7 +112,7 @@ def load(file: File) -> None:
     )
     for founder, voter in zip(founders, voters, strict=True):
         create_voter(founder, voter)
-    example_members(owner)
+    example_members(owner, coordinator)
     for (stage, (name, code)), applicant in zip(EXAMPLES.items(), applicants, strict=True):
         application = example(applicant, name, code)
         for step in steps_to(stage, applicant, coordinator, voters):
@@ -148,10 +149,10 @@ def demo_user(local_part: str, password_hash: str, first_name: str, **fields: An
     )
 
 
-def example_members(owner: User) -> None:
+def example_members(owner: User, coordinator: User) -> None:
     """Create the example members and a year of news about them, without sending any email.
 
-    `owner` becomes the main representative of the first member.
+    `owner` becomes the main representative of the first member, with which `coordinator` has kept in touch.
     """
     examples = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     Tag.introduce(examples["tags"])
@@ -170,8 +171,24 @@ def example_members(owner: User) -> None:
         members[slug] = member
         first_area = index % len(areas)
         member.areas.set(areas[first_area : first_area + 2])
-    Representative.objects.create(member=next(iter(members.values())), user=owner, role=Representative.Role.OWNER)
+    first = next(iter(members.values()))
+    Representative.objects.create(member=first, user=owner, role=Representative.Role.OWNER)
     example_news(examples, members)
+    example_dealings(examples["dealings"], first, coordinator)
+
+
+def example_dealings(dealings: dict[str, Any], member: Member, coordinator: User) -> None:
+    """Create the coordinator's notes and task about the member, and the record of an email to it."""
+    now = timezone.now()
+    for entry in dealings["notes"]:
+        moment = now - timedelta(days=entry.pop("days_ago"))
+        note = Note.objects.create(record=member, author=coordinator, day=timezone.localdate(moment), **entry)
+        Note.objects.filter(pk=note.pk).update(created_at=moment)
+    due_on = timezone.localdate() + timedelta(days=9)
+    Task.objects.create(record=member, assignee=coordinator, due_on=due_on, text=dealings["task"])
+    sent_at = now - timedelta(days=dealings["email"].pop("days_ago"))
+    mailing = Mailing.objects.create(author=coordinator, sent_by=coordinator, sent_at=sent_at, **dealings["email"])
+    mailing.members.add(member)
 
 
 def example(applicant: User, name: str, code: str) -> Application:

@@ -333,16 +333,17 @@ def test_an_earlier_address_is_remembered_while_a_member_names_it(alfa):
     assert not AccountChange.objects.exists()
 
 
-def test_the_people_page_and_the_desk_list_the_contact_address_only_while_it_has_access(alfa, desk):
-    record = reverse("admin:members_member_change", args=[alfa.pk])
+def test_the_people_page_and_the_desk_tell_whether_the_contact_address_has_access(alfa, desk):
+    record = reverse("admin:members_member_overview", args=[alfa.pk])
     people = reverse("organisation-people", args=["alfa"])
-    Member.objects.update(contact_email="biuras@example.org", email="info@example.org")
-    listed = [(one.address, one.why) for one in desk.get(record).context["with_access"]]
+    Member.objects.update(contact_name="", contact_email="biuras@example.org", email="info@example.org")
+    listed = [(*one.emails, *one.roles) for one in desk.get(record).context["contacts"]]
     assert listed == [
+        ("biuras@example.org", "kontaktinis asmuo"),
         ("vadovas@example.org", "pagrindinis atstovas"),
         ("ona@example.org", "redaktorius"),
-        ("biuras@example.org", "kontaktinis adresas"),
     ]
+    assert "Kontaktinis adresas prieigos neturi" not in desk.get(record).content.decode()
     assert "biuras@example.org" in logged_in("ona").get(people).content.decode()
     Member.objects.update(contact_email="ona@example.org")
     ona().representations.all().delete()

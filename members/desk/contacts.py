@@ -1,0 +1,82 @@
+"""The people whom the coordinator can call or write to at a member: its contact person and its representatives."""
+
+from dataclasses import dataclass, field
+
+from django.utils.translation import gettext as _
+from phonenumber_field.phonenumber import PhoneNumber
+
+from members.models import Member, Representative, User
+
+
+@dataclass
+class Contact:
+    """One person at a member. `account` is None for a contact person who has none."""
+
+    name: str
+    account: User | None = None
+    roles: list[str] = field(default_factory=list)
+    # The member's record and the person's account may each give another number or address.
+    phones: list[PhoneNumber] = field(default_factory=list)
+    emails: list[str] = field(default_factory=list)
+
+    def __str__(self) -> str:
+        """Return the person's name, or else their email address."""
+        return self.name or next(iter(self.emails), "")
+
+    @property
+    def position(self) -> str:
+        """Return the person's job title and roles as one line, which also says if their account is closed."""
+        parts = list(self.roles)
+        if self.account and self.account.job_title:
+            parts.insert(0, self.account.job_title)
+        if self.account and not self.account.is_active:
+            parts.append(_("account closed"))
+        return " · ".join(parts)
+
+    def add(self, phone: PhoneNumber | str, email: str) -> None:
+        """Add a phone number and an email address, unless they are empty or listed already."""
+        if isinstance(phone, PhoneNumber) and phone not in self.phones:
+            self.phones.append(phone)
+        if email and email.lower() not in self.emails:
+            self.emails.append(email.lower())
+
+
+def contacts_of(member: Member) -> list[Contact]:
+    """Return each of the member's people once: the contact person first, then by role, and closed accounts last.
+
+    The caller should prefetch `representatives__user`.
+    """
+    contacts = _representatives_of(member)
+    if not (member.contact_name or member.contact_email or member.contact_phone):
+        return contacts
+    first = _contact_person_among(contacts, member) or Contact(name="")
+    first.name = first.name or member.contact_name
+    first.roles.insert(0, _("contact person"))
+    first.add(member.contact_phone, member.contact_email)
+    return [first, *(contact for contact in contacts if contact is not first)]
+
+
+def _representatives_of(member: Member) -> list[Contact]:
+    """Return a contact for each person who has a role in the member, by their highest role."""
+
+    def rank(role: Representative) -> tuple[bool, int, int]:
+        """Return the sort key of a role."""
+        return not role.user.is_active, Representative.Role.values.index(role.role), role.pk
+
+    contacts: dict[User, Contact] = {}
+    for role in sorted(member.representatives.all(), key=rank):
+        contact = contacts.setdefault(role.user, Contact(name=role.user.get_full_name(), account=role.user))
+        contact.roles.append(role.get_role_display())
+        contact.add(role.user.phone, role.user.address)
+    return list(contacts.values())
+
+
+def _contact_person_among(contacts: list[Contact], member: Member) -> Contact | None:
+    """Return the representative who has the email address of the member's contact person, or else their name."""
+    for contact in contacts:
+        if member.contact_email.lower() in contact.emails:
+            return contact
+    for contact in contacts:
+        if contact.name and contact.name.casefold() == member.contact_name.casefold():
+            return contact
+    return None

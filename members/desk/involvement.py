@@ -1,0 +1,106 @@
+"""How members take part in the cluster's life, such as by coming to events.
+
+The figures and the timeline on a member's overview, and the last activity in the list of members, all come from
+`ACTIVITIES`.
+"""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from datetime import datetime, timedelta
+
+from django.db.models import DateTimeField, Exists, Func, OuterRef, Q, QuerySet, Subquery
+from django.utils import timezone
+from django.utils.functional import Promise
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.dates import day_in_words
+from cluster_portal.desk.figures import Figure
+from cluster_portal.desk.permissions import Account, works_on
+from cluster_portal.desk.timeline import Entry, topic_address
+from members.models import Member
+
+# The time over which a member's involvement is judged. The interface calls it 12 months.
+PERIOD = timedelta(days=365)
+
+
+@dataclass(frozen=True)
+class Tally:
+    """How often a member took part in one activity within `PERIOD`."""
+
+    count: int
+    # When the member last took part, even if that was before the period.
+    last: datetime | None
+    # The number of occasions that there were, if that is worth comparing with.
+    out_of: int = 0
+
+
+@dataclass(frozen=True)
+class Activity:
+    """One way in which members take part."""
+
+    # The topic of its entries in the timeline, and the title of that filter and of its figure.
+    name: str
+    title: str | Promise
+    # The `DeskArea` of the pages that its entries link to.
+    area: str
+    # Returns the rows that show any member to be active. Each has a foreign key `member`, and its time as `at`.
+    signs: Callable[[], QuerySet]
+    # Returns all of a member's entries for its timeline.
+    entries: Callable[[Member], list[Entry]]
+    # Counts how often a member took part from the given time on. A rare activity has None, and so no figure.
+    tally: Callable[[Member, datetime], Tally] | None = None
+
+
+# `contents.py` fills this list.
+ACTIVITIES: list[Activity] = []
+
+
+def figures_of(member: Member) -> list[Figure]:
+    """Return the member's figure for each activity, or an empty list if all of them would say nothing."""
+    since = timezone.now() - PERIOD
+    figures = []
+    for activity in ACTIVITIES:
+        if activity.tally is None:
+            continue
+        tally = activity.tally(member, since)
+        figure = Figure(activity.title, tally.count, total=tally.out_of)
+        if tally.last:
+            line = _("Last time: %(day)s") % {"day": day_in_words(tally.last)}
+            figure = replace(figure, line=line, url=topic_address(activity.name))
+        figures.append(figure)
+    if not any(figure.line or figure.total for figure in figures):
+        return []
+    return figures
+
+
+def activity_entries(member: Member, reader: Account) -> list[Entry]:
+    """Return the timeline's entries of all activities, without links to pages that `reader` may not open."""
+    entries = []
+    for activity in ACTIVITIES:
+        for entry in activity.entries(member):
+            address = entry.address if works_on(reader, activity.area) else ""
+            entries.append(replace(entry, topic=activity.name, address=address))
+    return entries
+
+
+def last_activity() -> Func:
+    """Return a query expression for the time of a member's latest activity, which is NULL if it has had none."""
+    latest = [
+        Subquery(activity.signs().filter(member=OuterRef("pk")).order_by("-at").values("at")[:1])
+        for activity in ACTIVITIES
+    ]
+    # PostgreSQL's GREATEST ignores NULLs.
+    return Func(*latest, function="GREATEST", output_field=DateTimeField())
+
+
+def inactive(members: QuerySet[Member]) -> QuerySet[Member]:
+    """Filter to the active members that joined before `PERIOD` began and have shown no activity since.
+
+    If the joining date is unknown, the date on which the record was created is used.
+    """
+    since = timezone.now() - PERIOD
+    joined_before = Q(joined_on__lt=timezone.localdate(since)) | Q(joined_on=None, created_at__lt=since)
+    members = members.filter(joined_before, status=Member.Status.ACTIVE)
+    for activity in ACTIVITIES:
+        members = members.filter(~Exists(activity.signs().filter(member=OuterRef("pk"), at__gte=since)))
+    return members

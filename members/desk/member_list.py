@@ -1,0 +1,202 @@
+"""The list of members at the desk: its columns, filters and search, and its download."""
+
+from io import BytesIO
+from typing import Any
+
+from django.contrib import admin
+from django.contrib.admin.options import IncorrectLookupParameters
+from django.contrib.admin.views.main import ChangeList
+from django.core.exceptions import PermissionDenied
+from django.db import models
+from django.db.models import F, Q
+from django.http import FileResponse, HttpRequest, HttpResponse, HttpResponseBase
+from django.shortcuts import redirect
+from django.template.loader import render_to_string
+from django.urls import URLPattern, path, reverse
+from django.utils import timezone
+from django.utils.decorators import method_decorator
+from django.utils.safestring import SafeString
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.concurrency import refused_while_busy
+from cluster_portal.base.dates import short_date
+from cluster_portal.country.lt.search import array, query_words, searched
+from cluster_portal.desk.admin import submitted_data
+from cluster_portal.desk.overviews import AdminWithOverview, OverviewChangeList
+from members.desk.contacts import contacts_of
+from members.desk.filters import (
+    AreaFilter,
+    InactiveFilter,
+    JoinedFilter,
+    LackingFilter,
+    LeftFilter,
+    MemberOnFilter,
+    MunicipalityFilter,
+    OffersFilter,
+    SeeksFilter,
+)
+from members.desk.involvement import last_activity
+from members.directory.highlight import former_name
+from members.directory.views import EXPORTS
+from members.files.downloads import DownloadForm, chosen_filters
+from members.mailings import new_mailing
+from members.models import Member, Transfer
+from members.people.contact_persons import to_invite
+from members.permissions import signed_in
+
+
+class MemberChangeList(OverviewChangeList):
+    """A list that loads people and last activities only for its page, since downloads and emails share its query."""
+
+    def get_results(self, request: HttpRequest) -> None:
+        """Select the page's members, together with what the columns show."""
+        super().get_results(request)
+        page = self.result_list.annotate(last_activity=F("last_activity"))
+        self.result_list = page.prefetch_related("representatives__user")
+
+
+class MemberList(AdminWithOverview[Member]):
+    """A base class of `MemberAdmin` that defines the list of members."""
+
+    list_title = _("Members")
+    list_display = ["called", "contact", "last_active", "joined"]
+    list_filter = [
+        "status",
+        InactiveFilter,
+        LackingFilter,
+        "kind",
+        "is_founder",
+        ("areas", AreaFilter),
+        "municipality__county",
+        ("municipality", MunicipalityFilter),
+        OffersFilter,
+        SeeksFilter,
+        MemberOnFilter,
+        JoinedFilter,
+        LeftFilter,
+    ]
+    search_fields = ["name", "legal_name", "company_code", "search_name"]
+    search_help_text = _("Search by name, code, contact person, or what they do, offer and look for")
+    actions = ["write"]
+
+    def get_urls(self) -> list[URLPattern]:
+        """Add the URL that downloads the list."""
+        export = path("export/", self.admin_site.admin_view(self.export), name="members_member_export")
+        return [export, *super().get_urls()]
+
+    def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[ChangeList]:
+        """Return the class that selects the rows of the list."""
+        return MemberChangeList
+
+    def get_queryset(self, request: HttpRequest) -> models.QuerySet[Member]:
+        """Return the members, leaving out those entered by mistake unless the list is filtered by that status.
+
+        The database works out `last_activity` only for a query that selects it or sorts by it.
+        """
+        members = super().get_queryset(request)
+        if request.GET.get("status__exact") == Member.Status.MISTAKE:
+            members = Member.with_mistakes.all()
+        return members.alias(last_activity=last_activity())
+
+    def lookups(self, request: HttpRequest) -> set[str]:
+        """Return the allowed URL filter parameters, including those that links in the reports use."""
+        return super().lookups(request) | {"steps__kind", "summary_en__gt", "id__in"}
+
+    @admin.action(description=_("Write to their representatives …"))
+    def write(self, request: HttpRequest, members: models.QuerySet) -> HttpResponse:
+        """Create a draft email to the representatives of the selected members and redirect to it."""
+        return redirect("admin:members_mailing_change", new_mailing(members, signed_in(request)).pk)
+
+    @admin.display(description=_("name"), ordering="name")
+    def called(self, member: Member) -> SafeString:
+        """Return the member's name, with its former name if the search matched that, and any unusual status."""
+        former = former_name(member, getattr(member, "words", []))
+        return render_to_string("admin/members/member/name_cell.html", {"member": member, "former": former})
+
+    @admin.display(description=_("contact person"))
+    def contact(self, member: Member) -> SafeString:
+        """Return the name and phone number of the contact person, or else of the first representative."""
+        return render_to_string("admin/members/member/contact_cell.html", {"contacts": contacts_of(member)})
+
+    @admin.display(description=_("last activity"), ordering=F("last_activity").asc(nulls_first=True))
+    def last_active(self, member: Member) -> str | None:
+        """Return the day of the member's latest activity, or None if it has had none."""
+        moment = getattr(member, "last_activity", None)
+        if moment is None:
+            return None
+        return short_date(timezone.localdate(moment))
+
+    @admin.display(description=_("joined on"), ordering="joined_on")
+    def joined(self, member: Member) -> str:
+        """Return the member's joining date in the user's date format."""
+        return short_date(member.joined_on)
+
+    def get_search_results(
+        self, request: HttpRequest, queryset: models.QuerySet[Member], search_term: str
+    ) -> tuple[models.QuerySet[Member], bool]:
+        """Filter the members by the directory's full-text search, or by part of their name or contact details.
+
+        Former members are included. Records that were merged into another are left out, unless the list is filtered by
+        that status. If nothing matches, the search is repeated with corrected spelling.
+        """
+        if request.GET.get("status__exact") != Member.Status.MERGED:
+            queryset = queryset.exclude(status=Member.Status.MERGED)
+        text, _too_long = searched(search_term)
+        if not text:
+            return queryset, False
+        words = query_words(text)
+        if not words:
+            return queryset.none(), False
+        queryset = queryset.annotate(words=array(words))
+        full_text_matches = Member.with_mistakes.search_words(words).order_by().values("pk")
+        substring_matches = Member.with_mistakes.sought(text).order_by().values("pk")
+        found = queryset.filter(Q(pk__in=substring_matches) | Q(pk__in=full_text_matches))
+        if found.exists():
+            return found, False
+        corrected_matches = Member.objects.search_words(Member.objects.corrected(words)).order_by().values("pk")
+        return queryset.filter(pk__in=corrected_matches), False
+
+    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """Show the admin's member list, and add context for inviting contact persons.
+
+        The context covers members that have no main representative and no open invitation. `with_address` has the next
+        batch whose contact person can be invited, and `without_address` has those whose contact person cannot.
+        """
+        return super().changelist_view(request, {**to_invite(), **(extra_context or {})})
+
+    @method_decorator(refused_while_busy)
+    def export(self, request: HttpRequest) -> HttpResponseBase:
+        """Show the download options, and on POST return the listed members or their representatives as a file.
+
+        The member list's current search and filters apply. Each download is logged as a `Transfer` row.
+        """
+        if not self.has_view_permission(request):
+            raise PermissionDenied
+        try:
+            changelist = self.get_changelist_instance(request)
+        except IncorrectLookupParameters:
+            return redirect("admin:members_member_changelist")
+        members = changelist.get_queryset(request)
+        filters = chosen_filters(changelist)
+        form = DownloadForm(submitted_data(request))
+        if form.is_valid():
+            with EXPORTS.slot():
+                content, filename, row_count = form.make(members)
+            Transfer.objects.create(
+                person=signed_in(request),
+                what=form.cleaned_data["what"],
+                file=filename,
+                rows=row_count,
+                details=filters,
+            )
+            return FileResponse(BytesIO(content), as_attachment=True, filename=filename)
+        back = f"{reverse('admin:members_member_changelist')}?{request.GET.urlencode()}"
+        return self.show(
+            request,
+            "admin/members/member/download.html",
+            _("Download this list"),
+            form=form,
+            count=changelist.result_count,
+            chosen=filters,
+            back=back,
+        )

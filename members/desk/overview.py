@@ -1,0 +1,94 @@
+"""A member's overview at the desk: what waits for a decision, its people, its involvement and its timeline."""
+
+from django.contrib.postgres.search import TrigramSimilarity
+from django.db.models import Q, prefetch_related_objects
+from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
+from django.utils.translation import gettext as _
+
+from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.timeline import Entry, Timeline, logged_entries
+from members.desk.contacts import contacts_of
+from members.desk.duplicates import resembling
+from members.desk.involvement import ACTIVITIES, activity_entries, figures_of
+from members.desk.steps import legal_steps
+from members.models import Departure, Mailing, Member, MemberAccessRequest, MemberInvitation, RecordChange
+from members.people.access_list import remarks_on_access
+from members.people.contact_persons import unrepresented, with_contact
+from members.people.invitations import refusal
+
+EMAILS = "emails"
+
+
+def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Member) -> HttpResponse:
+    """Show the member's overview. That of a merged or mistaken record offers no actions."""
+    prefetch_related_objects([member], "representatives__user")
+    context = {
+        "member": member,
+        "contacts": contacts_of(member),
+        "figures": figures_of(member),
+        "timeline": _timeline(request, member),
+    }
+    if member_admin.has_change_permission(request, member):
+        access_requests = MemberAccessRequest.waiting_for_coordinator().filter(organisation=member)
+        context |= {
+            "may_change": True,
+            "steps": dict(legal_steps(member)),
+            "record_change": RecordChange.waiting_of(member),
+            "departure": Departure.waiting_of(member),
+            "access_requests": access_requests.select_related("person"),
+            "duplicates": _likely_duplicates(member),
+            "invitations": _unanswered_invitations(member),
+            "may_invite_contact": with_contact(unrepresented()).filter(pk=member.pk).exists(),
+            "access_remarks": remarks_on_access(member),
+        }
+    return member_admin.show(request, "admin/members/member/overview.html", member.name, **context)
+
+
+def _timeline(request: HttpRequest, member: Member) -> Timeline:
+    """Return the member's timeline. An activity is among its filters only once its figure has been opened."""
+    topics = {activity.name: activity.title for activity in ACTIVITIES if activity.name == request.GET.get("show")}
+    entries = [*logged_entries(member), *activity_entries(member, request.user), *_email_entries(member)]
+    return Timeline(request, member, entries, {EMAILS: _("Emails"), **topics})
+
+
+def _email_entries(member: Member) -> list[Entry]:
+    """Return an entry for each email that staff sent to the member, or to a record that was merged into it."""
+    records = Member.with_mistakes.filter(Q(pk=member.pk) | Q(merged_into=member))
+    mailings = Mailing.objects.filter(members__in=records).distinct().select_related("sent_by")
+    return [
+        Entry(
+            at=mailing.sent_at,
+            icon="mail",
+            what=_("Email sent:"),
+            subject=str(mailing),
+            address=reverse("admin:members_mailing_send", args=[mailing.pk]),
+            who=str(mailing.sent_by),
+            topic=EMAILS,
+        )
+        for mailing in mailings
+        if mailing.sent_at
+    ]
+
+
+def _likely_duplicates(member: Member) -> list[tuple[Member, list[str]]]:
+    """Return the other records with the member's name or VAT code, each with the ways in which it is alike.
+
+    Weaker likenesses are left to the merge step's search, because this warning cannot be dismissed.
+    """
+    # A similarity of 1 means the same words in any order. The other lookup lets the database use its index.
+    is_same = Q(key_name__trigram_similar=member.key_name, similarity=1)
+    if member.vat_code:
+        is_same |= Q(vat_code=member.vat_code)
+    others = Member.objects.unmerged().alias(similarity=TrigramSimilarity("key_name", member.key_name))
+    others = others.filter(is_same).exclude(pk=member.pk)
+    if member.company_code:
+        # Two company codes mean two organisations, such as those of one VAT group.
+        others = others.filter(company_code="")
+    return resembling(others, member)
+
+
+def _unanswered_invitations(member: Member) -> list[tuple[MemberInvitation, bool]]:
+    """Return the invitations that were neither accepted nor revoked, each with whether it can still be accepted."""
+    invitations = member.memberinvitations.filter(accepted_at=None, revoked_at=None).select_related("invited_by")
+    return [(invitation, not refusal(invitation)) for invitation in invitations.order_by("invited_at")]

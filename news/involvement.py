@@ -1,0 +1,145 @@
+"""How members take part in events, calls and posts, for their overviews and their list at the desk."""
+
+from datetime import datetime
+from itertools import groupby
+from operator import attrgetter
+
+from django.db.models import Case, Count, DateTimeField, F, Max, Q, QuerySet, When
+from django.db.models.functions import Cast
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.required import required
+from cluster_portal.desk.navigation import Subject
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.timeline import Entry
+from members.desk.involvement import Activity, Tally
+from members.models import Member
+from news.models import CallAnswer, CallPartner, Post, Registration
+
+
+def _registrations() -> QuerySet:
+    """Return the standing registrations, each dated by its event if the person attended, or else by its making."""
+    attended = When(attended=True, post__starts_at__lte=timezone.now(), then="post__starts_at")
+    return Registration.objects.listed().annotate(at=Case(attended, default="created_at"))
+
+
+def _events_tally(member: Member, since: datetime) -> Tally:
+    """Count the events at which somebody from the member was present, out of all that were held."""
+    held = Post.objects.held()
+    attended = held.filter(pk__in=member.registrations.listed().filter(attended=True).values("post"))
+    return _tally(attended.annotate(at=F("starts_at")), since, out_of=held.filter(starts_at__gte=since).count())
+
+
+def _event_entries(member: Member) -> list[Entry]:
+    """Return one entry for each event that the member's people registered for or came to."""
+    registrations = member.registrations.listed().select_related("post").order_by("post_id", "pk")
+    return [_event_entry(event, list(people)) for event, people in groupby(registrations, attrgetter("post"))]
+
+
+def _event_entry(event: Post, people: list[Registration]) -> Entry:
+    """Return an entry that names those of the people who attended or, if nobody did, all who registered."""
+    present = [person for person in people if person.attended]
+    if present and event.has_begun:
+        return _entry(event, required(event.starts_at), "check", _("Attended the event"), _names(present))
+    what = _("On the waiting list:")
+    if any(person.has_place for person in people):
+        what = _("Registered for the event")
+    return _entry(event, people[-1].created_at, "calendar", what, _names(people))
+
+
+def _answers() -> QuerySet:
+    """Return the standing answers to calls, each dated by its last change."""
+    return CallAnswer.objects.standing().annotate(at=F("changed_at"))
+
+
+def _calls_tally(member: Member, since: datetime) -> Tally:
+    """Count the calls that the member answered."""
+    return _tally(_answers().filter(member=member), since)
+
+
+def _call_entries(member: Member) -> list[Entry]:
+    """Return an entry for each call that the member answered."""
+    answers = member.call_answers.standing().select_related("post")
+    return [
+        _entry(answer.post, answer.changed_at, "megaphone", _("Answered the call"), answer.name) for answer in answers
+    ]
+
+
+def _partnerships() -> QuerySet:
+    """Return the members' parts in joint projects, each dated by the outcome of its call."""
+    partners = CallPartner.objects.filter(post__in=Post.objects.joint_projects())
+    return partners.annotate(at=Cast("post__outcome_on", DateTimeField()))
+
+
+def _project_entries(member: Member) -> list[Entry]:
+    """Return an entry for each joint project that the member took part in."""
+    partnerships = _partnerships().filter(member=member).select_related("post")
+    return [_entry(part.post, part.at, "handshake", _("Took part in the joint project")) for part in partnerships]
+
+
+def _posts() -> QuerySet:
+    """Return the published posts, each dated by its publication."""
+    return Post.objects.live().annotate(at=F("published_at"))
+
+
+def _posts_tally(member: Member, since: datetime) -> Tally:
+    """Count the published posts about the member."""
+    return _tally(_posts().filter(member=member), since)
+
+
+def _post_entries(member: Member) -> list[Entry]:
+    """Return an entry for each published post about the member."""
+    return [_entry(post, post.published_at, "newspaper", _("Post published:")) for post in member.posts.live()]
+
+
+def _tally(rows: QuerySet, since: datetime, out_of: int = 0) -> Tally:
+    """Count the rows whose time `at` is `since` or later, and find the latest time of all."""
+    found = rows.aggregate(count=Count("pk", filter=Q(at__gte=since)), last=Max("at"))
+    return Tally(found["count"], found["last"], out_of)
+
+
+def _entry(post: Post, at: datetime, icon: str, what: str, who: str = "") -> Entry:
+    """Return an entry that links to the post's page at the desk."""
+    return Entry(at=at, icon=icon, what=what, subject=post.title, address=Subject(Post, post.pk).address, who=who)
+
+
+def _names(registrations: list[Registration]) -> str:
+    """Return the people's names as one text. Erased names are left out."""
+    return ", ".join(registration.name for registration in registrations if registration.name)
+
+
+ACTIVITIES = [
+    Activity(
+        name="events",
+        title=gettext_lazy("Events"),
+        area=DeskArea.NEWS,
+        signs=_registrations,
+        tally=_events_tally,
+        entries=_event_entries,
+    ),
+    Activity(
+        name="calls",
+        title=gettext_lazy("Calls"),
+        area=DeskArea.NEWS,
+        signs=_answers,
+        tally=_calls_tally,
+        entries=_call_entries,
+    ),
+    Activity(
+        name="projects",
+        title=gettext_lazy("Joint projects"),
+        area=DeskArea.NEWS,
+        signs=_partnerships,
+        entries=_project_entries,
+    ),
+    Activity(
+        name="posts",
+        title=gettext_lazy("Posts"),
+        area=DeskArea.NEWS,
+        signs=_posts,
+        tally=_posts_tally,
+        entries=_post_entries,
+    ),
+]

@@ -1,0 +1,170 @@
+"""Tests of a member's overview at the desk: its people, what waits for a decision, and its emails."""
+
+import re
+from datetime import timedelta
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+from django.urls import reverse
+from django.utils import timezone
+
+from cluster_portal.desk.models import Note, Task
+from members.desk.contacts import contacts_of
+from members.models import (
+    Area,
+    Departure,
+    Mailing,
+    Member,
+    MemberAccessRequest,
+    MemberInvitation,
+    Municipality,
+    RecordChange,
+    Representative,
+    User,
+)
+from news.models import CallAnswer, Registration
+from tests import factories
+from tests.forms import filled_in
+from tests.markup import markup
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    client.force_login(coordinator)
+    return client
+
+
+def overview(member: Member) -> str:
+    return reverse("admin:members_member_overview", args=[member.pk])
+
+
+def represent(member: Member, email: str, role: str = "owner", **fields) -> User:
+    person = factories.person(email, **fields)
+    Representative.objects.create(member=member, user=person, role=role)
+    return person
+
+
+def decisions(desk, member: Member) -> list[str]:
+    """Return the targets of the overview's amber rows."""
+    return re.findall(r'class="row[^"]* ask[^"]*">.*?href="([^"]+)"', markup(desk.get(overview(member))), flags=re.S)
+
+
+def test_the_contact_person_comes_first_and_closed_accounts_last():
+    alfa = factories.member(contact_name="Rasa Rasaitė", contact_phone="+37060000001")
+    represent(alfa, "buves@example.org", is_active=False)
+    represent(alfa, "tomas@example.org", "editor")
+    represent(alfa, "ona@example.org", first_name="Ona", job_title="Direktorė")
+    assert [(str(contact), contact.position) for contact in contacts_of(alfa)] == [
+        ("Rasa Rasaitė", "kontaktinis asmuo"),
+        ("Ona", "Direktorė · pagrindinis atstovas"),
+        ("tomas@example.org", "redaktorius"),
+        ("buves@example.org", "pagrindinis atstovas · paskyra uždaryta"),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("name", "address", "emails"),
+    [
+        ("O. Onaitė", "Ona@example.org", ["ona@example.org"]),
+        ("ona onaitė", "biuras@example.org", ["ona@example.org", "biuras@example.org"]),
+    ],
+)
+def test_a_contact_person_with_an_account_is_listed_once_with_all_ways_to_reach_them(name, address, emails):
+    alfa = factories.member(contact_name=name, contact_email=address, contact_phone="+37060000001")
+    represent(alfa, "vadovas@example.org")
+    ona = represent(alfa, "ona@example.org", "editor", first_name="Ona", last_name="Onaitė", phone="+37060000002")
+    first, _second = contacts_of(alfa)
+    assert (first.account, first.name, first.emails) == (ona, "Ona Onaitė", emails)
+    assert [phone.as_e164 for phone in first.phones] == ["+37060000002", "+37060000001"]
+
+
+def test_only_what_waits_for_a_decision_is_amber(desk):
+    alfa = factories.member("Alfa")
+    ona = factories.person()
+    assert decisions(desk, alfa) == []
+    RecordChange.objects.create(member=alfa, asked_by=ona, after={"name": "Beta"})
+    asking = MemberAccessRequest.objects.create(organisation=alfa, person=ona, asked_for="Alfa")
+    day = timezone.localdate() + timedelta(days=30)
+    departure = Departure.objects.create(member=alfa, asked_by=ona, day=day, reason="Keliamės.")
+    twin = factories.member("UAB „Alfa“")
+    change, end, merge = (f"{overview(alfa)}{step}/" for step in ("record-change", "end", "merge"))
+    assert decisions(desk, alfa) == [change, asking.get_absolute_url(), end, f"{merge}?other={twin.pk}"]
+    desk.post(end, {"day": day, "reason": departure.reason})
+    assert end not in decisions(desk, alfa)
+    assert f"narystė baigsis {day}" in markup(desk.get(overview(alfa)))
+
+
+def test_namesakes_with_different_company_codes_are_no_duplicates(desk):
+    alfa = factories.member("Alfa", company_code=factories.company_code(1))
+    factories.member("UAB „Alfa“", company_code=factories.company_code(2))
+    assert decisions(desk, alfa) == []
+
+
+def test_an_invitation_is_shown_as_valid_only_while_its_sender_may_invite(desk):
+    alfa = factories.member()
+    ona = represent(alfa, "ona@example.org")
+    MemberInvitation.objects.create(organisation=alfa, email="tomas@example.org", role="editor", invited_by=ona)
+    assert 'name="again"' in desk.get(overview(alfa)).text
+    assert "kvietimas nebegalioja" not in desk.get(overview(alfa)).text
+    alfa.representatives.all().delete()
+    assert 'name="again"' not in desk.get(overview(alfa)).text
+    assert "kvietimas nebegalioja" in desk.get(overview(alfa)).text
+
+
+@pytest.mark.parametrize(("has_owner", "role"), [(False, "owner"), (True, "editor")])
+def test_a_person_invited_from_the_overview_represents_that_member(desk, has_owner, role):
+    alfa = factories.member()
+    if has_owner:
+        represent(alfa, "ona@example.org")
+    form = f"{reverse('admin:members_user_add')}?member={alfa.pk}"
+    assert f'href="{form}"' in desk.get(overview(alfa)).text
+    saved = desk.post(form, {**filled_in(desk.get(form), "email"), "email": "tomas@example.org"})
+    assert saved.url == overview(alfa)
+    assert alfa.representatives.get(user__email="tomas@example.org").role == role
+
+
+def test_the_timeline_has_the_emails_sent_to_the_member_and_to_its_merged_records(desk, coordinator):
+    alfa = factories.member()
+    merged = factories.member(status="merged", merged_into=alfa)
+    sent = {"sent_at": timezone.now(), "sent_by": coordinator}
+    for subject, members, fields in (
+        ("Abiem", [alfa, merged], sent),
+        ("Prijungtam", [merged], sent),
+        ("Kitam", [factories.member()], sent),
+        ("Juodraštis", [alfa], {}),
+    ):
+        Mailing.objects.create(author=coordinator, subject_lt=subject, **fields).members.set(members)
+    entries = desk.get(overview(alfa), {"show": "emails"}).context["timeline"].entries
+    assert sorted(entry.subject for entry in entries) == ["Abiem", "Prijungtam"]
+
+
+@pytest.mark.parametrize("status", ["merged", "mistake"])
+def test_a_closed_record_is_read_and_offers_no_action(desk, status):
+    closed = factories.member(status=status, merged_into=factories.member() if status == "merged" else None)
+    page = desk.get(overview(closed)).text.split("<main")[1]
+    assert 'id="timeline"' in page
+    assert [action for action in ("<form", "?member=", "/rename/", "/step/") if action in page] == []
+
+
+def test_the_overview_asks_as_many_queries_for_a_long_life_as_for_a_short_one(desk, coordinator):
+    alfa = factories.member()
+
+    def queries_after_more(numbers: range) -> int:
+        for number in numbers:
+            represent(alfa, f"{number}@example.org")
+            alfa.areas.set([Area.objects.all()[number % 2]])
+            Member.objects.filter(pk=alfa.pk).update(municipality=Municipality.objects.all()[number])
+            Note.objects.create(record=alfa, author=coordinator, text="Kalbėjome.")
+            Task.objects.create(record=alfa, assignee=coordinator, text="Paskambinti", due_on=timezone.localdate())
+            Registration.objects.create(post=factories.event(f"renginys-{number}", member=alfa), member=alfa)
+            CallAnswer.objects.create(post=factories.call(f"paieska-{number}"), member=alfa)
+            Mailing.objects.create(author=coordinator, sent_by=coordinator, sent_at=timezone.now()).members.add(alfa)
+        desk.get(overview(alfa))
+        with CaptureQueriesContext(connection) as captured:
+            desk.get(overview(alfa), {"entries": 100})
+        return len(captured)
+
+    assert queries_after_more(range(1)) == queries_after_more(range(1, 6))
