@@ -2,10 +2,9 @@
 
 from datetime import datetime
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any
 
 from django.contrib import admin, messages
-from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import URLPattern, path
@@ -23,49 +22,12 @@ from news.form_page import FormPage
 from news.forms import PostForm
 from news.inviting_desk import InvitingPages
 from news.kinds import registered_kinds
-from news.models import Post, PostQuerySet
+from news.list_filter import StateFilter, asks_for_any_kind
+from news.models import Post
 from news.overview import OverviewPage
 from news.pictures import remove_unshown
 from news.publishing_desk import PublishingPages
 from news.writing import mailings_about
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
-
-
-class StateFilter(admin.SimpleListFilter):
-    """Filters posts by state or kind. Django's filter on `status` would list scheduled posts as published."""
-
-    title = _("status")
-    parameter_name = "state"
-
-    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> "list[tuple[str, StrOrPromise]]":
-        """Offer the publication states, members-only posts, each kind of post, and joint projects as filters."""
-        kinds = [kind.desk_filter for kind in registered_kinds() if kind.desk_filter]
-        return [
-            ("draft", _("draft")),
-            ("scheduled", _("scheduled")),
-            ("published", _("published")),
-            ("members", _("for members only")),
-            *kinds,
-            ("projects", _("joint projects")),
-        ]
-
-    def queryset(self, request: HttpRequest, queryset: QuerySet[Post]) -> QuerySet[Post]:
-        """Return the posts of the selected state or kind, or all posts if none is selected."""
-        posts = cast(PostQuerySet, queryset)
-        choices = {
-            "draft": posts.filter(status=Post.Status.DRAFT),
-            "scheduled": posts.scheduled(),
-            "published": posts.live(),
-            "members": posts.filter(members_only=True),
-            "projects": posts.joint_projects(),
-        }
-        for kind in registered_kinds():
-            if kind.desk_filter:
-                value, _label = kind.desk_filter
-                choices[value] = posts.filter(**{kind.flag: True})
-        return choices.get(self.value() or "", posts)
 
 
 @admin.register(Post)
@@ -74,7 +36,6 @@ class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLi
 
     section = "news"
     list_title = _("News posts")
-    list_display = ["title_lt", "state", "public_from", "event_day", "member"]
     list_filter = [StateFilter]
     list_select_related = ["member"]
     search_fields = ["title_lt", "title_en"]
@@ -83,6 +44,13 @@ class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLi
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the query parameters that may filter the list of posts, adding those that the reports' links use."""
         return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
+
+    def get_list_display(self, request: HttpRequest) -> list[str]:
+        """Return the list's columns. The one for events and calls is left out while only plain news is listed."""
+        columns = ["title_lt", "state", "public_from", "member"]
+        if asks_for_any_kind(request):
+            columns.append("event_day")
+        return columns
 
     def has_delete_permission(self, request: HttpRequest, obj: Post | None = None) -> bool:
         """Allow only drafts to be deleted. A published post must be unpublished first."""

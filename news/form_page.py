@@ -38,12 +38,12 @@ def may_have_been_read(post: Post | None) -> bool:
     return post is not None and (bool(post.corrections_lt) or not post.is_hidden)
 
 
-def fields_of_kind(kind: type[PostKind], post: Post | None) -> list[str]:
-    """Return the names of the kind's own fields. Some are shown only once the post has appeared or they have values."""
-    has_later_values = post is not None and any(getattr(post, name) for name in kind.later_form_fields)
-    if may_have_been_read(post) or has_later_values:
-        return [*kind.form_fields, *kind.later_form_fields]
-    return list(kind.form_fields)
+def later_fields(kind: type[PostKind], post: Post | None) -> tuple[str, ...]:
+    """Return the kind's `later_form_fields` if the post has appeared or they have values, and otherwise none."""
+    has_values = post is not None and any(getattr(post, name) for name in kind.later_form_fields)
+    if may_have_been_read(post) or has_values:
+        return kind.later_form_fields
+    return ()
 
 
 class FormPage(DeskAdmin):
@@ -69,23 +69,25 @@ class FormPage(DeskAdmin):
             text_fields.append("removed_files")
         text_fields += ["new_files", "members_only"]
 
+        more_fields = ["slug"]
+        if may_choose_member(request.user):
+            more_fields.insert(0, "member")
+
         fieldsets: list[tuple[Any, Any]] = []
         if only_kind := kind_in_form(request, obj):
-            fieldsets.append((None, {"fields": ["title_lt", *fields_of_kind(only_kind, obj), *text_fields]}))
+            fieldsets.append((None, {"fields": ["title_lt", *only_kind.form_fields, *text_fields]}))
+            more_fields += later_fields(only_kind, obj)
         else:
             fieldsets.append((None, {"fields": ["title_lt", *text_fields]}))
             for kind in registered_kinds():
-                fieldsets.append((None, {"fields": fields_of_kind(kind, obj), "classes": ["desk-optional"]}))
+                fields = kind.form_fields + later_fields(kind, obj)
+                fieldsets.append((None, {"fields": fields, "classes": ["desk-optional"]}))
 
         english_fields = ["title_en", "summary_en", "body_en", "picture_alt_en"]
         fieldsets.append((_("English"), {"fields": english_fields, "classes": ["collapse"]}))
         if may_have_been_read(obj):
             correction_fields = ["corrections_lt", "corrections_en"]
             fieldsets.append((_("Corrections"), {"fields": correction_fields, "classes": ["collapse"]}))
-
-        more_fields = ["slug"]
-        if may_choose_member(request.user):
-            more_fields.insert(0, "member")
         fieldsets.append((_("More"), {"fields": more_fields, "classes": ["collapse"]}))
         return fieldsets
 
@@ -110,8 +112,7 @@ class FormPage(DeskAdmin):
         if obj:
             # The post is loaded again, because an invalid form has written its values into `obj`.
             stored = Post.objects.get(pk=obj.pk)
-            context |= {"title": stored.kind.change_title, "section": stored.kind.desk_section}
-            context |= {"post_kind": stored.kind, **stored.kind.desk_context()}
+            context |= {"title": stored.kind.change_title, "section": stored.kind.desk_section, "stored": stored}
         elif kind:
             context |= {"title": kind.add_title, "section": kind.desk_section, "back_link": kind.link_to_list()}
             form_url = f"?kind={kind.name}"

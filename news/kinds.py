@@ -95,14 +95,6 @@ class PostKind:
     desk_filter: ClassVar["tuple[str, StrOrPromise] | None"] = None
     # The kind's steps by name. Each gets the URL `<pk>/<name>/` and the URL name `admin:news_post_<name>`.
     steps: ClassVar["Mapping[str, type[Step]]"] = {}
-    # Templates for the post's page at the desk: buttons beside "Unpublish", and a section above the form.
-    desk_buttons_template: ClassVar[str] = ""
-    desk_section_template: ClassVar[str] = ""
-
-    def desk_context(self) -> dict[str, Any]:
-        """Return the extra template context that this kind of post needs on its admin page."""
-        return {}
-
     # The template of the post's overview. Another one must extend this one.
     overview_template: ClassVar[str] = "admin/news/post/overview.html"
 

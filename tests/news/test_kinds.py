@@ -78,7 +78,7 @@ class LeafletKind(PostKind):
     form_fields = ("is_leaflet",)
     desk_filter = ("leaflets", "leaflets")
     steps = {"review": ReviewStep}
-    desk_section_template = "leaflet/desk.html"
+    overview_template = "leaflet/overview.html"
     is_news = False
     url_name = "leaflet"
     panel_template = "leaflet/panel.html"
@@ -89,7 +89,7 @@ class LeafletKind(PostKind):
             return {"summary_lt": "A leaflet needs a summary."}
         return {}
 
-    def desk_context(self):
+    def overview_context(self, request):
         return {"copies": 40}
 
     def panel_context(self, user, person):
@@ -106,7 +106,9 @@ def leaflets(monkeypatch, settings, tmp_path):
 
     settings.ROOT_URLCONF = __name__
     (tmp_path / "leaflet").mkdir()
-    (tmp_path / "leaflet/desk.html").write_text("{{ copies }} copies")
+    (tmp_path / "leaflet/overview.html").write_text(
+        '{% extends "admin/news/post/overview.html" %}{% block facts %}{{ copies }} copies{% endblock %}'
+    )
     (tmp_path / "leaflet/panel.html").write_text("{{ folds }} folds")
     (engine,) = settings.TEMPLATES
     settings.TEMPLATES = [{**engine, "DIRS": [*engine["DIRS"], tmp_path]}]
@@ -125,16 +127,18 @@ def leaflets(monkeypatch, settings, tmp_path):
 
 
 def test_a_new_kind_is_written_validated_and_listed_at_the_desk(leaflets, desk):
-    data = {"title_lt": "Lankstinukas", "body_lt": "Tekstas", "is_leaflet": "on"}
-    assert "A leaflet needs a summary." in desk.post(ADD, data).text
-    assert "is_leaflet" in desk.post(ADD, {**data, "is_event": "on"}).context["adminform"].form.errors
+    data = {"title_lt": "Lankstinukas", "body_lt": "Tekstas"}
+    assert "A leaflet needs a summary." in desk.post(f"{ADD}?kind=leaflet", data).text
+    both = desk.post(ADD, {**data, "is_leaflet": "on", "is_event": "on"})
+    assert "is_leaflet" in both.context["adminform"].form.errors
 
-    desk.post(ADD, {**data, "summary_lt": "Santrauka"})
+    desk.post(f"{ADD}?kind=leaflet", {**data, "summary_lt": "Santrauka"})
     leaflet = Post.objects.get()
     assert isinstance(leaflet.kind, LeafletKind)
-    assert "40 copies" in desk.get(reverse("admin:news_post_change", args=[leaflet.pk])).text
+    assert "40 copies" in desk.get(reverse("admin:news_post_overview", args=[leaflet.pk])).text
 
-    news()
+    plain = news()
+    assert list(desk.get("/admin/news/post/").context["cl"].result_list) == [plain, leaflet]
     assert list(desk.get("/admin/news/post/?state=leaflets").context["cl"].result_list) == [leaflet]
     assert "news_post_review" in [url.name for url in admin.site.get_model_admin(Post).get_urls()]
 

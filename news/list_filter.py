@@ -1,0 +1,68 @@
+"""The filter of the desk's list of news. Its choices, and the reports' links, also reach events and calls."""
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, cast
+
+from django.contrib import admin
+from django.contrib.admin.views.main import ALL_VAR, ERROR_FLAG, ORDER_VAR, PAGE_VAR, ChangeList
+from django.db.models import QuerySet
+from django.http import HttpRequest
+from django.utils.translation import gettext_lazy as _
+
+from news.kinds import NewsKind, registered_kinds
+from news.models import Post, PostQuerySet
+
+if TYPE_CHECKING:
+    from django.contrib.admin.filters import _ListFilterChoices
+    from django_stubs_ext import StrOrPromise
+
+
+def asks_for_any_kind(request: HttpRequest) -> bool:
+    """Return whether the request searches or filters the list, or applies an action to posts that it names."""
+    if request.method == "POST" and request.POST.get("select_across") != "1":
+        return True
+    return any(value for name, value in request.GET.items() if name not in (ALL_VAR, ERROR_FLAG, ORDER_VAR, PAGE_VAR))
+
+
+class StateFilter(admin.SimpleListFilter):
+    """Filters posts by state or kind. Django's filter on `status` would list scheduled posts as published."""
+
+    title = _("status")
+    parameter_name = "state"
+
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> "list[tuple[str, StrOrPromise]]":
+        """Offer the publication states, members-only posts, each kind of post, and joint projects as filters."""
+        kinds = [kind.desk_filter for kind in registered_kinds() if kind.desk_filter]
+        return [
+            ("draft", _("draft")),
+            ("scheduled", _("scheduled")),
+            ("published", _("published")),
+            ("members", _("for members only")),
+            *kinds,
+            ("projects", _("joint projects")),
+        ]
+
+    def choices(self, changelist: ChangeList) -> "Iterator[_ListFilterChoices]":
+        """Name the first choice "News" instead of "All", because it leaves out events and calls."""
+        unfiltered, *others = super().choices(changelist)
+        unfiltered["display"] = str(NewsKind.desk_list_title)
+        return iter([unfiltered, *others])
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Post]) -> QuerySet[Post]:
+        """Return the posts of the selected state or kind. The unfiltered list lacks kinds that have their own."""
+        posts = cast(PostQuerySet, queryset)
+        if not asks_for_any_kind(request):
+            elsewhere = [kind for kind in registered_kinds() if kind.desk_list_url_name != NewsKind.desk_list_url_name]
+            return posts.filter(**{kind.flag: False for kind in elsewhere})
+        choices = {
+            "draft": posts.filter(status=Post.Status.DRAFT),
+            "scheduled": posts.scheduled(),
+            "published": posts.live(),
+            "members": posts.filter(members_only=True),
+            "projects": posts.joint_projects(),
+        }
+        for kind in registered_kinds():
+            if kind.desk_filter:
+                value, _label = kind.desk_filter
+                choices[value] = posts.filter(**{kind.flag: True})
+        return choices.get(self.value() or "", posts)
