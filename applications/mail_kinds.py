@@ -237,7 +237,7 @@ VOTE = link_placeholder(
 DESK = link_placeholder(
     "desk",
     _("link: the application at the coordinator’s desk"),
-    view_path("admin:applications_application_change", "application.pk"),
+    view_path("admin:applications_application_overview", "application.pk"),
 )
 MEMBER = link_placeholder(
     "member", _("link: the member’s page in the directory"), context_value("member.get_absolute_url")

@@ -1,25 +1,23 @@
-"""The admin for applications: a list, a read-only page for each, and a page for each step of the workflow."""
+"""The admin for applications: a list, an overview of each, and a page for each step of the workflow."""
 
 from functools import partial
 from typing import Any
 
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
-from django.db.models import Count, QuerySet
+from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404
 from django.template.response import TemplateResponse
 from django.urls import URLPattern, path
-from django.utils.html import format_html
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk import dossier
-from applications.desk.steps import STEPS, next_steps
+from applications.desk.overview import ballot_figures, overview_context, status_badge
+from applications.desk.steps import STEPS
 from applications.models import Application, Status
-from applications.models.revision import clarifications
-from applications.workflow import balloting
-from cluster_portal.desk.admin import DeskAdmin, parse_pk
-from cluster_portal.mail.models import OutgoingMail
+from applications.models.application import ApplicationQuerySet
+from cluster_portal.base.dates import day_in_words
+from cluster_portal.desk.admin import parse_pk
+from cluster_portal.desk.overviews import AdminWithOverview
 
 
 class StatusFilter(admin.SimpleListFilter):
@@ -40,11 +38,13 @@ class StatusFilter(admin.SimpleListFilter):
 
 
 @admin.register(Application)
-class ApplicationAdmin(DeskAdmin):
+class ApplicationAdmin(AdminWithOverview[Application]):
+    """The admin for submitted applications. They have no edit form, and change only through steps."""
+
     section = "applications"
     takes_notes = True
     list_title = _("Applications")
-    list_display = ["name", "reference", "shown_status", "company_code", "applicant", "submitted_at"]
+    list_display = ["name", "reference", "shown_status", "company_code", "applicant", "submitted_on"]
     list_filter = [StatusFilter]
     date_hierarchy = "submitted_at"
     list_select_related = ["applicant"]
@@ -75,12 +75,16 @@ class ApplicationAdmin(DeskAdmin):
     @admin.display(description=_("status"), ordering="status")
     def shown_status(self, application: Application) -> str:
         """Return the status as an HTML badge for the list column."""
-        label = application.get_status_display()
-        return format_html('<span class="status status-{}">{}</span>', application.status, label)
+        return status_badge(application)
 
-    def get_queryset(self, request: HttpRequest) -> QuerySet:
+    @admin.display(description=_("submitted"), ordering="submitted_at")
+    def submitted_on(self, application: Application) -> str:
+        """Return the day of submission in words, for the list column."""
+        return day_in_words(application.submitted_at)
+
+    def get_queryset(self, request: HttpRequest) -> ApplicationQuerySet:
         """Return only submitted applications. The coordinator must not see drafts."""
-        return super().get_queryset(request).filter(submitted_at__isnull=False)
+        return Application.objects.filter(submitted_at__isnull=False).order_by(*self.ordering)
 
     def has_add_permission(self, request: HttpRequest, obj: Application | None = None) -> bool:
         """Forbid adding applications in the admin. Applicants create them."""
@@ -100,49 +104,35 @@ class ApplicationAdmin(DeskAdmin):
         urls.append(path("<int:pk>/tally/", admin_view(self.tally_view), name="applications_application_tally"))
         return urls + super().get_urls()
 
+    def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Application | None:
+        """Return the submitted application with this primary key and its ballot prefetched, or None."""
+        applications = self.get_queryset(request).with_ballot().select_related("applicant", "municipality", "member")
+        return applications.filter(pk=parse_pk(Application, object_id)).first()
+
     def get_editable_or_404(self, request: HttpRequest, pk: str | int) -> Application:
-        """Return the submitted application with its ballot prefetched, or raise Http404."""
-        queryset = (
-            Application.objects.filter(submitted_at__isnull=False)
-            .with_ballot()
-            .select_related("applicant", "municipality", "member")
-        )
-        return get_object_or_404(queryset, pk=parse_pk(Application, str(pk)))
+        """Return the submitted application, or raise Http404. Steps may change it, although no form may."""
+        application = self.get_object(request, str(pk))
+        if application is None:
+            raise Http404
+        return application
+
+    def overview(self, request: HttpRequest, record: Application) -> HttpResponse:
+        """Show everything about the application, with buttons for its next steps."""
+        if request.method not in ("GET", "HEAD"):
+            raise PermissionDenied
+        template = "admin/applications/application/overview.html"
+        return self.show(request, template, str(record), **overview_context(request, record))
 
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the read-only page with everything about one application and buttons for its next steps."""
-        if request.method not in ("GET", "HEAD"):
-            raise PermissionDenied
-        application = self.get_editable_or_404(request, object_id)
-        steps = [(step, step.title_for(application)) for step in next_steps(application)]
-        why_open = None
-        if application.status == Status.VOTING:
-            refusal = balloting.close_voting.refusal(application)
-            if refusal:
-                why_open = refusal.message
-        mails = OutgoingMail.objects.filter(topic=application.topic)
-        counts = mails.order_by().values_list("status").annotate(count=Count("pk")).order_by("-count", "status")
-        return self.show(
-            request,
-            "admin/applications/application/page.html",
-            str(application),
-            application=application,
-            steps=[(step, title) for step, title in steps if not step.is_rare],
-            rare_steps=[(step, title) for step, title in steps if step.is_rare],
-            why_open=why_open,
-            alike=dossier.alike(application),
-            events=dossier.events(application),
-            code_checks=dossier.code_checks(application),
-            clarifications=clarifications(application),
-            mails=mails,
-            mail_counts=[(OutgoingMail.Status(status).label, count) for status, count in counts],
-        )
+        """Show the overview in place of an edit form. Emails that have been sent link to this URL."""
+        return self.overview(request, self.get_editable_or_404(request, object_id))
 
     def tally_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Render the current votes as a page fragment. The application's page polls this while voting is open."""
+        """Render the current votes as a page fragment. The overview polls this while voting is open."""
         application = self.get_editable_or_404(request, pk)
         if not hasattr(application, "ballot"):
             raise Http404
-        return TemplateResponse(request, "admin/applications/application/tally.html", {"application": application})
+        context = {"application": application, "figures": ballot_figures(application)}
+        return TemplateResponse(request, "admin/applications/application/tally.html", context)

@@ -1,4 +1,4 @@
-"""Data for an application's page at the desk: possible duplicates, checks of its codes, and its history.
+"""Data for an application's overview at the desk: possible duplicates, checks of its codes, and its history.
 
 The desk's log describes history rows with the same functions (see `TRAILS`).
 """
@@ -35,7 +35,6 @@ from cluster_portal.base.required import required
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from cluster_portal.country.lt.search import bare
 from cluster_portal.desk.log import Trail, Words, history_of
-from cluster_portal.desk.models import Note
 from members.desk.duplicates import resembling
 from members.desk.log import trails_of
 from members.models import Member, User
@@ -55,6 +54,7 @@ class Event:
     """
 
     at: datetime
+    icon: str
     who: User | None
     what: str
     text: str = ""
@@ -144,36 +144,30 @@ def history(application: Application, *, with_votes: bool = True) -> list[Event]
 
     Each founder's votes and recusals are included unless `with_votes` is false.
     """
-    tables: list[tuple[QuerySet, Callable[[Any], Description | None]]] = [
-        (application.history.exclude(status=Status.DRAFT), describe_application_row),
-        (BallotHistory.objects.filter(application=application), describe_ballot_row),
+    # Each history table has a function that describes its rows, and an icon for the timeline.
+    tables: list[tuple[QuerySet, Callable[[Any], Description | None], str]] = [
+        (application.history.exclude(status=Status.DRAFT), describe_application_row, "file-text"),
+        (BallotHistory.objects.filter(application=application), describe_ballot_row, "clock"),
     ]
     if with_votes:
         votes = VoteHistory.objects.filter(ballot__application=application)
         recusals = RecusalHistory.objects.filter(ballot__application=application)
-        tables.append((votes.select_related("founder"), describe_vote_row))
-        tables.append((recusals.select_related("founder"), describe_recusal_row))
+        tables.append((votes.select_related("founder"), describe_vote_row, "vote"))
+        tables.append((recusals.select_related("founder"), describe_recusal_row, "user-minus"))
 
     described_rows = []
-    for rows, describe in tables:
+    for rows, describe, icon in tables:
         for row in rows.select_related("pgh_context").order_by("pgh_id"):
             description = describe(row)
             if description:
-                described_rows.append((row, description))
+                described_rows.append((row, icon, description))
 
-    user_pks = {user_key(row) for row, _description in described_rows}
+    user_pks = {user_key(row) for row, _icon, _description in described_rows}
     users = User.objects.in_bulk(user_pks - {None})
     timeline = []
-    for row, (what, text) in described_rows:
-        timeline.append(Event(at=action_time(row), who=users.get(user_key(row)), what=what, text=text))
+    for row, icon, (what, text) in described_rows:
+        timeline.append(Event(at=action_time(row), icon=icon, who=users.get(user_key(row)), what=what, text=text))
     return sorted(timeline, key=attrgetter("at"))
-
-
-def events(application: Application) -> list[Event]:
-    """Return the application's history merged with the staff's notes on it, newest first."""
-    notes = Note.objects.about(application).select_related("author")
-    noted = [Event(at=note.at, who=note.author, what=capfirst(str(note)), text=note.text) for note in notes]
-    return sorted([*history(application), *noted], key=attrgetter("at"), reverse=True)
 
 
 def describe_application_row(row: ApplicationHistory) -> Description | None:

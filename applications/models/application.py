@@ -397,6 +397,13 @@ class Application(Organisation):
         return self.status in OPEN_STATUSES or (self.status == Status.REJECTED and self.applicant_told_at is None)
 
     @property
+    def waits_for_coordinator(self) -> bool:
+        """Return whether the coordinator must act next. `waiting_for_coordinator` selects the same applications."""
+        if self.answer_by:
+            return self.answer_by < timezone.localdate()
+        return self.is_open and self.status != Status.VOTING
+
+    @property
     def reopens_until(self) -> date:
         """Return the last day on which this closed application can be reopened."""
         return timezone.localdate(required(self.closed_at) + TIME_TO_REOPEN)

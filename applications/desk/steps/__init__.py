@@ -3,6 +3,10 @@
 The admin builds a URL, a confirmation page and a button for every step listed in `IN_ORDER`.
 """
 
+from dataclasses import dataclass, field
+
+from django.urls import reverse
+
 from applications.desk.steps.admitting import Admit
 from applications.desk.steps.ballot import CloseVoting, ExtendVoting, OpenVoting, RemindVoters, ReopenVoting
 from applications.desk.steps.base import ApplicationStep
@@ -11,33 +15,57 @@ from applications.desk.steps.questions import RecordAnswer, RequestInformation
 from applications.desk.steps.recording import RecordVotes
 from applications.models import Application
 
-__all__ = ["IN_ORDER", "STEPS", "ApplicationStep", "next_steps"]
+__all__ = ["IN_ORDER", "STEPS", "ApplicationStep", "offered_steps"]
 
-# All steps, in the order of their buttons.
+# All steps, in the order of their buttons. Those that end an application come last.
 IN_ORDER: list[type[ApplicationStep]] = [
     RequestInformation,
     RecordAnswer,
     OpenVoting,
-    RecordVotes,
-    RemindVoters,
-    ExtendVoting,
     CloseVoting,
+    RemindVoters,
+    RecordVotes,
+    ExtendVoting,
     Admit,
-    Reject,
     ReopenVoting,
-    Close,
-    WithdrawForApplicant,
     Reopen,
+    Close,
+    Reject,
+    WithdrawForApplicant,
 ]
 STEPS = {step.verb.name: step for step in IN_ORDER}
 
 
-def next_steps(application: Application) -> list[type[ApplicationStep]]:
-    """Return the form classes of the actions that the coordinator can take on the application now.
+@dataclass(frozen=True)
+class StepLink:
+    """A link to the page of a step. `is_final` marks a step that cannot be undone."""
 
-    The admin shows a button for each, in this order. The usual next action for the application's status comes first.
-    """
-    available = [step for step in IN_ORDER if step.verb.refusal(application) is None]
-    usual = [step for step in available if application.status in step.usual_in]
-    others = [step for step in available if step not in usual]
-    return usual + others
+    title: str
+    address: str
+    is_final: bool
+
+
+@dataclass
+class OfferedSteps:
+    """The steps that are possible on an application: the usual next one, its alternatives, and those under "More"."""
+
+    usual: StepLink | None = None
+    others: list[StepLink] = field(default_factory=list)
+    rare: list[StepLink] = field(default_factory=list)
+
+
+def offered_steps(application: Application) -> OfferedSteps:
+    """Return links to the steps that the coordinator can take now. If several are usual, the first one counts."""
+    offered = OfferedSteps()
+    for name, step in STEPS.items():
+        if step.obstacle(application):
+            continue
+        address = reverse(f"admin:applications_application_{name}", args=[application.pk])
+        link = StepLink(str(step.title_for(application)), address, step.is_final)
+        if offered.usual is None and step.is_usual_for(application):
+            offered.usual = link
+        elif step.is_rare:
+            offered.rare.append(link)
+        else:
+            offered.others.append(link)
+    return offered

@@ -61,6 +61,7 @@ class RemindVoters(ApplicationStep):
     """Email a reminder to the founders that have not voted."""
 
     verb = balloting.remind_voters
+    usual_in = (Status.VOTING,)
     title = _("Remind those who have not voted")
     button = _("Send the reminder")
     done = _("The reminder is on its way.")

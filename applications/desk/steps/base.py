@@ -26,17 +26,22 @@ class ApplicationStep(Step[Application]):
     verb: ClassVar[Verb[Any, ..., Any]]
     # Titles that replace `title` when the application has a certain status.
     title_in: "ClassVar[Mapping[str, StrOrPromise]]" = {}
-    # Whether the button is listed in the collapsed section "Other steps".
+    # Whether the overview lists the step under "More".
     is_rare: ClassVar[bool] = False
     # Whether a vote that arrives while the step's page is open makes that page stale.
     watches_votes: ClassVar[bool] = False
-    # The statuses in which this is the coordinator's usual next step, so that its button comes first.
+    # The statuses in which this is the coordinator's usual next step, so that it gets the filled button.
     usual_in: ClassVar[tuple[Status, ...]] = ()
 
     @classmethod
     def title_for(cls, application: Application) -> "StrOrPromise":
         """Return the title of this action's button and page. Some actions have another title in certain statuses."""
         return cls.title_in.get(application.status, cls.title)
+
+    @classmethod
+    def is_usual_for(cls, application: Application) -> bool:
+        """Return whether this is the coordinator's usual next step on the application."""
+        return application.status in cls.usual_in
 
     @classmethod
     def obstacle(cls, record: Application) -> str:

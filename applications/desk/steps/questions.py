@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.steps.base import ApplicationStep, day_field, words_field
-from applications.models import Section, Status
+from applications.models import Application, Section, Status
 from applications.workflow import joining
 from cluster_portal.desk.steps import Preview
 
@@ -53,6 +53,11 @@ class RequestInformation(ApplicationStep):
         self.initial.setdefault("section", self.record.question_section)
         self.initial.setdefault("answer_by", timezone.localdate() + timedelta(days=joining.DAYS_TO_ANSWER))
 
+    @classmethod
+    def is_usual_for(cls, application: Application) -> bool:
+        """Return whether the applicant has missed the date for an answer."""
+        return application.status == Status.INFORMATION_REQUESTED and application.waits_for_coordinator
+
     def preview(self) -> Preview:
         """Describe the effect of sending the question, and list who will be emailed."""
         if self.record.status == Status.INFORMATION_REQUESTED:
@@ -69,6 +74,7 @@ class RecordAnswer(ApplicationStep):
     """Record an answer that the applicant gave by email or phone."""
 
     verb = joining.record_answer
+    usual_in = (Status.INFORMATION_REQUESTED,)
     title = _("Record the applicant’s answer")
     button = _("Record the answer")
     done = _("The answer is recorded; you can open the vote.")

@@ -1,0 +1,111 @@
+"""The contents of an application's overview at the desk."""
+
+from django.db.models import Count
+from django.http import HttpRequest
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString
+from django.utils.translation import gettext as _
+
+from applications.desk import dossier
+from applications.desk.steps import offered_steps
+from applications.models import Application, Status
+from applications.models.revision import clarifications
+from applications.workflow import balloting
+from cluster_portal.base.templatetags.writing import message
+from cluster_portal.desk.figures import Figure
+from cluster_portal.desk.templatetags import components
+from cluster_portal.desk.timeline import Entry, Timeline
+from cluster_portal.mail.models import OutgoingMail
+from members.desk.contacts import Contact
+
+STATUS_SHAPES: dict[str, str] = {
+    Status.SUBMITTED: "inbox",
+    Status.INFORMATION_REQUESTED: "message-circle",
+    Status.VOTING: "clock",
+    Status.APPROVED: "thumbs-up",
+    Status.REJECTED: "x",
+    Status.LAPSED: "hourglass",
+    Status.ADMITTED: "check",
+    Status.WITHDRAWN: "undo-2",
+    Status.CLOSED: "archive",
+}
+
+
+def overview_context(request: HttpRequest, application: Application) -> dict[str, object]:
+    """Return the template context of the overview. The caller should prefetch the ballot with `with_ballot`."""
+    mails = OutgoingMail.objects.filter(topic=application.topic)
+    counts = mails.order_by().values_list("status").annotate(count=Count("pk")).order_by("-count", "status")
+    return {
+        "application": application,
+        "badge": status_badge(application),
+        "steps": offered_steps(application),
+        "why_open": _why_the_vote_is_open(application),
+        "contacts": _contacts(application),
+        "figures": ballot_figures(application),
+        "alike": dossier.alike(application),
+        "code_checks": dossier.code_checks(application),
+        "clarifications": clarifications(application),
+        "timeline": Timeline(request, application, _timeline_entries(application)),
+        "mails": mails,
+        "mail_counts": [(OutgoingMail.Status(status).label, count) for status, count in counts],
+    }
+
+
+def status_badge(application: Application) -> SafeString:
+    """Render the application's status. It is amber while the coordinator must act next."""
+    if application.waits_for_coordinator:
+        tone = "decide"
+    elif application.status == Status.ADMITTED:
+        tone = "good"
+    else:
+        tone = "neutral"
+    context = components.status(application.get_status_display(), tone, STATUS_SHAPES.get(application.status, ""))
+    return render_to_string("admin/components/status.html", context)
+
+
+def ballot_figures(application: Application) -> list[Figure]:
+    """Return the counts of the founders' votes. There are none without a ballot, or if all recused themselves."""
+    if not hasattr(application, "ballot"):
+        return []
+    tally = application.ballot.tally()
+    if tally.all_recused:
+        return []
+    quorum = _("Quorum: %(needed)d") % {"needed": tally.needed}
+    return [
+        Figure(_("Have voted"), tally.voted, total=tally.entitled, line=quorum),
+        Figure(_("For"), tally.for_),
+        Figure(_("Against"), tally.against),
+        Figure(_("Abstained"), tally.abstain),
+    ]
+
+
+def _why_the_vote_is_open(application: Application) -> str:
+    """Return why the coordinator cannot close the running vote yet, or an empty string."""
+    if application.status != Status.VOTING:
+        return ""
+    return balloting.why_cannot_close_voting(application)
+
+
+def _contacts(application: Application) -> list[Contact]:
+    """Return the contact person and the applicant. They are one contact if their names and email addresses agree."""
+    account = application.applicant
+    applicant = Contact(name=str(account), account=account, roles=[_("applicant")])
+    applicant.add(account.phone, account.address)
+    if not (application.contact_name or application.contact_email or application.contact_phone):
+        return [applicant]
+    has_same_address = application.contact_email.lower() in applicant.emails
+    if has_same_address and application.contact_name.casefold() == applicant.name.casefold():
+        applicant.roles.insert(0, _("contact person"))
+        applicant.add(application.contact_phone, application.contact_email)
+        return [applicant]
+    contact_person = Contact(name=application.contact_name, roles=[_("contact person")])
+    contact_person.add(application.contact_phone, application.contact_email)
+    return [contact_person, applicant]
+
+
+def _timeline_entries(application: Application) -> list[Entry]:
+    """Return the application's history as entries of the timeline, newest first."""
+    return [
+        Entry(at=event.at, icon=event.icon, what=event.what, who=str(event.who or ""), text=message(event.text))
+        for event in reversed(dossier.history(application))
+    ]
