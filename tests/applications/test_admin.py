@@ -26,20 +26,49 @@ from tests.markup import markup
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
 
-def url(application, verb="change"):
+def url(application, verb="overview"):
     return reverse(f"admin:applications_application_{verb}", args=[application.pk])
 
 
 def test_the_step_that_cannot_be_taken_back_looks_different(desk, applicant, coordinator, founders):
     application = factories.rejected(applicant, coordinator, founders)
     page = markup(desk.get(url(application)))
-    final = re.findall(r'class="button (is-final[a-z -]*)" href="([^"]+)"', page)
-    assert final == [
-        ("is-final is-next", url(application, "reject")),
-        ("is-final", url(application, "withdraw_for_applicant")),
-    ]
+    assert f'class="button is-final is-next" href="{url(application, "reject")}"' in page
+    assert f'class="danger" href="{url(application, "withdraw_for_applicant")}"' in page
     for verb, look in (("reject", "is-final"), ("reopen_voting", "default")):
         assert f'type="submit" class="button {look}"' in markup(desk.get(url(application, verb)))
+
+
+def test_the_url_in_emails_of_earlier_releases_shows_the_overview(desk, applicant):
+    application = factories.submitted(applicant)
+    assert url(application, "open_voting") in markup(desk.get(url(application, "change")))
+    for page in ("change", "overview"):
+        assert desk.post(url(application, page), {"name": "Kitas"}).status_code == 403
+
+
+@pytest.mark.parametrize(
+    ("contact", "expected"),
+    [
+        (("Ona Onaitė", "ONA@example.org"), [("Ona Onaitė", ["+370 698 76543", "+370 612 34567"])]),
+        (("Jonas", "ona@example.org"), [("Jonas", ["+370 612 34567"]), ("Ona Onaitė", ["+370 698 76543"])]),
+    ],
+)
+def test_the_overview_names_each_person_once_with_their_phones(desk, contact, expected):
+    ona = factories.person("ona@example.org", first_name="Ona", last_name="Onaitė", phone="+37069876543")
+    name, address = contact
+    application = factories.submitted(ona, contact_name=name, contact_email=address, contact_phone="+37061234567")
+    page = desk.get(url(application))
+    assert [(person.name, list(map(str, person.phones))) for person in page.context["contacts"]] == expected
+    assert 'href="tel:+37061234567"' in markup(page)
+
+
+def test_staff_for_applications_alone_get_no_link_that_is_closed_to_them(client, applicant, coordinator, founders):
+    application = factories.in_status(Status.ADMITTED, applicant, coordinator, founders)
+    factories.member(application.name)
+    client.force_login(factories.person(is_staff=True, desk_areas=["applications"]))
+    page = markup(client.get(url(application)))
+    assert 'id="alike"' in page
+    assert re.findall(r'href="/admin/(?:members|mail)/[^"]*', page) == []
 
 
 def test_a_drafts_files_are_not_the_coordinators_to_see(desk, applicant):
@@ -200,7 +229,7 @@ def test_the_timeline_tells_who_did_what_from_where(desk, applicant, coordinator
     balloting.extend_voting(application, coordinator, 3, "Laukiame dviejų steigėjų.")
     link = VoteLink.make(application.ballot, founders[1], founders[1].voter)
     voting.cast_vote(application, founders[1].voter, "for", link=link)
-    events = [(event.what, str(event.who), event.text) for event in reversed(dossier.events(application))]
+    events = [(event.what, str(event.who), event.text) for event in dossier.history(application)]
     by_coordinator = str(coordinator)
     assert [what for what, _who, _text in events[:2]] == ["Pateikta", "Balsavimas pradėtas"]
     assert events[-5:] == [

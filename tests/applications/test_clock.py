@@ -123,7 +123,7 @@ def test_what_the_deadline_of_31_december_closes_bears_its_day(clock, opened, ap
     )
     assert (application.decided_at, application.ballot.closed_at) == (deadline, deadline)
     assert other.minutes.get().number == "2028-01"
-    assert dossier.events(application)[0].at == deadline
+    assert dossier.history(application)[-1].at == deadline
     assert words_of(minutes, "lt")["date"].replace("\xa0", " ") == "2027 m. gruodžio 31 d."
     results = OutgoingMail.objects.filter(key__contains=":voting_closed:2027-01:") | OutgoingMail.objects.filter(
         key__contains=":ballot_result:2027-01:"

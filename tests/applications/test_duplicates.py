@@ -81,7 +81,7 @@ def test_other_applications_come_with_the_one_that_may_be_closed(client, coordin
     assert (found[rival].duplicate, found[other].duplicate) == (rival, None)
     assert found[other].words == ["tas pats pareiškėjas"]
     client.force_login(coordinator)
-    page = client.get(reverse("admin:applications_application_change", args=[application.pk])).content.decode()
+    page = client.get(reverse("admin:applications_application_overview", args=[application.pk])).content.decode()
     assert reverse("admin:applications_application_close", args=[rival.pk]) + "?reason=duplicate" in page
     assert "Tas pats įmonės kodas; tas pats PVM mokėtojo kodas" in page
 

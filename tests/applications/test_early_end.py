@@ -177,7 +177,7 @@ def test_pages_say_when_it_ends(client, clock, application, coordinator, founder
     for person, address in (
         (founders[4].voter, reverse("ballots:list")),
         (founders[4].voter, reverse("ballots:detail", args=[application.pk])),
-        (coordinator, reverse("admin:applications_application_change", args=[application.pk])),
+        (coordinator, reverse("admin:applications_application_overview", args=[application.pk])),
     ):
         client.force_login(person)
         assert words in client.get(address).content.decode().replace("\xa0", " "), address

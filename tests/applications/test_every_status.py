@@ -1,16 +1,17 @@
 """Tests of an application's pages in each status: which steps they offer, and that a GET changes nothing."""
 
-import re
 from datetime import timedelta
 from typing import Any
 
 import pytest
 from django.urls import reverse
 from django.utils import timezone
+from lxml import html
 
 from applications.desk.steps import STEPS, next_steps
-from applications.models import Status
+from applications.models import Application, Status
 from applications.vote_links import VoteLink
+from applications.workflow.transitions import guard_lifted
 from tests import factories
 from tests.applications.test_admin import url
 from tests.applications.test_reading import writes
@@ -33,12 +34,54 @@ TYPED: dict[str, dict[str, Any]] = {
 }
 
 
-@pytest.mark.parametrize("status", [status for status in Status.values if status != Status.DRAFT])
-def test_the_page_offers_exactly_the_legal_steps(status, desk, standing):
+def offered(page: Any, path: str) -> list[str]:
+    """Return the verbs of the steps to which the elements at this XPath link."""
+    addresses = html.fromstring(page.content).xpath(f"{path}/@href")
+    verbs = [address.split("/")[-2] for address in addresses if address.startswith("/admin/applications/")]
+    return [verb for verb in verbs if verb in STEPS]
+
+
+FILLED_BUTTON = "//*[@id='content']//a[@class='button' or contains(@class, 'is-next')]"
+
+
+@pytest.mark.parametrize(
+    ("status", "usual", "rare"),
+    [
+        (Status.SUBMITTED, ["open_voting"], ["withdraw_for_applicant"]),
+        (Status.INFORMATION_REQUESTED, ["record_answer"], ["withdraw_for_applicant"]),
+        (Status.VOTING, ["remind_voters"], ["withdraw_for_applicant"]),
+        (Status.APPROVED, ["admit"], ["reopen_voting", "withdraw_for_applicant"]),
+        (Status.REJECTED, ["reject"], ["reopen_voting", "withdraw_for_applicant"]),
+        (Status.LAPSED, ["extend_voting"], ["withdraw_for_applicant"]),
+        (Status.ADMITTED, [], []),
+        (Status.WITHDRAWN, [], []),
+        (Status.CLOSED, [], []),
+    ],
+)
+def test_the_page_offers_exactly_the_legal_steps_and_fills_the_usual_one(status, usual, rare, desk, standing):
     application = standing[status]
-    page = markup(desk.get(url(application)))
-    offered = re.findall(r'class="button [a-z -]+" href="([^"?]+)">', page)
-    assert offered == [url(application, step.verb.name) for step in next_steps(application)]
+    page = desk.get(url(application))
+    assert sorted(offered(page, "//a")) == sorted(step.verb.name for step in next_steps(application))
+    assert offered(page, FILLED_BUTTON) == usual
+    assert offered(page, "//details//a") == rare
+
+
+def test_amber_marks_exactly_the_applications_that_wait_for_the_coordinator(desk, standing):
+    waiting = Application.objects.waiting_for_coordinator()
+    assert {one for one in Application.objects.all() if one.waits_for_coordinator} == set(waiting)
+    listed = markup(desk.get(reverse("admin:applications_application_changelist")))
+    assert listed.count('class="status decide"') == len(waiting) == 4
+
+
+def test_an_overdue_answer_waits_for_a_new_date(desk, standing):
+    application = standing[Status.INFORMATION_REQUESTED]
+    assert "status decide" not in markup(desk.get(url(application)))
+    with guard_lifted():
+        Application.objects.filter(pk=application.pk).update(answer_by=timezone.localdate() - timedelta(days=1))
+    page = desk.get(url(application))
+    assert offered(page, FILLED_BUTTON) == ["request_information"]
+    assert "status decide" in markup(page)
+    assert "Kiek turite darbuotojų?" in html.fromstring(page.content).find_class("situation")[0].text_content()
 
 
 @pytest.mark.parametrize("verb", STEPS)
@@ -94,7 +137,7 @@ def test_every_page_of_a_step_answers_in_every_status(status, desk, standing):
 def test_looking_at_an_application_writes_and_locks_nothing(status, client, standing, applicant, coordinator, founders):
     application = standing[status]
     key = [application.pk]
-    names = ("change", "tally", *STEPS)
+    names = ("overview", "tally", *STEPS)
     client.force_login(coordinator)
     assert writes(client, [url(application, name) for name in names]) == {}
     client.force_login(applicant)

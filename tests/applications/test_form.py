@@ -379,9 +379,9 @@ class TestAKnownCode:
         assert (answer.status_code, answer["Location"]) == (302, draft.get_absolute_url())
         signed_in.force_login(coordinator)
         for one, other in ((first, draft), (draft, first)):
-            shown = page(signed_in.get(f"/admin/applications/application/{one.pk}/change/"))
+            shown = page(signed_in.get(f"/admin/applications/application/{one.pk}/"))
             alike = shown.partition("Panašūs nariai ir prašymai")[2]
-            assert f"/{other.pk}/change/" in alike.partition("</section>")[0]
+            assert f'/{other.pk}/"' in alike.partition("</section>")[0]
 
     def test_is_refused_at_submission_too(self, signed_in, draft, field, value):
         Application.objects.filter(pk=draft.pk).update(**{field: value})

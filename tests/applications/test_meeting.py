@@ -53,7 +53,7 @@ def test_one_press_records_all_votes_with_their_scan(desk, application, founders
     tally = application.ballot.tally()
     assert (tally.for_, tally.against, tally.abstain, tally.recused, tally.missing) == (1, 1, 1, 1, 1)
     file = reverse("ballots:scan", args=[Scan.objects.get().pk])
-    page = desk.get(reverse("admin:applications_application_change", args=[application.pk])).content.decode()
+    page = desk.get(reverse("admin:applications_application_overview", args=[application.pk])).content.decode()
     assert page.count(f'href="{file}"') == 4
     assert b"".join(desk.get(file).streaming_content) == PDF
 
@@ -183,12 +183,12 @@ def test_a_recusal_in_a_meeting_may_be_taken_back_by_the_founder(application, co
 
 
 def test_the_page_says_when_the_vote_can_be_closed(desk, clock, application, coordinator, founders):
-    page = reverse("admin:applications_application_change", args=[application.pk])
+    page = reverse("admin:applications_application_overview", args=[application.pk])
     assert "Balsavimas baigsis" in markup(desk.get(page))
     voting.record_votes(application, coordinator, dict.fromkeys(founders, "for"), timezone.localdate(), "Nr. 7")
     until = timezone.localtime(clock.moment + timedelta(days=2))
     assert f"Balsavimą galėsite užbaigti nuo {until:%Y-%m-%d %H:%M}" in markup(desk.get(page))
     clock.move(days=2.1)
-    assert 'class="button is-next" href="' + reverse(
+    assert 'class="button" href="' + reverse(
         "admin:applications_application_close_voting", args=[application.pk]
     ) in markup(desk.get(page))

@@ -81,7 +81,7 @@ def test_the_page_of_an_application_asks_the_same_with_2_votes_and_with_6(
         address = reverse("ballots:detail", args=[application.pk])
     else:
         client.force_login(coordinator)
-        address = reverse("admin:applications_application_change", args=[application.pk])
+        address = reverse("admin:applications_application_overview", args=[application.pk])
     voting.cast_vote(application, founders[0].voter, "for")
     voting.cast_vote(application, more[0].voter, "abstain")
     statements(client, address)

@@ -73,7 +73,7 @@ def test_a_difference_is_only_what_changed(clarified, django_assert_num_queries)
 def test_the_coordinator_and_the_founders_see_it(client, clarified, coordinator, founders):
     marked = "<ins>detales laivams. </ins>"
     log_in(client, coordinator)
-    assert marked in markup(client.get(reverse("admin:applications_application_change", args=[clarified.pk])))
+    assert marked in markup(client.get(reverse("admin:applications_application_overview", args=[clarified.pk])))
     balloting.open_voting(clarified, coordinator)
     log_in(client, founders[0].voter)
     page = markup(client.get(reverse("ballots:detail", args=[clarified.pk])))
@@ -169,7 +169,7 @@ def test_who_applies_again_is_known_with_the_reason(client, applicant, coordinat
     first = dossier.alike(again)[0]
     assert (first.record, first.reason) == (earlier, "Dar nieko negaminate.")
     log_in(client, coordinator)
-    page = client.get(reverse("admin:applications_application_change", args=[again.pk])).content.decode()
+    page = client.get(reverse("admin:applications_application_overview", args=[again.pk])).content.decode()
     assert "Dar nieko negaminate." in page
 
 

@@ -80,7 +80,7 @@ def pages(coordinator) -> list[tuple[str, str]]:
         ("search", f"{reverse('admin:search')}?q=veikla"),
         *((path, path) for path in listed),
         ("a member", reverse("admin:members_member_overview", args=[member.pk])),
-        ("an application", reverse("admin:applications_application_change", args=[application.pk])),
+        ("an application", reverse("admin:applications_application_overview", args=[application.pk])),
     ]
 
 

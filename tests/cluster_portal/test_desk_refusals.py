@@ -21,7 +21,7 @@ from tests.fuzzing.test_pages import name_of
 from tests.savepoints import taken_back
 
 # Visit an application in each stage, as the stages offer different steps. One record is enough for other pages.
-STAGES = {"admin:applications_application_change": 8}
+STAGES = {"admin:applications_application_overview": 8}
 
 
 @pytest.fixture

@@ -49,7 +49,7 @@ VISITORS = {
     **{f"example{number}": "/prasymai/" for number in range(1, 9)},
 }
 EACH = 1  # Visit this many pages per URL name. STAGES allows more, to cover each stage of an application.
-STAGES = {"applications:detail": 8, "ballots:detail": 8, "admin:applications_application_change": 8}
+STAGES = {"applications:detail": 8, "ballots:detail": 8, "admin:applications_application_overview": 8}
 # A page's own parameters are read from its links and forms. These generic and unknown ones are tried everywhere.
 PARAMETERS = {"q", "p", "o", "e", "all", "page", "next", "lang", "_popup", "_to_field", "_changelist_filters", "x[]"}
 URLENCODED = "application/x-www-form-urlencoded"

@@ -102,7 +102,7 @@ def test_the_desk_shows_its_tables_whole_and_votes_as_they_come(person, applicat
     assert history["y"] >= form["y"] + form["height"]
 
     desk.clock.install()
-    desk.goto(f"/admin/applications/application/{application.pk}/change/")
+    desk.goto(f"/admin/applications/application/{application.pk}/")
     cast_vote(application, founders[0].voter, "against", "Posėdyje nedalyvavome.")
     desk.clock.fast_forward(15_000)  # The page polls for new votes.
     expect(desk.locator("#tally")).to_contain_text("Posėdyje nedalyvavome.")

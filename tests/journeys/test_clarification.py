@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 def test_an_applicant_clarifies_and_those_who_decide_see_the_difference(person, applicant, coordinator, founders):
     application = factories.submitted(applicant, summary_lt="Gaminame tikslias detales.")
     desk = person(coordinator.email)
-    page_at_desk = f"/admin/applications/application/{application.pk}/change/"
+    page_at_desk = f"/admin/applications/application/{application.pk}/"
     desk.goto(page_at_desk)
     desk.get_by_role("link", name="Prašyti patikslinti").click()
     desk.get_by_label("Ką pareiškėjas turėtų patikslinti?").fill("Kam skirtos detalės?")
@@ -68,9 +68,9 @@ def test_a_rejected_organisation_applies_again_with_its_old_data(person, applica
     assert (again.name, again.company_code) == ("Alfa", rejected.company_code)
 
     desk = person(coordinator.email)
-    desk.goto(f"/admin/applications/application/{again.pk}/change/")
-    first = desk.locator(".desk-alike li").first
+    desk.goto(f"/admin/applications/application/{again.pk}/")
+    first = desk.locator("#alike li").first
     expect(first.get_by_role("link", name="Alfa")).to_have_attribute(
-        "href", f"/admin/applications/application/{rejected.pk}/change/"
+        "href", f"/admin/applications/application/{rejected.pk}/"
     )
     expect(first.locator("blockquote")).to_have_text("Dar nieko negaminate.")

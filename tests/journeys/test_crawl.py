@@ -131,7 +131,7 @@ def beginnings() -> dict[str, list[str]]:
             Subject(Post, today.pk).address,
             *(reverse("admin:news_post_change", args=[post.pk]) for post in (training, visit, call, for_members)),
             *(
-                reverse("admin:applications_application_change", args=[one.pk])
+                reverse("admin:applications_application_overview", args=[one.pk])
                 for one in applications.filter(status__in=COORDINATORS)
             ),
         ],

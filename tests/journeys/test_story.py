@@ -147,8 +147,8 @@ def look_at_the_announcement(desk, pk: str) -> None:
 
 def step(desk, pk: str, verb: str, **fields: str) -> None:
     """Open the coordinator's step `verb` for the application, fill in `fields` and confirm it."""
-    desk.goto(f"/admin/applications/application/{pk}/change/")
-    desk.locator(f".desk-steps a[href*='/{verb}/']").click()
+    desk.goto(f"/admin/applications/application/{pk}/")
+    desk.locator(f".actions a[href*='/{verb}/']").click()
     for name, value in fields.items():
         desk.fill(f"[name={name}]", value)
     for _page in range(2):  # A step that takes text shows a preview before the final confirmation.
@@ -156,4 +156,4 @@ def step(desk, pk: str, verb: str, **fields: str) -> None:
         desk.wait_for_load_state()
         if f"/{verb}/" not in desk.url:
             break
-    assert desk.url.endswith(f"/{pk}/change/"), desk.locator("#content").inner_text()
+    assert desk.url.endswith(f"/{pk}/"), desk.locator("#content").inner_text()

@@ -15,7 +15,7 @@ from applications.desk.steps.questions import RecordAnswer, RequestInformation
 from applications.desk.steps.recording import RecordVotes
 from applications.models import Application
 
-__all__ = ["IN_ORDER", "STEPS", "ApplicationStep", "offered_steps"]
+__all__ = ["IN_ORDER", "STEPS", "ApplicationStep", "next_steps", "offered_steps"]
 
 # All steps, in the order of their buttons. Those that end an application come last.
 IN_ORDER: list[type[ApplicationStep]] = [
@@ -54,13 +54,16 @@ class OfferedSteps:
     rare: list[StepLink] = field(default_factory=list)
 
 
+def next_steps(application: Application) -> list[type[ApplicationStep]]:
+    """Return the steps that the coordinator can take on the application now."""
+    return [step for step in IN_ORDER if step.verb.refusal(application) is None]
+
+
 def offered_steps(application: Application) -> OfferedSteps:
-    """Return links to the steps that the coordinator can take now. If several are usual, the first one counts."""
+    """Return links to the next steps, grouped as the overview shows them. Of several usual steps, the first counts."""
     offered = OfferedSteps()
-    for name, step in STEPS.items():
-        if step.obstacle(application):
-            continue
-        address = reverse(f"admin:applications_application_{name}", args=[application.pk])
+    for step in next_steps(application):
+        address = reverse(f"admin:applications_application_{step.verb.name}", args=[application.pk])
         link = StepLink(str(step.title_for(application)), address, step.is_final)
         if offered.usual is None and step.is_usual_for(application):
             offered.usual = link
