@@ -22,7 +22,7 @@ from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Row, Source, Urgency, facts
 from cluster_portal.desk.start_page import FigureSource, Item
 
-PAGE = "admin:applications_application_change"
+PAGE = "admin:applications_application_overview"
 BALLOT_ENDS_AT = Coalesce("ballot__closes_early_at", "ballot__closes_at")
 
 
