@@ -5,7 +5,6 @@ from django.http import HttpRequest
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
-from members.desk.contacts import Contact
 
 from applications.desk import dossier
 from applications.desk.steps import offered_steps
@@ -17,6 +16,7 @@ from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.templatetags import components
 from cluster_portal.desk.timeline import Entry, Timeline
 from cluster_portal.mail.models import OutgoingMail
+from members.desk.contacts import Contact
 
 STATUS_SHAPES: dict[str, str] = {
     Status.SUBMITTED: "inbox",
