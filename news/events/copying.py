@@ -20,7 +20,6 @@ from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from members.models import User
 from news import audiences
-from news.documents import as_choice
 from news.events.checks import is_distant
 from news.forms import DAY_AND_TIME
 from news.models import TEXTS, Document, Post
@@ -95,6 +94,7 @@ class CopyEvent(Step[Post]):
     starts_at = forms.DateTimeField(
         label=_("The new event starts"),
         widget=forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
+        help_text=_("The same weekday and hour in the next month are proposed."),
     )
     copied_files = forms.TypedMultipleChoiceField(
         label=_("Files to copy"), required=False, coerce=int, widget=forms.CheckboxSelectMultiple
@@ -122,7 +122,7 @@ class CopyEvent(Step[Post]):
             del self.fields["copied_files"]
             return
         field = cast(forms.TypedMultipleChoiceField, self.fields["copied_files"])
-        field.choices = [(document.pk, as_choice(document)) for document in documents]
+        field.choices = [(document.pk, document.name) for document in documents]
         field.initial = [document.pk for document in documents if document.uploaded_at < start]
 
     def set_up_waiting_field(self) -> None:
