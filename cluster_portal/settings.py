@@ -272,6 +272,7 @@ _tasks_by_interval = {
         "members.tasks.forget_sessions",
         "news.tasks.forget_unconfirmed",
         "news.tasks.remind_of_calls",
+        "news.tasks.remove_abandoned_pictures",
     ],
 }
 CELERY_BEAT_SCHEDULE = {

@@ -17,6 +17,7 @@ from news.forms import PostForm
 from news.kinds import PostKind, flag_fields, kind_named, registered_kinds
 from news.models import Post
 from news.permissions import may_choose_member
+from news.picture_upload import upload_picture
 from news.views import post_context
 
 
@@ -58,9 +59,13 @@ class FormPage(DeskAdmin):
         js = [Script("js/post.js", defer=True), Script("js/forms.js", defer=True)]
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URL of a saved post's preview."""
-        view = self.admin_site.admin_view(self.preview_saved)
-        return [path("<int:pk>/look/<slug:language>/", view, name="news_post_look"), *super().get_urls()]
+        """Add the URLs of a saved post's preview and of the editor's uploads."""
+        wrap = self.admin_site.admin_view
+        return [
+            path("<int:pk>/look/<slug:language>/", wrap(self.preview_saved), name="news_post_look"),
+            path("picture/", wrap(upload_picture, part_of=self), name="news_post_picture"),
+            *super().get_urls(),
+        ]
 
     def get_fieldsets(self, request: HttpRequest, obj: Post | None = None) -> list[tuple[Any, Any]]:
         """Return the sections of the post's form. The fields of its kind come first, straight after the title."""

@@ -106,9 +106,6 @@ class PostForm(EditForm):
             "admits_guests": _("Otherwise only members’ representatives can register, with their colleagues."),
             "summary_lt": _("Shown in lists and emails."),
             "slug": _("If left empty, it is made from the Lithuanian title."),
-            "body_lt": _(
-                "**bold**, [words](https://address), “## ” before a heading, “- ” or “1. ” before each line of a list."
-            ),
             "body_en": _("Without an English text the English page shows the Lithuanian one and says so."),
             "corrections_lt": _(
                 "What readers should know, one correction per line; shown below the text with its day."

@@ -14,6 +14,7 @@ from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
 from members.models import User
 from members.people.represented import represented_by
 from news.models import Document, Post, PostQuerySet
+from news.pictures import is_shown
 from news.respondents import Respondent
 
 
@@ -28,6 +29,14 @@ def readable_posts(user: User | AnonymousUser) -> PostQuerySet:
 def downloadable_files(user: User | AnonymousUser) -> QuerySet[Document]:
     """Return the files of the posts that the user may read. Staff who write posts also get the files of drafts."""
     return Document.objects.filter(post__in=Post.objects.with_files_for(user))
+
+
+def may_open_picture(user: User | AnonymousUser, name: str) -> bool:
+    """Return whether the user may open the picture with this file name, because a post that they may read shows it.
+
+    Staff who write posts may open any picture, since the editor shows an upload before its post is saved.
+    """
+    return works_on(user, DeskArea.NEWS) or is_shown(name, readable_posts(user))
 
 
 def may_use_link(person: Respondent, post: Post) -> bool:

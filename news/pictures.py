@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable
+from datetime import timedelta
 from uuid import uuid4
 
 from django.conf import settings
@@ -9,7 +10,8 @@ from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.core.files.images import get_image_dimensions
 from django.core.files.uploadedfile import UploadedFile
-from django.db import models
+from django.db import models, transaction
+from django.utils import timezone
 from django.utils.translation import gettext
 
 from cluster_portal.base.required import required
@@ -21,6 +23,8 @@ from news.text import SMALL_SIDE, pictures_in, small_copy
 LARGE_SIDE = 2 * SMALL_SIDE
 # At this WebP quality the compression is not visible.
 QUALITY = 82
+# A form may stay open this long between the upload of a picture and the saving of its post.
+UNSAVED_FOR = timedelta(days=7)
 
 
 def resize_upload(upload: UploadedFile) -> ContentFile:
@@ -98,6 +102,13 @@ def remove_unshown(texts: Iterable[str]) -> None:
     for picture in unused:
         if picture.name not in in_use:
             picture.delete()
+
+
+@transaction.atomic
+def remove_abandoned() -> None:
+    """Delete the pictures that were uploaded in the editor long ago, and that no saved post shows."""
+    old = Picture.objects.filter(created_at__lt=timezone.now() - UNSAVED_FOR)
+    remove_unshown(old.values_list("file", flat=True))
 
 
 def refuse_missing(text: str) -> None:

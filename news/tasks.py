@@ -7,7 +7,7 @@ from django.db import transaction
 from django.db.models import Q
 from django.utils import timezone
 
-from news import audiences, confirmations, emails
+from news import audiences, confirmations, emails, pictures
 from news.calls import emails as call_emails
 from news.events import freeing, registering
 from news.kinds import registered_kinds
@@ -75,3 +75,9 @@ def forget_unconfirmed() -> int:
     This erases the email addresses of visitors who never confirmed.
     """
     return confirmations.forget_unconfirmed()
+
+
+@shared_task
+def remove_abandoned_pictures() -> None:
+    """Delete the pictures that were uploaded in the editor for a text that was never saved."""
+    pictures.remove_abandoned()

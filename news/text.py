@@ -1,4 +1,4 @@
-"""Converts the Markdown of posts to sanitised HTML, and validates the pictures in it."""
+"""Converts the Markdown of posts to sanitised HTML, validates the pictures in it, and sets up its editor."""
 
 import re
 from collections.abc import Iterable
@@ -8,8 +8,10 @@ from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 from markdown_it import MarkdownIt
 
+from cluster_portal.base.forms.editor import FormattedField, Profile
 from cluster_portal.base.text import rendering
 from cluster_portal.base.text.cleaning import clean_text
+from cluster_portal.base.text.converting import FullConverter
 
 # About fifteen pages. A text of this length is rendered within a second, whichever characters it contains.
 LENGTH_MAX = 30_000
@@ -56,6 +58,23 @@ def as_html(text: str) -> str:
     return MAIN_HEADING.sub(r"\1h2>", clean_html(html).strip())
 
 
+FULL = Profile(
+    tools=(
+        *("heading", "subheading", "bold", "italic", "bullets", "numbers", "quotation"),
+        *("link", "picture", "table", "undo"),
+    ),
+    render=as_html,
+    converter=FullConverter,
+    upload_url_name="admin:news_post_picture",
+)
+
+
+class BodyField(FormattedField):
+    """A model field for the text of a post, which may have every kind of formatting."""
+
+    profile = FULL
+
+
 def for_page(html: str) -> str:
     """Prepare sanitised HTML for a web page: make its pictures responsive and its tables scrollable."""
     with_sizes = PICTURE_SRC.sub(responsive_attributes, html)
@@ -93,11 +112,12 @@ def refuse_foreign_pictures(text: str) -> None:
     for description, url_start in MARKDOWN_PICTURE.findall(text):
         if not description.strip():
             raise ValidationError(
-                _("Describe the picture between its square brackets: ![what it shows](address)."), code="undescribed"
+                _("A picture has no description. Select it and press the “Picture” button to add one."),
+                code="undescribed",
             )
         if not url_start.startswith("/") or url_start == "//":
             raise ValidationError(
-                _("“%(words)s”: pictures of other sites are not shown. Upload the picture below."),
+                _("“%(words)s”: pictures of other sites are not shown. Upload the picture instead."),
                 code="foreign",
                 params={"words": description},
             )

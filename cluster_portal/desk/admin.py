@@ -17,6 +17,7 @@ from django.db import models
 from django.db.models.fields.related import RelatedField
 from django.http import Http404, HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
+from django.template.defaultfilters import linebreaksbr
 from django.template.response import TemplateResponse
 from django.utils import translation
 from django.utils.functional import Promise
@@ -25,6 +26,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm, RecordRows, model_fields
+from cluster_portal.base.forms.editor import EditorField, FormattedField
 from cluster_portal.base.history import HistoryEntry, kept_fields, revisions
 from cluster_portal.base.required import required
 from cluster_portal.desk.filters import filter_of
@@ -171,8 +173,11 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def formfield_for_dbfield(self, db_field: models.Field, request: HttpRequest, **kwargs: Any) -> forms.Field | None:
         """Return the form field without the admin's icons for changing and viewing the related object.
 
-        The "add" icon stays only on autocomplete fields, where the wanted record may not exist yet.
+        The "add" icon stays only on autocomplete fields, where the wanted record may not exist yet. A text with
+        formatting gets the editor.
         """
+        if isinstance(db_field, FormattedField):
+            kwargs |= {"form_class": EditorField, "profile": db_field.profile}
         field = super().formfield_for_dbfield(db_field, request, **kwargs)
         if field and isinstance(field.widget, RelatedFieldWidgetWrapper):
             field.widget.can_change_related = False
@@ -367,9 +372,12 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         """
         typed = []
         for field in self.opts.concrete_fields:
-            text = request.POST.get(field.name, "").strip()
-            if text and isinstance(field, models.CharField | models.TextField):
-                typed.append((capfirst(field.verbose_name), text))
+            if isinstance(field, FormattedField):
+                html = field.profile.as_html(field.profile.submitted(request.POST, field.name))
+            else:
+                html = linebreaksbr(request.POST.get(field.name, "").strip(), autoescape=True)
+            if html and isinstance(field, models.CharField | models.TextField):
+                typed.append((capfirst(field.verbose_name), html))
         if not typed:
             return None
         return self.show(request, "admin/removed.html", gettext("Nothing was saved"), status=410, typed=typed)

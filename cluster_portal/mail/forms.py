@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm, SeenForm
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.mail.editor import WORDING, WordingField
 from cluster_portal.mail.kinds import EmailKind
 from cluster_portal.mail.models import Announcement, Subscription, Wording
 from cluster_portal.mail.words import Words, default_words, faults
@@ -25,7 +26,6 @@ class WordsForm(EditForm):
         fields = ("subject", "text")
 
     subject = forms.CharField(label=_("Subject"), max_length=200)
-    text = forms.CharField(label=_("Text"), max_length=20000, widget=forms.Textarea(attrs={"rows": 16, "cols": 80}))
 
     def __init__(self, kind: EmailKind, language: str, data: Mapping[str, Any] | None = None) -> None:
         """Build the form for the subject and text of one kind of email in one language.
@@ -36,8 +36,15 @@ class WordsForm(EditForm):
         changed = Wording.objects.filter(template=kind.template, language=language).select_related("changed_by").first()
         default = Wording(template=kind.template, language=language, **default_words(kind, language)._asdict())
         super().__init__(data, instance=changed or default)
-        for field in self.fields.values():
-            field.widget.attrs["lang"] = language
+        self.fields["subject"].widget.attrs["lang"] = language
+        self.fields["text"] = WordingField(kind, language, label=_("Text"))
+        self.prompt_fields()
+
+    def stored_in_words(self, name: str) -> str:
+        """Return the stored subject, or the stored text without its markup."""
+        if name == "text":
+            return WORDING.as_words(self.stored[name])
+        return super().stored_in_words(name)
 
     def clean(self) -> dict[str, Any]:
         """Add a form error for each misused placeholder or invalid link in the email's subject and text."""

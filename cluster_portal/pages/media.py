@@ -8,8 +8,7 @@ from django.core.files.storage import default_storage
 from django.http import FileResponse, Http404, HttpRequest, HttpResponseBase, HttpResponseNotModified
 from django.views.decorators.http import require_safe
 
-from news.models import Post
-from news.pictures import is_shown
+from news.permissions import may_open_picture
 
 # No segment of the path may be empty or begin with a dot. That excludes "..", hidden files and absolute paths.
 PUBLIC_NAME = re.compile(r"(?:logos|news)/(?:(?!\.)[\w.-]+/)*(?!\.)[\w.-]+\.(png|jpg|jpeg|webp)")
@@ -23,7 +22,7 @@ ETAG = '"1"'
 def media(request: HttpRequest, name: str) -> HttpResponseBase:
     """Stream a logo or a post's picture from the storage.
 
-    Raise Http404 for any other file, and for a picture that is not in a post which the visitor may see.
+    Raise Http404 for any other file, and for a picture that the visitor may not open.
     """
     match = PUBLIC_NAME.fullmatch(name)
     if not match:
@@ -31,7 +30,7 @@ def media(request: HttpRequest, name: str) -> HttpResponseBase:
     if name.startswith("logos/"):
         # A new logo gets a new name, so browsers may cache this one for a year.
         headers = {"Cache-Control": "public, max-age=31536000"}
-    elif is_shown(name, Post.objects.with_files_for(request.user)):
+    elif may_open_picture(request.user, name):
         # The visitor may lose access to the post at any time, so browsers must revalidate its pictures.
         headers = {"Cache-Control": "private, no-cache", "ETag": ETAG}
     else:

@@ -18,9 +18,10 @@ from phonenumber_field.modelfields import PhoneNumberField
 
 from cluster_portal.base.addresses import address
 from cluster_portal.base.dates import day_until_now, year_until_now
+from cluster_portal.base.forms.editor import FormattedField
 from cluster_portal.base.slugs import PageSlugField, free_slug
 from cluster_portal.base.text import rendering
-from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField
+from cluster_portal.base.text.cleaning import AddressField, LineField
 from cluster_portal.base.uploads.files import RowImageField
 from cluster_portal.country.lt.names import LEGAL_FORMS
 from cluster_portal.country.lt.search import SearchQuerySet, bare, search_name_field
@@ -190,7 +191,7 @@ class Member(Organisation):
     email = AddressField(_("public email"), blank=True)
     phone = PhoneNumberField(_("public phone"), blank=True)
     summary_en = LineField(_("summary (English)"), max_length=200, blank=True)
-    description_en = LongTextField(_("description (English)"), max_length=5000, blank=True)
+    description_en = FormattedField(_("description (English)"), max_length=5000, blank=True)
     founded = models.PositiveSmallIntegerField(_("year founded"), null=True, blank=True, validators=[year_until_now])
     employees = models.PositiveIntegerField(_("employees"), null=True, blank=True)
     joined_on = models.DateField(_("joined on"), null=True, blank=True, validators=[day_until_now])

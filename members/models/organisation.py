@@ -15,6 +15,7 @@ from django.utils.translation import gettext_lazy as _
 from phonenumber_field.modelfields import PhoneNumberField
 
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.forms.editor import FormattedField
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField, WebsiteField
 from cluster_portal.country.lt.codes import CodeField, VatCodeField
@@ -153,7 +154,7 @@ class Organisation(models.Model):
     website = WebsiteField(_("website"), max_length=200, blank=True)
     areas = models.ManyToManyField(Area, blank=True, verbose_name=_("areas of activity"), related_name="%(class)ss")
     summary_lt = LineField(_("summary (Lithuanian)"), max_length=200, blank=True)
-    description_lt = LongTextField(_("description (Lithuanian)"), max_length=5000, blank=True)
+    description_lt = FormattedField(_("description (Lithuanian)"), max_length=5000, blank=True)
     offers = ArrayField(LineField(max_length=TAG_LENGTH), verbose_name=_("offers"), default=list, blank=True)
     seeks = ArrayField(LineField(max_length=TAG_LENGTH), verbose_name=_("needs"), default=list, blank=True)
     contact_name = LineField(_("contact person"), max_length=120, blank=True, help_text=_("Not shown on public pages."))

@@ -103,6 +103,9 @@ const removePictures = (body, takesPictures) => {
 export const pastingProps = (box, editor, addPicture) => {
   const notice = box.querySelector(".editor-notice");
   const tellOfPictures = (areLeftOut) => (notice.textContent = areLeftOut ? notice.dataset.leftOut : "");
+  tellOfPictures(false);
+  // The notice has been seen once the writer types again.
+  editor.view.dom.addEventListener("beforeinput", () => tellOfPictures(false));
 
   // Take the files of a paste or a drop, and return whether there were any. Word adds a picture of any copied text.
   const takeFiles = (transfer) => {

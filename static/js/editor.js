@@ -19,6 +19,8 @@ const TOOLS = {
   undo: { command: "undo" },
 };
 
+const TOOLBAR_ROOM = { top: 96, bottom: 96, left: 0, right: 0 };
+
 // Return the Tiptap extensions for the buttons that `has` finds. Formatting without an extension cannot be entered.
 const extensionsFor = (tiptap, has) => {
   const link = tiptap.Link.extend({ addKeyboardShortcuts: () => ({}), inclusive: () => false }).configure({
@@ -155,8 +157,14 @@ const start = async (box) => {
     enablePasteRules: ["link"],
   });
   const dialogs = setUpDialogs(box, editor, textarea.form);
-  const attributes = attributesFrom(textarea, keys);
-  editor.setOptions({ editorProps: { attributes, ...pastingProps(box, editor, dialogs.picture) } });
+  const editorProps = {
+    attributes: attributesFrom(textarea, keys),
+    // The cursor keeps clear of the toolbars, which stay on the screen.
+    scrollThreshold: TOOLBAR_ROOM,
+    scrollMargin: TOOLBAR_ROOM,
+    ...pastingProps(box, editor, dialogs.picture),
+  };
+  editor.setOptions({ editorProps });
   sendChanges(editor, textarea, box.querySelector(".editor-memory"));
 
   const use = (tool) => {

@@ -60,7 +60,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.begin()  # Publish a post with a picture.
     hand.press("link", "Nauja naujiena")
     desk.locator("[name=title_lt]").fill("Nariai parodoje")
-    desk.locator("[name=body_lt]").fill("Susitikime Kaune.")
+    desk.locator("#id_body_lt_editor").fill("Susitikime Kaune.")
     desk.locator("[name=picture]").set_input_files(PHOTOGRAPH)
     desk.locator("[name=picture_alt_lt]").fill("Nariai prie stendo")
     hand.press("button", "Paskelbti…")

@@ -36,7 +36,7 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     hand.begin()
     hand.new("Renginys")
     desk.locator("[name=title_lt]").fill("Meistrų mokymai")
-    desk.locator("[name=body_lt]").fill("Trys valandos ceche.")
+    desk.locator("#id_body_lt_editor").fill("Trys valandos ceche.")
     desk.locator("[name=starts_at]").fill(f"{day}T10:00")
     expect(desk.locator("[name=ends_at]")).to_have_value(f"{day}T12:00")
     desk.locator("[name=venue]").fill("Kaunas")

@@ -137,7 +137,7 @@ def look_at_the_announcement(desk, pk: str) -> None:
     """Preview the admission emails with custom text, without admitting the organisation."""
     desk.goto(f"/admin/applications/application/{pk}/admit/")
     desk.get_by_text("Pranešimo tekstas tik šiam priėmimui").click()
-    desk.fill("[name=text_lt]", "Džiaugiamės!\n\n[Skaityti]({post})")
+    desk.fill("#id_text_lt_editor", "Džiaugiamės!")
     desk.get_by_role("button", name="Rodyti su įrašytu tekstu").click()
     announced = desk.locator("#letters details").filter(has_text="Prie klasterio prisijungė")
     announced.locator("summary").click()

@@ -1,24 +1,30 @@
 """Tests of pictures in posts: upload, alternative text, responsive sizes and removal when unused."""
 
 import re
+from datetime import timedelta
 from importlib import import_module
 
 import pytest
 from django.apps import apps
 from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.test import Client
+from django.utils import timezone
 from PIL import Image
 
 from cluster_portal.base.uploads.storages import file_storage
 from cluster_portal.operations import seals
 from news.models import Picture, Post
 from news.pictures import remove_unshown
+from news.tasks import remove_abandoned_pictures
+from tests import factories
 from tests.cluster_portal.test_pictures import encoded
 from tests.markup import markup
 from tests.processes import s3_bucket
 
 pytestmark = pytest.mark.django_db
 ADD = "/admin/news/post/add/"
+UPLOAD = "/admin/news/post/picture/"
 
 
 @pytest.fixture
@@ -119,7 +125,7 @@ def test_a_picture_goes_with_the_last_post_that_shows_it(desk):
 @pytest.mark.parametrize(
     ("text", "words"),
     [
-        ("![](/media/a.png)", "parašykite, kas pavaizduota"),
+        ("![](/media/a.png)", "neturi aprašymo"),
         ("![Upė](https://e.example/a.png)", "„Upė“: kitų svetainių"),
     ],
 )
@@ -171,3 +177,46 @@ def test_a_text_with_a_bucket_url_keeps_its_picture_and_is_repaired_without_brea
     assert post.body_en == f'![Hall](</media/{NAME}> "Title")'
     assert post.events.earliest("pgh_id").body_lt == text
     assert seals.broken() == []
+
+
+def test_a_picture_uploaded_in_the_editor_is_private_until_its_post_is_published(desk):
+    url = desk.post(UPLOAD, {"file": upload(), "description": "Salė"}).json()["url"]
+
+    def status(visitor):
+        answer = visitor.get(url)
+        answer.getvalue()  # Reading the picture to its end closes its file.
+        return answer.status_code
+
+    assert (status(desk), status(Client())) == (200, 404)
+    desk.post(ADD, {"title_lt": "Parodoje", "body_lt_html": f'<p><img src="{url}" alt="Salė"></p>', "_continue": "1"})
+    assert Post.objects.get().body_lt == f"![Salė]({url})"
+    Post.objects.update(status=Post.Status.PUBLISHED, published_at=timezone.now() - timedelta(hours=1))
+    assert status(Client()) == 200
+
+
+def test_the_editor_is_told_why_an_upload_is_refused(desk):
+    def refusal(**fields):
+        answer = desk.post(UPLOAD, fields)
+        assert answer.status_code == 400
+        return answer.json()["error"]
+
+    assert "PNG, JPEG" in refusal(file=SimpleUploadedFile("a.jpg", b"%PDF-1.7"), description="Salė")
+    assert "kas pavaizduota" in refusal(file=upload((10, 10)))
+    assert "per ilgas" in refusal(file=upload((10, 10)), description="a" * 201)
+    assert not Picture.objects.exists()
+
+
+def test_only_staff_who_write_posts_upload_pictures(client):
+    client.force_login(factories.person("nariai@example.org", is_staff=True, desk_areas=["members"]))
+    assert client.post(UPLOAD, {"file": upload((10, 10)), "description": "Salė"}).status_code == 403
+
+
+def test_an_upload_that_no_post_shows_is_deleted_after_a_week(desk):
+    urls = {
+        name: desk.post(UPLOAD, {"file": upload((10, 10)), "description": name}).json()["url"]
+        for name in ("shown", "abandoned", "recent")
+    }
+    desk.post(ADD, {"title_lt": "Parodoje", "body_lt": f"![Salė]({urls['shown']})", "_continue": "1"})
+    Picture.objects.exclude(alt_lt="recent").update(created_at=timezone.now() - timedelta(days=8))
+    remove_abandoned_pictures()
+    assert {picture.alt_lt for picture in Picture.objects.all()} == {"shown", "recent"}

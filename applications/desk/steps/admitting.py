@@ -13,6 +13,7 @@ from applications.desk.steps.base import ApplicationStep
 from applications.models import Colleague, Status
 from applications.workflow import admission
 from cluster_portal.desk.steps import Preview
+from cluster_portal.mail.editor import WordingField
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.outbox import Letter, MailPreview
@@ -79,12 +80,8 @@ class Admit(ApplicationStep):
             max_length=200,
             widget=forms.Textarea(attrs={"rows": 1, "lang": language}),
         )
-        self.fields[f"text_{language}"] = forms.CharField(
-            label=f"{text_label} {label_suffix}",
-            required=False,
-            initial=usual.text,
-            max_length=20000,
-            widget=forms.Textarea(attrs={"rows": 12, "lang": language}),
+        self.fields[f"text_{language}"] = WordingField(
+            self.announcement, language, label=f"{text_label} {label_suffix}", required=False, initial=usual.text
         )
 
     @property

@@ -60,6 +60,11 @@ class Profile:
             return mark_safe(linebreaks(text, autoescape=True))
         return mark_safe(self.render(text))
 
+    def as_words(self, text: str) -> str:
+        """Return a text without its markup, with a line for each paragraph, list item and table cell."""
+        html = re.sub(r"<br>|</(?:p|li|h\d|th|td)>", "\n", self.as_html(text))
+        return "\n".join(line for line in unescape(strip_tags(html)).splitlines() if line)
+
     def submitted(self, data: Mapping[str, Any], name: str) -> str:
         """Return the Markdown that a form's `data` has for the field `name`, whether from the editor or as typed."""
         html = data.get(f"{name}_html")
@@ -148,6 +153,4 @@ class FormattedField(LongTextField):
 
     def in_words(self, text: str) -> str:
         """Return the text without its markup, for a history or a message about conflicting edits."""
-        # Only the tags that end a line or a table cell separate words.
-        html = re.sub(r"<br>|</(?:p|li|h\d|th|td)>", "\n", self.profile.as_html(text))
-        return "\n".join(line for line in unescape(strip_tags(html)).splitlines() if line)
+        return self.profile.as_words(text)

@@ -216,7 +216,8 @@ class FullConverter(SimpleConverter):
         is_grid = len({len(cells) for cells in rows}) == 1
         if is_grid and not element.select_one("[rowspan], [colspan], :is(th, td) > :not(p)"):
             head, _newline, body = text.partition("\n")
-            rulers = " | ".join(self.RULERS.get(str(cell.get("align")), "---") for cell in rows[0])
+            # Markdown aligns whole columns. The last row decides, because figures are often aligned unlike their head.
+            rulers = " | ".join(self.RULERS.get(str(cell.get("align")), "---") for cell in rows[-1])
             return _as_block(f"{head}\n| {rulers} |\n{body}")
         for cell in rows[0]:
             cell.name = "th"
@@ -285,4 +286,7 @@ def _is_gap(neighbour: PageElement | None, pattern: str) -> bool:
 
 def _is_own_address(words: str, url: str) -> bool:
     """Return whether the words are an address that is rendered as a link to `url` even without markup."""
-    return url in (words, f"mailto:{words}", f"https://{words}") and ADDRESS.fullmatch(words) is not None
+    return (
+        url in (words, f"mailto:{words}", f"http://{words}", f"https://{words}")
+        and ADDRESS.fullmatch(words) is not None
+    )

@@ -1,0 +1,39 @@
+"""The desk's view to which the text editor uploads a picture, before the post is saved."""
+
+from http import HTTPStatus
+
+from django import forms
+from django.core.files.base import ContentFile
+from django.http import HttpRequest, JsonResponse
+from django.utils.translation import gettext_lazy as _
+from django.views.decorators.http import require_POST
+
+from cluster_portal.base.forms.prompts import Prompts
+from news.pictures import resize_upload, store_picture
+
+
+class PictureForm(Prompts, forms.Form):
+    """A picture and its description."""
+
+    prompts = {"file": _("Choose a picture."), "description": _("Describe the picture.")}
+
+    file = forms.FileField()
+    description = forms.CharField(max_length=200)
+
+    def clean_file(self) -> ContentFile:
+        """Return the picture scaled down and re-encoded."""
+        return resize_upload(self.cleaned_data["file"])
+
+
+@require_POST
+def upload_picture(request: HttpRequest) -> JsonResponse:
+    """Store a picture and answer with its `url`, or with an `error` for the user.
+
+    Until a post shows the picture, only staff who write posts can open it. `remove_abandoned` deletes it if none does.
+    """
+    form = PictureForm(request.POST, request.FILES)
+    if not form.is_valid():
+        first_errors = next(iter(form.errors.values()))
+        return JsonResponse({"error": first_errors[0]}, status=HTTPStatus.BAD_REQUEST)
+    picture = store_picture(form.cleaned_data["file"], form.cleaned_data["description"], "")
+    return JsonResponse({"url": picture.file.url})
