@@ -10,6 +10,7 @@ from django.utils.translation import gettext, pgettext
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.navigation import Subject
+from news.actions import Action, invitation
 from news.events import door
 from news.events.steps import AddAttendee
 from news.inviting import InvitationsSent, invitations_sent
@@ -24,20 +25,11 @@ class State(NamedTuple):
     shape: str = ""
 
 
-class Action(NamedTuple):
-    """A link to something that the coordinator is likely to do next. `icon` names a Lucide icon."""
-
-    label: str
-    url: str
-    icon: str
-    hint: str = ""
-
-
 def context(request: HttpRequest, post: Post) -> dict[str, object]:
     """Return the context of the event's overview. The number of queries does not depend on the number of people."""
     counts = door.counts(post)
     invited = invitations_sent(post)
-    invitation = _invitation(post, invited)
+    invite = invitation(post, invited)
     main = _main_action(post, counts, invited)
     has_list = not post.is_hidden or post.registrations.exists()
     values: dict[str, object] = {
@@ -45,7 +37,7 @@ def context(request: HttpRequest, post: Post) -> dict[str, object]:
         "state": _state(post),
         "hours": _hours(post),
         "counts": counts,
-        "invitation": invitation,
+        "invitation": invite,
         "main_action": main,
         "is_door_open": post.takes_attendance and not post.is_over,
         "has_list": has_list,
@@ -66,7 +58,7 @@ def context(request: HttpRequest, post: Post) -> dict[str, object]:
         "waiting": waiting,
         "is_nobody_found": selection.search and not any(line.is_found for line in participants + waiting),
         "cancelled": door.by_name(rows.filter(status=Registration.State.CANCELLED)),
-        "next_actions": [action for action in _next_actions(post, counts, invitation) if action != main],
+        "next_actions": [action for action in _next_actions(post, counts, invite) if action != main],
     }
 
 
@@ -130,17 +122,6 @@ def _hours(post: Post) -> str:
     return f"{day}, {start:%H:%M} – {day_in_words(end)}, {end:%H:%M}"
 
 
-def _invitation(post: Post, invited: InvitationsSent) -> Action | None:
-    """Return the action that sends the first or another invitation, or None if nobody can register."""
-    if post.is_hidden or not post.is_open:
-        return None
-    url = reverse("admin:news_post_invite", args=[post.pk])
-    if not invited.people:
-        return Action(gettext("Send the invitation"), url, "send")
-    hint = gettext("Last invitation: %(day)s") % {"day": day_in_words(invited.last_at)}
-    return Action(gettext("Invite again"), url, "send", hint)
-
-
 def _slides(post: Post) -> Action:
     """Return the action that writes to the people who attended."""
     url = reverse("admin:news_post_write", args=[post.pk], query={"group": "attended"})
@@ -160,10 +141,10 @@ def _main_action(post: Post, counts: door.Counts, invited: InvitationsSent) -> A
     is_invited = invited.people or post.to_members_by_id
     if is_invited or post.takes_attendance or post.free_places() == 0:
         return None
-    return _invitation(post, invited)
+    return invitation(post, invited)
 
 
-def _next_actions(post: Post, counts: door.Counts, invitation: Action | None) -> list[Action]:
+def _next_actions(post: Post, counts: door.Counts, invite: Action | None) -> list[Action]:
     """Return what the coordinator is likely to do next in the event's present state, the most pressing first."""
     form = reverse("admin:news_post_change", args=[post.pk])
     is_held = post.has_begun and not post.cancelled_at
@@ -171,8 +152,8 @@ def _next_actions(post: Post, counts: door.Counts, invitation: Action | None) ->
     if post.is_online and not post.online_url and not (post.cancelled_at or post.is_over):
         hint = gettext("Those who have a place are emailed the link.")
         actions.append(Action(gettext("Add the link to join"), f"{form}#id_online_url", "video", hint))
-    if invitation and post.free_places() != 0:
-        actions.append(invitation)
+    if invite and post.free_places() != 0:
+        actions.append(invite)
     if post.is_ahead and counts.waiting:
         hint = gettext("They go to those who are waiting.")
         actions.append(Action(gettext("Add places"), f"{form}#id_places", "user-plus", hint))
