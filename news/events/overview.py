@@ -65,11 +65,12 @@ def context(request: HttpRequest, post: Post) -> dict[str, object]:
 def figures(post: Post, counts: door.Counts) -> list[Figure]:
     """Return the figures above the tabs: places, attendance from the event's day on, and the waiting list."""
     overview = Subject(Post, post.pk).address
-    if post.places and not post.cancelled_at:
+    shows_places = post.places and not post.cancelled_at
+    if shows_places:
         found = [Figure(gettext("Places taken"), counts.coming, overview, total=post.places)]
     else:
         found = [Figure(pgettext("number of people", "Registered"), counts.coming, overview)]
-    if post.takes_attendance:
+    if post.takes_attendance and counts.participants:
         label = pgettext("number of people", "Arrived")
         if post.is_over:
             label = pgettext("number of people", "Attended")
@@ -81,6 +82,9 @@ def figures(post: Post, counts: door.Counts) -> list[Figure]:
         if post.is_over or post.cancelled_at:
             label = gettext("Got no place")
         found.append(Figure(label, counts.waiting, f"{overview}#waiting"))
+    # Alone, the first figure would only repeat the count of the tab or the places in the header.
+    if len(found) == 1 and not (shows_places and counts.coming):
+        return []
     return found
 
 

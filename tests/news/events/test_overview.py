@@ -87,10 +87,17 @@ def test_a_draft_opens_at_its_text_and_asks_to_be_published(desk):
     assert texts(desk.get(url(draft)), "//*[@class='post-text']") == ["Trys valandos ceche."]
 
 
+def test_a_scheduled_event_offers_no_invitation(desk):
+    event = factories.event(published_at=at(6, 9))
+    assert offered(desk, event)[1:] == ([], [])
+    assert "invite/" not in desk.get(url(event)).text
+
+
 def test_an_open_event_asks_for_its_invitation_and_for_its_missing_link(desk, coordinator):
     factories.member("Alfa", contact_email="ona@example.org")
     event = factories.event(venue="")
     assert offered(desk, event) == (["Vyksta registracija"], ["Siųsti kvietimą"], ["change/#id_online_url"])
+    assert texts(desk.get(url(event)), "//*[@class='figures']") == []
     emails.send_post(event, audiences.all_members(event, coordinator))
     Post.objects.update(online_url="https://example.org/meet")
     assert offered(desk, event) == (["Vyksta registracija"], [], ["invite/"])
