@@ -288,7 +288,8 @@ def _render_paragraphs(text: str, values: dict[str, str]) -> list[Paragraph]:
             if url:
                 paragraphs.append(Paragraph("link" if has_button else "button", filled(link[1], values), url=url))
                 has_button = True
-        elif source.startswith(">"):
+        elif source.startswith(">") and not source.startswith(">\xa0"):
+            # The editor puts a no-break space after a ">" that is meant as text.
             quoted = filled(re.sub(r"(?m)^> ?", "", source), values)
             paragraphs.append(Paragraph("quotation", as_text(quoted), html=message(quoted)))
         elif source.startswith("# "):

@@ -7,7 +7,8 @@ from django.db.models import CheckConstraint, Q
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.text.cleaning import LineField, LongTextField
+from cluster_portal.base.forms.editor import FormattedField
+from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.mail.models import TEST, MailFile, OutgoingMail, OutgoingMailQuerySet
 from members.models.member import Representative
 
@@ -37,9 +38,9 @@ class Mailing(models.Model):
         default=list,
     )
     subject_lt = LineField(_("subject (Lithuanian)"), max_length=200, blank=True)
-    text_lt = LongTextField(_("text (Lithuanian)"), max_length=20000, blank=True)
+    text_lt = FormattedField(_("text (Lithuanian)"), max_length=20000, blank=True)
     subject_en = LineField(_("subject (English)"), max_length=200, blank=True)
-    text_en = LongTextField(_("text (English)"), max_length=20000, blank=True)
+    text_en = FormattedField(_("text (English)"), max_length=20000, blank=True)
     untranslated = models.CharField(
         _("whoever reads the other language"), max_length=10, choices=Untranslated, blank=True
     )

@@ -8,9 +8,10 @@ from bs4 import BeautifulSoup
 
 from cluster_portal.base.forms.editor import SIMPLE
 from cluster_portal.base.text.converting import FullConverter, SimpleConverter, UnfitHtml
+from cluster_portal.base.text.rendering import beginning, without_tags
 from cluster_portal.mail.editor import WORDING
 from cluster_portal.mail.kinds import KINDS
-from cluster_portal.mail.words import default_words, example
+from cluster_portal.mail.words import Words, default_words, example
 from news.text import FULL
 
 WORDS = ["Žalgiris", "a", "2026", "snake_case", "+370", "„A“", "5*3", "<b>", "<br>", "&amp;", "&", "a|b", "!", "(", "."]
@@ -180,3 +181,14 @@ def test_every_default_email_is_the_same_after_a_pass_through_the_editor(db):
         html = WORDING.as_html(words.text).replace("<li>", "<li><p>").replace("</li>", "</p></li>")
         edited = words._replace(text=WORDING.submitted({"text_html": html}, "text"))
         assert example(kind, "lt", edited)["html"] == example(kind, "lt", words)["html"], kind.template
+
+
+def test_signs_that_are_typed_at_the_start_of_a_paragraph_stay_text_in_an_email(db):
+    kind = KINDS["news/emails/news_post"]
+    text = WORDING.submitted({"text_html": "<p>&gt; 5</p><p># 6</p><p>2027. gegužė</p>"}, "text")
+    html = example(kind, "lt", Words("Tema", text))["html"]
+    assert {"> 5", "# 6", "2027. gegužė"} <= {" ".join(line.split()) for line in without_tags(html).splitlines()}
+
+
+def test_the_beginning_of_a_text_keeps_its_lines_and_cells_apart():
+    assert beginning("<p>a<br><strong>b</strong>c</p><table><tr><td>d</td><td>e</td></tr></table>") == "a bc d e"

@@ -71,7 +71,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.begin()  # Write to all members.
     hand.press("link", "Rašyti nariams")
     desk.locator("[name=subject_lt]").fill("Susitikimas")
-    desk.locator("[name=text_lt]").fill("Kviečiame į susitikimą.")
+    desk.locator("#id_text_lt_editor").fill("Kviečiame į susitikimą.")
     hand.press("button", "Toliau: peržiūrėti prieš siunčiant")
     hand.press("button", "Išsiųsti (gavėjų: 7)")
     hand.said("7 laiškai siunčiami.")
@@ -82,7 +82,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.press("link", "Logotipo")
     hand.press("link", "Rašyti šiems nariams")
     desk.locator("[name=subject_lt]").fill("Jūsų logotipas")
-    desk.locator("[name=text_lt]").fill("Įkelkite logotipą.")
+    desk.locator("#id_text_lt_editor").fill("Įkelkite logotipą.")
     hand.press("button", "Toliau: peržiūrėti prieš siunčiant")
     hand.press("button", "Išsiųsti (gavėjų: 2)")  # The newly admitted organisation has no logo either.
     hand.said("2 laiškai siunčiami.")

@@ -5,16 +5,14 @@ its place, and adds the parameter `<name>_html` only once the text has been chan
 converted. The widget loads its own script and styles, on a page of the desk or of the public site.
 """
 
-import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from html import unescape
 from typing import Any
 
 from django import forms
 from django.core.exceptions import ValidationError
 from django.utils.functional import cached_property
-from django.utils.html import linebreaks, strip_tags
+from django.utils.html import linebreaks
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -61,9 +59,8 @@ class Profile:
         return mark_safe(self.render(text))
 
     def as_words(self, text: str) -> str:
-        """Return a text without its markup, with a line for each paragraph, list item and table cell."""
-        html = re.sub(r"<br>|</(?:p|li|h\d|th|td)>", "\n", self.as_html(text))
-        return "\n".join(line for line in unescape(strip_tags(html)).splitlines() if line)
+        """Return a text without its markup."""
+        return rendering.without_tags(self.as_html(text))
 
     def submitted(self, data: Mapping[str, Any], name: str) -> str:
         """Return the Markdown that a form's `data` has for the field `name`, whether from the editor or as typed."""

@@ -64,7 +64,7 @@ class SimpleConverter(MarkdownConverter):
 
     def as_line(self, text: str) -> str:
         """Keep the start of a line from being read as a marker. This format has no escapes but the no-break space."""
-        return re.sub(r"^([-+*#>]|\d{1,9}[.)])\s+", "\\1\xa0", text.strip())
+        return re.sub(r"^([-+*#](?=\s)|\d{1,9}[.)](?=\s)|>)\s*", "\\1\xa0", text.strip())
 
     def convert_br(self, element: Tag, text: str, parent_tags: set[str]) -> str:
         """Return a line break, which `convert_p` completes."""

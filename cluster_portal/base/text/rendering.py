@@ -163,9 +163,15 @@ def as_html(text: str, markdown: MarkdownIt = PLAIN) -> SafeString:
     return mark_safe(render(PLUS.sub("+\xa0", text), markdown).replace("\n", ""))
 
 
+def without_tags(html: str) -> str:
+    """Return the text of rendered HTML, with a line for each paragraph, list item and table cell."""
+    lines = re.sub(r"<br>|</(?:p|li|h\d|th|td)>", "\n", html)
+    return "\n".join(line for line in unescape(strip_tags(lines)).splitlines() if line)
+
+
 def beginning(html: str) -> str:
     """Strip the HTML's tags and return its first 200 characters, as the description in a link preview."""
-    text = " ".join(unescape(strip_tags(html)).split())
+    text = " ".join(without_tags(html).split())
     return Truncator(text).chars(200)
 
 
