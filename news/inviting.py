@@ -34,12 +34,13 @@ class Unanswered:
     """The invited people who have not responded and can be invited again."""
 
     members: Reach
-    subscribers: list[Recipient]
+    # News subscribers, and the guests from the waiting list of an earlier event.
+    others: list[Recipient]
 
     @property
     def people(self) -> list[Recipient]:
-        """Return the members' people and the subscribers together."""
-        return self.members.recipients + self.subscribers
+        """Return the members' people and the others together."""
+        return self.members.recipients + self.others
 
 
 def invitations(post: Post) -> OutgoingMailQuerySet:
@@ -61,12 +62,13 @@ def latest_invitation_id(post: Post) -> int:
 def uninvited_subscribers(post: Post) -> list[Recipient]:
     """Return the news subscribers who have not been emailed about the post, and have not responded to it."""
     responded = _addresses_of(Member.objects.filter(pk__in=post.kind.responded_member_ids()))
-    invited, others = audiences.split_by_email(post, _subscribers_except(post, responded))
+    subscribers = _wanting_news(post, audiences.subscribers(post).people, responded)
+    invited, others = audiences.split_by_email(post, subscribers)
     return invited + others
 
 
 def unanswered(post: Post, members: QuerySet[Member]) -> Unanswered:
-    """Return who can be invited again among the subscribers and the people of `members`.
+    """Return who can be invited again among the people of `members`, the subscribers and an earlier waiting list.
 
     A member has responded once it has answered the call, or one of its people is on the event's list. A person who
     cancelled has responded for themselves only. Everybody is invited again on the same grounds as the first time, so
@@ -96,26 +98,24 @@ def unanswered(post: Post, members: QuerySet[Member]) -> Unanswered:
     reach = reach_among(invited_people, Announcement.MAILINGS, excluded=responded, also_refuse=reason_to_skip)
 
     skipped = on_the_way | _addresses_of(Member.objects.filter(pk__in=responded))
-    subscribers = [
-        person
-        for person in audiences.who_may_respond(post, _subscribers_except(post, skipped))
-        if grounds.get(person.email.lower()) == Announcement.NEWS
-    ]
-    return Unanswered(reach, subscribers)
+    others = audiences.subscribers(post).people
+    if post.waiting_list_of:
+        others += audiences.left_waiting(post.waiting_list_of)
+    others = [person for person in others if grounds.get(person.email.lower()) == Announcement.NEWS]
+    return Unanswered(reach, audiences.who_may_respond(post, _wanting_news(post, others, skipped)))
 
 
 def invite_again(post: Post, people: Unanswered) -> None:
     """Queue another invitation for the people who have not responded."""
     key = f"{post.kind.invitation_key}:after:{latest_invitation_id(post)}"
     emails.queue_invitations(post, people.members.recipients, Announcement.MAILINGS, key=key)
-    emails.queue_invitations(post, people.subscribers, Announcement.NEWS, key=key)
+    emails.queue_invitations(post, people.others, Announcement.NEWS, key=key)
 
 
-def _subscribers_except(post: Post, skipped: set[str]) -> list[Recipient]:
-    """Return the subscribers who may read the post and have not registered, except the email addresses `skipped`."""
+def _wanting_news(post: Post, people: list[Recipient], skipped: set[str]) -> list[Recipient]:
+    """Return the people who have neither opted out of the news nor registered, except the addresses `skipped`."""
     skipped = skipped | audiences.registered_addresses(post)
-    people = deliverable_recipients(Announcement.NEWS, audiences.subscribers(post).people)
-    return [person for person in people if person.email.lower() not in skipped]
+    return [one for one in deliverable_recipients(Announcement.NEWS, people) if one.email.lower() not in skipped]
 
 
 def _addresses_of(members: QuerySet[Member]) -> set[str]:

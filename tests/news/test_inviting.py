@@ -8,6 +8,7 @@ from members.models import Member, Representative, User
 from news import inviting, publishing
 from news.events import registering
 from news.models import Post
+from news.tasks import mail_new_posts
 from tests import factories
 from tests.forms import filled_in
 from tests.news.calls.answers import answer
@@ -84,6 +85,17 @@ def test_a_registration_answers_for_the_member_and_a_cancellation_for_the_person
     add_colleague("Gama", "naujas")
     invite(desk, event, "unanswered")
     assert queued() == ["gama", "kitas", "svecias"]
+
+
+def test_a_guest_from_an_earlier_waiting_list_is_invited_again(desk):
+    earlier = factories.event("pirmas", places=1, is_mailed=False)
+    for who in ("gavo", "laukia"):
+        register(earlier, who)
+    event = factories.event(is_mailed=False, waiting_list_of=earlier)
+    mail_new_posts()
+    deliver()
+    invite(desk, event, "unanswered")
+    assert queued() == ["laukia"]
 
 
 def test_a_call_is_not_repeated_to_a_member_that_answered_or_withdrew(desk):
