@@ -1,34 +1,23 @@
 """The content of a call's overview at the desk: its figures, its answers, its outcome and what comes next."""
 
-from typing import NamedTuple
-
 from django.db.models.functions import Lower
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
-from phonenumber_field.phonenumber import PhoneNumber
 
 from cluster_portal.base.required import required
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
+from members.desk.contacts import Contact
 from members.models import User
 from news import actions
 from news.actions import Action
 from news.calls.closing import ChangeDeadline, RecordOutcome
 from news.inviting import InvitationsSent, invitations_sent
 from news.models import CallAnswer, Post
-
-
-class Contact(NamedTuple):
-    """The person to ask about an answer. Any of the values may be empty."""
-
-    name: str
-    email: str
-    job_title: str = ""
-    phone: PhoneNumber | str = ""
 
 
 def context(request: HttpRequest, post: Post) -> dict[str, object]:
@@ -57,43 +46,45 @@ def _with_contacts(answers: list[CallAnswer], *, may_read_register: bool) -> lis
 
     Only the author's name and email address are part of an answer. Everything else needs `may_read_register`.
     """
-    if not may_read_register:
-        return [(answer, Contact(answer.name, answer.email)) for answer in answers]
-    authors = User.objects.alias(address=Lower("email")).filter(address__in=[answer.email for answer in answers])
-    accounts = {account.email.lower(): account for account in authors}
+    accounts = {}
+    if may_read_register:
+        authors = User.objects.alias(address=Lower("email")).filter(address__in=[answer.email for answer in answers])
+        accounts = {account.email.lower(): account for account in authors}
     rows = []
     for answer in answers:
         member = answer.member
-        if account := accounts.get(answer.email):
-            contact = Contact(answer.name, answer.email, account.job_title, account.phone)
-        elif answer.email in ("", member.contact_email.lower()):
-            contact = Contact(member.contact_name, member.contact_email, phone=member.contact_phone)
-        else:
-            contact = Contact(answer.name, answer.email)
+        contact = Contact(answer.name, accounts.get(answer.email))
+        contact.add("", answer.email)
+        if contact.account:
+            contact.add(contact.account.phone, "")
+        if may_read_register and answer.email in ("", member.contact_email.lower()):
+            contact.name = contact.name or member.contact_name
+            contact.add(member.contact_phone, member.contact_email)
         rows.append((answer, contact))
     return rows
 
 
 def _figures(post: Post, answer_count: int, invited: InvitationsSent) -> list[Figure]:
     """Return the figures above the tabs: the interested members, the invited people and the days that are left."""
+    if post.outcome and not post.takes_answers:
+        # The outcome stands in their place.
+        return []
     overview = Subject(Post, post.pk).address
-    figures = [Figure(_("Interested members"), answer_count, overview)]
+    figures = [Figure(pgettext("number of members", "Interested"), answer_count, overview)]
     if invited.people:
-        figures.append(Figure(_("People invited"), invited.people, f"{overview}?tab=emails"))
+        figures.append(Figure(pgettext("number of people", "Invited"), invited.people, f"{overview}?tab=emails"))
     if post.takes_answers:
         # The last day itself counts, because members can answer until it ends.
         days = (required(post.answer_by) - timezone.localdate()).days + 1
-        figures.append(Figure(_("Days left to answer"), days))
-    elif post.outcome and (partner_count := post.partners.count()):
-        figures.append(Figure(pgettext("number of members", "Took part"), partner_count, f"{overview}#outcome"))
+        figures.append(Figure(_("Days left"), days))
     return figures
 
 
 def _actions(post: Post, invited: InvitationsSent, *, has_answers: bool) -> tuple[Action | None, list[Action]]:
     """Return the action for the header's filled button, if there is one, and the other likely next actions."""
-    deadline = Action(ChangeDeadline.title_for(post), reverse("admin:news_post_deadline", args=[post.pk]), "calendar")
     if post.outcome and not post.takes_answers:
         return None, []
+    deadline = Action(ChangeDeadline.title_for(post), reverse("admin:news_post_deadline", args=[post.pk]), "calendar")
     outcome = Action(RecordOutcome.title_for(post), reverse("admin:news_post_outcome", args=[post.pk]), "flag")
     invitation = actions.invitation(post, invited)
     if invitation is None:
