@@ -151,7 +151,7 @@ class _TextWriter(HTMLParser):
     def spell_out_link(self) -> None:
         """Write the URL of the link that has just ended, unless it is the link's own text."""
         target = self.url.removeprefix("mailto:").removeprefix("tel:")
-        if not self.text.endswith(target):
+        if not self.text.endswith(target.removeprefix("https://")):
             self.text += f" <{target}>"
 
 

@@ -1,5 +1,6 @@
 """The desk's step that sends the invitation to an event or a call later, or again."""
 
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, cast
 
 from django import forms
@@ -123,17 +124,21 @@ class InviteStep(Step[Post]):
 
     def reaches(self) -> list[tuple[str, Reach]]:
         """Return a (caption, recipients) pair for each group of members, to show who is left out and why."""
-        captions = {"matching": gettext("Members whose offers match"), "all": gettext("All members")}
         reaches = [(gettext("The repeated invitation"), self.unanswered.members)]
-        return reaches + [(captions[name], reach) for name, reach in self.uninvited.items()]
+        if "matching" in self.uninvited and ("matching" in self.groups or not self.may_email_all):
+            reaches.append((gettext("Members whose offers match"), self.uninvited["matching"]))
+        if "all" in self.uninvited:
+            reaches.append((gettext("All members"), self.uninvited["all"]))
+        return reaches
 
     def letters(self) -> list[Letter]:
-        """Return the invitation in each language that a recipient reads. Its links are nobody's personal ones."""
+        """Return the invitation in each language that a recipient reads, without anybody's personal links."""
         post = self.record
         used = {person.language for people in self.groups.values() for person in people}
         readers = [Recipient("", language) for language, _name in settings.LANGUAGES if language in used]
-        context = {"post": post, "link": post.emailed_link, "got_because": emails.REASONS[Announcement.MAILINGS]}
-        return render_letters(KINDS[post.kind.invitation_template], readers, context, None)
+        # The footer's reason and its link to unsubscribe differ between the recipients.
+        kind = replace(KINDS[post.kind.invitation_template], reason="", announcement="")
+        return render_letters(kind, readers, {"post": post, "link": post.emailed_link}, None)
 
     def take(self, by: User) -> str:
         """Email the chosen groups, and return a message with the number of emails."""

@@ -28,7 +28,7 @@ def buttons(mail: OutgoingMail) -> list[str]:
         ("Prieš\n\n3. A\n   - a\n   - b\n4. B\n\nPo", "Prieš\n\n3. A\n   - a\n   - b\n4. B\n\nPo"),
         ("- A\n\n  dar\n\n- B", "- A\n   dar\n- B"),
         ("| Laikas | Tema |\n| - | -: |\n| 9:00 | Kava<br>ir arbata |", "Laikas | Tema\n9:00 | Kava ir arbata"),
-        ("[Nariai](/nariai/), a@b.lt, https://b.lt/", "Nariai <https://example.org/nariai/>, a@b.lt, https://b.lt/"),
+        ("[Nariai](/nariai/), a@b.lt, www.b.lt", "Nariai <https://example.org/nariai/>, a@b.lt, www.b.lt"),
         ("[![Salė](/media/a.webp)](/apie/)\n\nTekstas <script>x</script>", "Tekstas"),
         ("<b>" * 3000 + "Gilu", "Gilu"),
     ],
