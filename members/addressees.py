@@ -59,6 +59,11 @@ class Addressees:
         return self.mailing
 
     @property
+    def section(self) -> str:
+        """The section of the desk's bar that the mailing's pages belong to."""
+        return "mail"
+
+    @property
     def back_link(self) -> Link:
         """The link to the page that lists the mailing."""
         raise NotImplementedError

@@ -7,9 +7,12 @@ from django.core.files.base import ContentFile
 from django.utils import timezone
 
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
+from cluster_portal.mail.models import MailFile
 from members.files.downloads import workbook
-from members.models import Member
+from members.mailings import send
+from members.models import Mailing, Member, User
 from news import audiences, emails
+from news.events.emails import key_of
 from news.models import CallAnswer, Document, Post, Registration
 
 ATTENDEES = (
@@ -50,6 +53,16 @@ def example_news(examples: dict[str, Any], members: dict[str, Member]) -> None:
     content = ContentFile(workbook(entry.pop("rows")))
     post = example_post(members_only=True, **entry)
     Document(post=post).keep(file_name, OFFICE_KINDS["xlsx"], content)
+
+
+def example_letter(entry: dict[str, Any], author: User) -> None:
+    """Send the demo's email with an attachment to an event's participants, from its `entry` in `seed_demo.toml`."""
+    event = Post.objects.get(slug=entry.pop("event"))
+    file = MailFile()
+    file.keep(entry.pop("file"), OFFICE_KINDS["xlsx"], ContentFile(workbook(entry.pop("rows"))))
+    mailing = Mailing.objects.create(author=author, about=key_of(event), groups=["registered"], **entry)
+    mailing.files.add(file)
+    send(mailing, author)
 
 
 def example_post(days_ago: int, **fields: Any) -> Post:

@@ -64,6 +64,11 @@ class PostAddressees(Addressees):
         return Post.objects.filter(pk=self.mailing.about.removeprefix(f"{self.kind}:"))
 
     @property
+    def section(self) -> str:
+        """The section of the post's kind."""
+        return self.record.kind.desk_section
+
+    @property
     def back_link(self) -> Link:
         """The link to the post's tab "Emails"."""
         return Link(self.record.title, f"{Subject(Post, self.record.pk).address}?tab=emails")
@@ -185,7 +190,9 @@ def write(addressees_class: type[PostAddressees], request: HttpRequest, pk: int)
     offered = dict(addressees.group_choices())
     mailing_admin = cast(MailingAdmin, desk_admin_for(Mailing))
     if "text" in request.POST:
-        wanted = ["registered", "waiting"] if request.POST.get("to_waiting") else ["registered"]
+        wanted = ["registered"]
+        if request.POST.get("to_waiting"):
+            wanted.append("waiting")
         mailing.groups = [name for name in wanted if name in offered]
         _send_at_once(request, mailing, mailing_admin)
         return redirect(Subject(Post, pk).address)

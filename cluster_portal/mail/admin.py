@@ -292,7 +292,7 @@ class OutgoingMailAdmin(StaffReads):
     def attachments(self, mail: OutgoingMail) -> str:
         """Return links to the files that staff have attached to the email, or a dash if there are none."""
         links = [(reverse("admin:mail_outgoingmail_file", args=[mail.pk, file.pk]), file) for file in mail.files]
-        return format_html_join(", ", '<a href="{}">{}</a>', links) or self.get_empty_value_display()
+        return format_html_join(", ", '<a href="{}" download>{}</a>', links) or self.get_empty_value_display()
 
 
 def _report_count(request: HttpRequest, text: str, count: int) -> None:

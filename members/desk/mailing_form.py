@@ -136,4 +136,5 @@ class MailingForm(EditForm):
 def _file_label(mailing: Mailing, file: MailFile) -> str:
     """Return the HTML label of the checkbox that removes an attached file: a link to it, and its size."""
     url = reverse("admin:members_mailing_file", args=[mailing.pk, file.pk])
-    return format_html('<span><a href="{}">{}</a> <small>{}</small></span>', url, file.name, filesizeformat(file.size))
+    size = filesizeformat(file.size)
+    return format_html('<span><a href="{}" download>{}</a> <small>{}</small></span>', url, file.name, size)

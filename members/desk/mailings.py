@@ -197,7 +197,7 @@ class MailingAdmin(DeskAdmin):
             form=form,
             mailing=mailing,
             warning=warning,
-            back_link=addressees.back_link,
+            **_place(mailing),
             members=members[:MEMBERS_SHOWN],
             member_count=members.count(),
             readers=addressees.readers() if mailing.about else None,
@@ -212,12 +212,11 @@ class MailingAdmin(DeskAdmin):
         mailing = self.get_object(request, object_id)
         if mailing is None:
             raise PermissionDenied
-        back_link = addressees_of(mailing).back_link
-        response = super().delete_view(request, object_id, {"back_link": back_link})
+        response = super().delete_view(request, object_id, _place(mailing))
         if not request.POST:
             return response
         delete_unused_files()
-        return redirect(back_link.address)
+        return redirect(addressees_of(mailing).back_link.address)
 
     # Previewing and sending
 
@@ -257,8 +256,7 @@ class MailingAdmin(DeskAdmin):
     ) -> HttpResponse:
         """Render the page of a draft or a sent email, with what its header needs."""
         [row] = mailing_rows([mailing])
-        back_link = addressees_of(mailing).back_link
-        return self.show(request, template, str(mailing), mailing=mailing, row=row, back_link=back_link, **context)
+        return self.show(request, template, str(mailing), mailing=mailing, row=row, **_place(mailing), **context)
 
     def letter_view(self, request: HttpRequest, pk: int, language: str) -> HttpResponseBase:
         """Render the email in one language, for the iframe on the preview page."""
@@ -273,6 +271,12 @@ class MailingAdmin(DeskAdmin):
     def file_view(self, request: HttpRequest, pk: int, file: int) -> HttpResponseBase:
         """Serve one of the email's files."""
         return file_response(request, self.requested_mailing(request, pk).files.all(), file)
+
+
+def _place(mailing: Mailing) -> dict[str, object]:
+    """Return the template context that places the mailing's pages at the desk: their section and their way back."""
+    addressees = addressees_of(mailing)
+    return {"section": addressees.section, "back_link": addressees.back_link}
 
 
 def _preview(mailing: Mailing) -> dict[str, object]:

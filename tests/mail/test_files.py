@@ -44,13 +44,13 @@ def statuses() -> list[str]:
 
 def test_a_batch_reads_its_file_once_and_each_email_has_its_own_files(sink, monkeypatch):
     with_file("a", "b", "c")
-    queued()
     with_file("d", name="Kitas.pdf")
+    queued()
     opened = []
     open_file = Disk.open
     monkeypatch.setattr(Disk, "open", lambda disk, name, mode: opened.append(name) or open_file(disk, name, mode))
     assert delivery.deliver_due() == 5
-    assert attachments(sink) == [*3 * [[(NAME, PDF)]], [], [("Kitas.pdf", PDF)]]
+    assert attachments(sink) == [*3 * [[(NAME, PDF)]], [("Kitas.pdf", PDF)], []]
     assert len(opened) == 2
 
 

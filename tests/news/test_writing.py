@@ -3,6 +3,7 @@
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
+from django.utils import timezone
 
 from cluster_portal.mail.models import LETTER, OutgoingMail, Wording
 from cluster_portal.reports.tables import READINESS
@@ -89,7 +90,7 @@ def test_the_saved_wording_surrounds_the_text_in_each_readers_language(desk, eve
 
 def test_the_preview_names_those_who_cannot_be_emailed(desk, event):
     event.registrations.filter(name="Ona").update(email="")
-    assert "praneškite jiems patys: Ona." in desk.get(draft(desk, event)).text
+    assert "praneškite patys: Ona." in desk.get(draft(desk, event)).text
 
 
 def test_erasing_a_participant_erases_the_email_to_them(desk, event):
@@ -116,9 +117,10 @@ def test_staff_see_only_the_emails_of_their_area(desk, event):
     assert "Dalyviams" not in members.get("/admin/log/").text + members.get("/admin/members/mailing/").text
 
 
-def test_the_report_counts_only_emails_to_members(desk, event):
+def test_the_report_counts_only_emails_to_members(desk, coordinator, event):
     send(desk, draft(desk, event))
-    assert numbers(READINESS, event.starts_at.year)["label"]["Laiškai nariams per pastaruosius metus"] == [0]
+    Mailing.objects.create(author=coordinator, sent_by=coordinator, sent_at=timezone.now())
+    assert numbers(READINESS, event.starts_at.year)["label"]["Laiškai nariams per pastaruosius metus"] == [1]
 
 
 def test_the_tab_has_a_row_for_each_written_email_and_for_each_batch(desk, event):

@@ -35,7 +35,7 @@ from members.models import Area, Mailing, Member, Representative, Tag, User
 from members.organisation.logo import LOGO_SIDE
 from members.people.voters import create_voter
 from members.permissions import founder_of
-from news.demo import example_news
+from news.demo import example_letter, example_news
 
 PASSWORD = "klasteris-2020"
 # The phone number of the example people. The voters of the real founders get none.
@@ -174,6 +174,7 @@ def example_members(owner: User, coordinator: User) -> None:
     first = next(iter(members.values()))
     Representative.objects.create(member=first, user=owner, role=Representative.Role.OWNER)
     example_news(examples, members)
+    example_letter(examples["letter"], coordinator)
     example_dealings(examples["dealings"], first, coordinator)
 
 

@@ -1,0 +1,50 @@
+"""Browser test of sending slides to those who attended an event, with a real worker and SMTP server."""
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+from playwright.sync_api import expect
+
+from cluster_portal.base.uploads.inspection import OFFICE_KINDS
+from news.models import Registration
+from tests import factories
+from tests.journeys.hand import Hand
+from tests.news.test_documents import open_xml
+from tests.processes import eventually
+
+pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+NAME = "Skaidrės „Žalioji gamyba“.pptx"
+SLIDES = open_xml(OFFICE_KINDS["pptx"])
+
+
+def test_slides_reach_those_who_came_in_four_presses(person, inbox, coordinator):
+    event = factories.event(starts_at=timezone.now() - timedelta(days=1))
+    for name, attended in (("ona", True), ("petras", False), ("jonas", True)):
+        Registration.objects.create(
+            post=event, name=name, email=f"{name}@example.org", language="lt", status="coming", attended=attended
+        )
+    desk = person(coordinator.email)
+    hand = Hand(desk)
+    hand.begin()
+    hand.open("Mokymai")
+    hand.press("link", "Siųsti skaidres dalyvavusiems")
+    desk.get_by_role("textbox", name="Tekstas").first.fill("Ačiū, kad dalyvavote.")
+    desk.set_input_files("[name=new_files]", {"name": NAME, "mimeType": "application/zip", "buffer": SLIDES})
+    hand.press("button", "Toliau: peržiūrėti prieš siunčiant")
+    hand.press("button", "Išsiųsti (gavėjų: 2)")
+    hand.said("2 laiškai siunčiami.")
+    assert hand.presses == 4
+
+    eventually(lambda: len(inbox.mails) == 2)
+    assert sorted(recipient for recipient, _message in inbox.mails) == ["jonas@example.org", "ona@example.org"]
+    for _recipient, message in inbox.mails:
+        assert "Laba diena,\n\nAčiū, kad dalyvavote.\n\n" in message.get_body(["plain"]).get_content().replace("\r", "")
+        [file] = message.iter_attachments()
+        assert (file.get_filename(), file.get_content_type(), file.get_content()) == (
+            NAME,
+            OFFICE_KINDS["pptx"],
+            SLIDES,
+        )
+    hand.press("link", "Mokymai")
+    expect(desk.locator("#content .row", has_text=NAME)).to_contain_text("2 gavėjai")
