@@ -10,6 +10,7 @@ from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import forget_mails
 from cluster_portal.operations.retention import Rule
+from members.models import Mailing
 from members.privacy.tables import Excerpt, PersonalDataTable, addressed, addresses
 from news.calls import upkeep
 from news.events import forgetting
@@ -47,7 +48,9 @@ def erase_old(retention: timedelta) -> int:
     """Erase the personal data in registrations and answers older than `retention`, and return how many there were.
 
     The recipients of equally old emails about events and calls are erased too, even if the post has been deleted.
+    What the coordinator wrote in them is deleted.
     """
+    Mailing.objects.exclude(about="").filter(created_at__lt=timezone.now() - retention).delete()
     mails = OutgoingMail.objects.filter(Q(series__startswith="event:") | Q(series__startswith="call:"))
     forget_mails(mails.filter(created_at__lt=timezone.now() - retention), FORGOTTEN)
     return erase(old_registrations(retention)) + upkeep.erase(old_answers(retention))

@@ -56,7 +56,11 @@ class FormPage(DeskAdmin):
     autocomplete_fields = ["member"]
 
     class Media:
-        js = [Script("js/post.js", defer=True), Script("js/forms.js", defer=True)]
+        js = [
+            Script("js/post.js", defer=True),
+            Script("js/upload_size.js", defer=True),
+            Script("js/forms.js", defer=True),
+        ]
 
     def get_urls(self) -> list[URLPattern]:
         """Add the URLs of a saved post's preview and of the editor's uploads."""

@@ -134,7 +134,7 @@ class PostForm(EditForm):
         self.fields["new_files"].help_text = gettext(
             "PDF, documents, workbooks or slides, up to %(size)s each. Whoever sees the post can open them."
         ) % {"size": size_limit()}
-        # `post.js` reads these attributes to refuse an upload that is too large before it is sent.
+        # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
         too_large = gettext(
             "At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after saving."
         )

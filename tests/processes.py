@@ -163,8 +163,6 @@ class Worker:
             "DATABASE_URL": database_url(),
             "REDIS_URL": broker_url or settings.CELERY_BROKER_URL,
             "EMAIL_URL": email_url,
-            # The worker reads attachments from the folder in which the test stores its uploads.
-            "DATA_DIR": str(Path(settings.STORAGES["private"]["OPTIONS"]["location"]).parent),
             "DEBUG": "0",
             "DEMO": "0",
         }

@@ -12,12 +12,3 @@ end?.addEventListener("input", () => {
 start?.addEventListener("change", () => {
   if (start.value && !isEndTyped) end.valueAsNumber = start.valueAsNumber + duration;
 });
-
-// Check the size of the files here. The web server would reject too large a request, and the text would be lost.
-const files = document.getElementById("id_new_files");
-files?.form.addEventListener("submit", (event) => {
-  const chosen = [...files.files, ...files.form.elements.picture.files];
-  const isTooMuch = files.files.length && chosen.reduce((sum, { size }) => sum + size, 0) > files.dataset.bytesMax;
-  files.setCustomValidity(isTooMuch ? files.dataset.tooMuch : "");
-  if (!files.reportValidity()) event.preventDefault();
-});

@@ -216,6 +216,7 @@ def desk_pages() -> Iterator[list[str]]:
             "object_id": keys,
             "kind": [*STEPS, "nera"],
             "language": ["lt"],
+            "file": ["9999999"],
             "template": list(KINDS)[:2],
         }
         for pattern in model_admin.get_urls():

@@ -34,10 +34,13 @@ def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, super
     asked = {f"{path}{how}" for path in paths(model) for how in ("", "__exact", "__startswith", "__regex", "__gt")}
     assert len(asked) >= 20
     allowed = {lookup for lookup in asked if desk_list.lookup_allowed(lookup, "a", request)}
-    # The desk's own links use these lookups: for emails by topic, tags without an English name, members that left in a
-    # year, and texts in English. Saved filters use a person's language.
+    # The desk's own links use these lookups: for emails by what they concern, tags without an English name, members
+    # that left in a year, and texts in English. Saved filters use a person's language.
     assert allowed - offered <= {
         "topic",
+        "occasion",
+        "kind",
+        "about",
         "language__exact",
         "name_en__exact",
         "steps__kind",

@@ -1,5 +1,7 @@
 """Tests of the coordinator's emails about a post: the groups, who may write, and the post's tab "Emails"."""
 
+from datetime import timedelta
+
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
@@ -8,6 +10,7 @@ from django.utils import timezone
 from cluster_portal.mail.models import LETTER, OutgoingMail, Wording
 from cluster_portal.reports.tables import READINESS
 from members.models import Mailing
+from news import erasure
 from news.emails_tab import count_rows, rows_about
 from news.events import emails, registering
 from news.models import Post
@@ -141,6 +144,15 @@ def test_the_tab_has_a_row_for_each_written_email_and_for_each_batch(desk, event
     ]
     assert count_rows(event) == 4
     assert desk.get(rows[1].url).context["cl"].result_count == 3
+
+
+def test_what_was_written_to_participants_is_kept_as_long_as_their_registrations(desk, coordinator, event):
+    send(desk, draft(desk, event))
+    to_members = Mailing.objects.create(author=coordinator)
+    erasure.erase_old(timedelta(days=1))
+    assert Mailing.objects.count() == 2
+    erasure.erase_old(timedelta())
+    assert Mailing.objects.get() == to_members
 
 
 def test_deleting_a_post_deletes_what_was_written_about_it(desk, event):
