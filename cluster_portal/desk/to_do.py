@@ -6,7 +6,7 @@ from functools import cached_property
 
 from django import forms
 from django.core.exceptions import ValidationError
-from django.db.models import DateTimeField, Exists, OuterRef, Q, QuerySet, TextField
+from django.db.models import DateTimeField, Exists, OuterRef, Q, QuerySet, TextField, Value
 from django.db.models.functions import Cast
 from django.urls import reverse
 from django.utils import timezone
@@ -108,7 +108,19 @@ def waiting_for(person: Account, sources: list[Source], most: int = ROWS_SHOWN) 
         if source.name in snoozed_sources:
             records = _without_snoozed(records, source, person)
         found.append((source, records))
-    return groups_of(found, most)
+    return groups_of(_not_empty(found), most)
+
+
+def _not_empty(found: list[tuple[Source, QuerySet]]) -> list[tuple[Source, QuerySet]]:
+    """Return the pairs of a source and its records in which there is any record, using one query.
+
+    Most sources are empty on most days. Asking only that is much quicker than building the query for their rows.
+    """
+    if not found:
+        return []
+    first, *others = [records.order_by().values_list(Value(source.name))[:1] for source, records in found]
+    names = {name for (name,) in first.union(*others, all=True)}
+    return [(source, records) for source, records in found if source.name in names]
 
 
 def _without_snoozed(records: QuerySet, source: Source, person: Account) -> QuerySet:
