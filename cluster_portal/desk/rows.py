@@ -150,7 +150,7 @@ def facts(*parts: str | Promise | None) -> str:
         if len(text) <= SHORT_FACT:
             text = text.replace(" ", "\N{NO-BREAK SPACE}")
         texts.append(text)
-    return " · ".join(texts)
+    return "\N{NO-BREAK SPACE}· ".join(texts)
 
 
 def groups_of(found: Sequence[tuple[Source, QuerySet]], most: int, newest_first: bool = False) -> list[Group]:

@@ -28,7 +28,7 @@ FUNCTIONS = {
     "cluster_portal.desk.admin": ["DeskAdmin.log_done"],
     "cluster_portal.desk.permissions": ["keeps_rights", "works_on"],
     "cluster_portal.desk.rows": ["Source"],
-    "cluster_portal.desk.start_page": ["Item", "Part"],
+    "cluster_portal.desk.start_page": ["FigureSource", "Item", "NewEntry", "Part"],
     "cluster_portal.desk.steps": ["Preview", "Step", "Step.obstacle", "Step.preview", "Step.take", "StepRefused"],
     "cluster_portal.identity.current": ["identity"],
     "cluster_portal.mail.kinds": ["EmailKind", "Placeholder"],
