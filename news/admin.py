@@ -45,11 +45,11 @@ class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLi
         """Return the query parameters that may filter the list of posts, adding those that the reports' links use."""
         return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
 
-    def get_list_display(self, request: HttpRequest) -> list[str]:
+    def get_list_display(self, request: HttpRequest) -> tuple[str, ...]:
         """Return the list's columns. The one for events and calls is left out while only plain news is listed."""
-        columns = ["title_lt", "state", "public_from", "member"]
+        columns = ("title_lt", "state", "public_from", "member")
         if asks_for_any_kind(request):
-            columns.append("event_day")
+            return (*columns, "event_day")
         return columns
 
     def has_delete_permission(self, request: HttpRequest, obj: Post | None = None) -> bool:

@@ -240,7 +240,8 @@ def registered_kinds() -> list[type[PostKind]]:
 
 def kind_named(name: str) -> type[PostKind] | None:
     """Return the kind with this name, such as "news" or "event", or None if there is none."""
-    for kind in [NewsKind, *registered_kinds()]:
+    kinds: list[type[PostKind]] = [NewsKind, *registered_kinds()]
+    for kind in kinds:
         if kind.name == name:
             return kind
     return None

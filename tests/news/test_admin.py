@@ -206,7 +206,7 @@ def test_a_table_is_a_table_and_a_list_needs_no_empty_line_before_it(client):
 
 
 def test_a_post_says_what_it_lacks_in_english(desk):
-    assert "Dar neišversta į anglų kalbą:</span>" not in markup(desk.get(ADD))
+    assert "Dar neišversta į anglų kalbą:" not in markup(desk.get(ADD))
     page = markup(desk.get(change(post(title_en="Alpha", summary_lt="Trumpai"))))
     assert "Dar neišversta į anglų kalbą: santrauka, tekstas" in page
 

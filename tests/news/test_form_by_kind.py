@@ -72,3 +72,11 @@ def test_a_request_that_sets_another_flag_changes_the_kind(desk):
     assert Post.objects.get().kind.name == "call"
     desk.post(change(event), {**TEXT, "slug": event.slug})
     assert Post.objects.get().kind.name == "news"
+
+
+def test_the_form_warns_of_emails_only_if_people_have_registered(desk):
+    event = factories.event()
+    warning = "Jei pakeisite laiką"
+    assert warning not in desk.get(change(event)).text
+    event.registrations.create(name="Ona", status="coming")
+    assert warning in desk.get(change(event)).text
