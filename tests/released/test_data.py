@@ -82,8 +82,8 @@ PAGES_1_1_0 = {
         "/naujienos/bendras-stendas/": ["Galime pagaminti stendo rėmą."],
     },
     "coordinator": {
-        "/admin/news/post/7/change/": ["Rūta Žilė", "Ona Liepaitė", "Mary Smith", "Example Ltd", "Petras Klevas"],
-        "/admin/news/post/9/change/": ["Atvešime gaminių pavyzdžių.", "Skambino: prisidės įrankiais."],
+        "/admin/news/post/7/": ["Rūta Žilė", "Ona Liepaitė", "Mary Smith", "Example Ltd", "Petras Klevas"],
+        "/admin/news/post/9/": ["Atvešime gaminių pavyzdžių.", "Skambino: prisidės įrankiais."],
     },
 }
 PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0}
