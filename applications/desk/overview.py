@@ -104,8 +104,8 @@ def _contacts(application: Application) -> list[Contact]:
 
 
 def _timeline_entries(application: Application) -> list[Entry]:
-    """Return the application's history as entries of the timeline, newest first."""
+    """Return the application's history as entries of the timeline."""
     return [
         Entry(at=event.at, icon=event.icon, what=event.what, who=str(event.who or ""), text=message(event.text))
-        for event in reversed(dossier.history(application))
+        for event in dossier.history(application)
     ]

@@ -1,7 +1,6 @@
 """The base classes for the model admins of the desk, which all apps use."""
 
 from collections.abc import Callable, Sequence
-from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from django import forms
@@ -30,7 +29,7 @@ from cluster_portal.base.forms.editor import EditorField, FormattedField
 from cluster_portal.base.history import HistoryEntry, kept_fields, revisions
 from cluster_portal.base.required import required
 from cluster_portal.desk.filters import filter_of
-from cluster_portal.desk.models import Note, SavedFilter
+from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Step, StepRefused
@@ -268,7 +267,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show or save the record's change form. On GET, add its change history and staff notes to the context."""
+        """Show or save the record's change form. On GET, add its change history to the context."""
         context = {}
         if request.method == "GET":
             record = self.get_object(request, unquote(object_id))
@@ -279,20 +278,14 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def _history_context(self, record: models.Model) -> dict[str, Any]:
         """Return the template context for the history section of the record's page.
 
-        `editions` lists its changes and staff notes, newest first. `log_address` is the URL of its audit log.
-        `history_address` links to the section, or to the log if the section is empty. `notes_about` is the record, if
-        it accepts notes.
+        `editions` lists its changes, newest first. `log_address` is the URL of its audit log. `history_address` links
+        to the section, or to the log if the section is empty. A record that takes notes has a timeline instead.
         """
-        context: dict[str, Any] = {}
-        entries: list[HistoryEntry | Note] = [*self.history_of(record)]
         if self.takes_notes:
-            entries += Note.objects.about(record).select_related("author")
-            context["notes_about"] = record
+            return {}
+        editions = self.history_of(record)
         log_url = Subject(self.model, record.pk).log
-        context["editions"] = sorted(entries, key=attrgetter("at"), reverse=True)
-        context["log_address"] = log_url
-        context["history_address"] = "#history" if entries else log_url
-        return context
+        return {"editions": editions, "log_address": log_url, "history_address": "#history" if editions else log_url}
 
     def construct_change_message(self, request: HttpRequest, form: Any, formsets: Any, add: bool = False) -> list[Any]:
         """Build the admin log's message, leaving out what the model's history table already records.

@@ -6,6 +6,7 @@ from urllib.parse import urlencode
 from allauth.account.models import EmailAddress
 from django import forms
 from django.contrib import admin, messages
+from django.contrib.admin.utils import unquote
 from django.core.exceptions import PermissionDenied
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -22,6 +23,7 @@ from cluster_portal.country.lt.search import query_words, searched
 from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
+from cluster_portal.desk.timeline import Timeline, logged_entries
 from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.desk.account_steps import ErasePerson, GrantSuperuser, ResetSecondFactor, RevokeSuperuser
@@ -228,16 +230,19 @@ class UserAdmin(DeskAdmin):
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the person's edit page, adding template flags for the account actions that the user may take.
+        """Show the person's edit page under their name, with their timeline and the actions that the user may take.
 
         The actions are erasing the person's data, downloading them, and those reserved for superusers.
         """
-        context = {
-            "anonymise_offered": True,
+        context: dict[str, object] = {
             "gives_data": works_on(request.user, *DeskArea.values),
             "is_superuser": request.user.is_superuser,
             **(extra_context or {}),
         }
+        if person := self.get_object(request, unquote(object_id)):
+            context["title"] = str(person)
+            context["subtitle"] = None
+            context["timeline"] = Timeline(request, person, logged_entries(person))
         return super().change_view(request, object_id, form_url, context)
 
     def get_urls(self) -> list[URLPattern]:

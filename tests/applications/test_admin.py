@@ -9,8 +9,8 @@ import pytest
 from django.core.files.base import ContentFile
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.html import strip_tags
 
-from applications.desk import dossier
 from applications.models import Application, DecisionRule, Status
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
@@ -229,7 +229,8 @@ def test_the_timeline_tells_who_did_what_from_where(desk, applicant, coordinator
     balloting.extend_voting(application, coordinator, 3, "Laukiame dviejų steigėjų.")
     link = VoteLink.make(application.ballot, founders[1], founders[1].voter)
     voting.cast_vote(application, founders[1].voter, "for", link=link)
-    events = [(event.what, str(event.who), event.text) for event in dossier.history(application)]
+    entries = desk.get(url(application), {"entries": 50}).context["timeline"].entries
+    events = [(entry.what, entry.who, strip_tags(entry.text).strip()) for entry in reversed(entries)]
     by_coordinator = str(coordinator)
     assert [what for what, _who, _text in events[:2]] == ["Pateikta", "Balsavimas pradėtas"]
     assert events[-5:] == [

@@ -36,7 +36,7 @@ TYPED: dict[str, dict[str, Any]] = {
 
 def offered(page: Any, path: str) -> list[str]:
     """Return the verbs of the steps to which the elements at this XPath link."""
-    addresses = html.fromstring(page.content).xpath(f"{path}/@href")
+    addresses = html.fromstring(page.text).xpath(f"{path}/@href")
     verbs = [address.split("/")[-2] for address in addresses if address.startswith("/admin/applications/")]
     return [verb for verb in verbs if verb in STEPS]
 
@@ -81,7 +81,7 @@ def test_an_overdue_answer_waits_for_a_new_date(desk, standing):
     page = desk.get(url(application))
     assert offered(page, FILLED_BUTTON) == ["request_information"]
     assert "status decide" in markup(page)
-    assert "Kiek turite darbuotojų?" in html.fromstring(page.content).find_class("situation")[0].text_content()
+    assert "Kiek turite darbuotojų?" in html.fromstring(page.text).find_class("situation")[0].text_content()
 
 
 @pytest.mark.parametrize("verb", STEPS)

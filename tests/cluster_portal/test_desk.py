@@ -51,8 +51,10 @@ def test_the_clusters_data_show_their_history(client, coordinator):
     assert history.count("→") == 2  # The save time and line endings do not count as changes.
 
 
-@pytest.mark.parametrize("name", ["area", "user"])
-def test_whatever_the_database_keeps_the_history_of_shows_it(client, name, founders):
+@pytest.mark.parametrize(
+    ("name", "section", "shown"), [("area", "history", "Kita sritis"), ("user", "timeline", "ne → taip")]
+)
+def test_whatever_the_database_keeps_the_history_of_shows_it(client, name, section, shown, founders):
     boss = factories.person(is_staff=True, is_superuser=True)
     client.force_login(boss)
     edits: dict[str, tuple[Any, dict[str, Any]]] = {
@@ -62,9 +64,7 @@ def test_whatever_the_database_keeps_the_history_of_shows_it(client, name, found
     record, change = edits[name]
     type(record)._base_manager.filter(pk=record.pk).update(**change)
     page = client.get(reverse(f"admin:members_{name}_change", args=[record.pk]))
-    (changed,) = page.context["editions"][0].changes
-    assert changed.field.name in change
-    assert changed.new in page.content.decode().split('id="history"')[1]
+    assert shown in markup(page).split(f'id="{section}"')[1]
 
 
 def button_of_history(page: Any) -> list[str]:
@@ -75,7 +75,7 @@ def button_of_history(page: Any) -> list[str]:
 def test_a_page_leads_to_its_history_below_or_in_the_log(client, coordinator):
     client.force_login(coordinator)
     mail = OutgoingMail.objects.create(to="ona@example.org", subject="A", key="a", due_at=timezone.now())
-    for name, record in (("mail_outgoingmail", mail), ("members_user", factories.person())):
+    for name, record in (("mail_outgoingmail", mail), ("members_area", Area.objects.earliest("pk"))):
         page = client.get(reverse(f"admin:{name}_change", args=[record.pk]))
         log = f"/admin/log/?of={name.replace('_', '.')}:{record.pk}"
         assert button_of_history(page) == (["#history"] if 'id="history"' in page.content.decode() else [log])

@@ -98,7 +98,7 @@ def test_the_desk_shows_its_tables_whole_and_votes_as_they_come(person, applicat
         assert desk.locator(".results").evaluate("box => box.scrollWidth <= box.clientWidth"), path
 
     desk.goto(f"/admin/members/user/{founders[0].voter.pk}/change/")
-    form, history = desk.locator("#content-main").bounding_box(), desk.locator("#history").bounding_box()
+    form, history = desk.locator("#content-main").bounding_box(), desk.locator("#timeline").bounding_box()
     assert history["y"] >= form["y"] + form["height"]
 
     desk.clock.install()

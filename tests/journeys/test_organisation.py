@@ -74,7 +74,6 @@ def test_the_browser_asks_before_a_page_is_left_with_what_nobody_has_saved(opene
 
 def test_the_browser_asks_before_another_forms_button_loses_what_is_being_written(opened_by, owner, coordinator):
     desk = opened_by(coordinator, f"/admin/members/user/{owner.pk}/change/")
-    desk.get_by_text("Pridėti pastabą").click()
     note, save = desk.locator("#note-text"), desk.locator("[name=_save]")
     people = opened_by(owner, "/mano-organizacija/alfa/zmones/")
     address, revoke = people.locator("[name=email]"), people.get_by_role("button", name="Atšaukti")

@@ -146,7 +146,7 @@ def test_a_long_record_is_shown_page_by_page_newest_first(applicant):
 def test_the_desk_shows_a_persons_last_log_ins(coordinator, applicant):
     logged_in(applicant, REMOTE_ADDR="192.0.2.7")
     page = markup(logged_in(coordinator).get(reverse("admin:members_user_change", args=[applicant.pk])))
-    assert "192.0.2.7</li>" in page
+    assert "192.0.2.7</span>" in page
 
 
 def test_the_record_is_kept_half_a_year_and_of_nobody_a_week(applicant):
