@@ -14,7 +14,7 @@ from cluster_portal.base.required import required
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.timeline import Entry
-from members.desk.involvement import Activity, Tally
+from members.desk.involvement import Activity, Turnout
 from members.models import Member
 from news.models import CallAnswer, CallPartner, Post, Registration
 
@@ -25,11 +25,11 @@ def _registrations() -> QuerySet:
     return Registration.objects.listed().annotate(at=Case(attended, default="created_at"))
 
 
-def _events_tally(member: Member, since: datetime) -> Tally:
+def _events_turnout(member: Member, since: datetime) -> Turnout:
     """Count the events at which somebody from the member was present, out of all that were held."""
     held = Post.objects.held()
     attended = held.filter(pk__in=member.registrations.listed().filter(attended=True).values("post"))
-    return _tally(attended.annotate(at=F("starts_at")), since, out_of=held.filter(starts_at__gte=since).count())
+    return _turnout(attended.annotate(at=F("starts_at")), since, out_of=held.filter(starts_at__gte=since).count())
 
 
 def _event_entries(member: Member) -> list[Entry]:
@@ -54,9 +54,9 @@ def _answers() -> QuerySet:
     return CallAnswer.objects.standing().annotate(at=F("changed_at"))
 
 
-def _calls_tally(member: Member, since: datetime) -> Tally:
+def _calls_turnout(member: Member, since: datetime) -> Turnout:
     """Count the calls that the member answered."""
-    return _tally(_answers().filter(member=member), since)
+    return _turnout(_answers().filter(member=member), since)
 
 
 def _call_entries(member: Member) -> list[Entry]:
@@ -84,9 +84,9 @@ def _posts() -> QuerySet:
     return Post.objects.live().annotate(at=F("published_at"))
 
 
-def _posts_tally(member: Member, since: datetime) -> Tally:
+def _posts_turnout(member: Member, since: datetime) -> Turnout:
     """Count the published posts about the member."""
-    return _tally(_posts().filter(member=member), since)
+    return _turnout(_posts().filter(member=member), since)
 
 
 def _post_entries(member: Member) -> list[Entry]:
@@ -94,10 +94,10 @@ def _post_entries(member: Member) -> list[Entry]:
     return [_entry(post, post.published_at, "newspaper", _("Post published:")) for post in member.posts.live()]
 
 
-def _tally(rows: QuerySet, since: datetime, out_of: int = 0) -> Tally:
+def _turnout(rows: QuerySet, since: datetime, out_of: int = 0) -> Turnout:
     """Count the rows whose time `at` is `since` or later, and find the latest time of all."""
     found = rows.aggregate(count=Count("pk", filter=Q(at__gte=since)), last=Max("at"))
-    return Tally(found["count"], found["last"], out_of)
+    return Turnout(found["count"], found["last"], out_of)
 
 
 def _entry(post: Post, at: datetime, icon: str, what: str, who: str = "") -> Entry:
@@ -116,7 +116,7 @@ ACTIVITIES = [
         title=gettext_lazy("Events"),
         area=DeskArea.NEWS,
         signs=_registrations,
-        tally=_events_tally,
+        turnout=_events_turnout,
         entries=_event_entries,
     ),
     Activity(
@@ -124,7 +124,7 @@ ACTIVITIES = [
         title=gettext_lazy("Calls"),
         area=DeskArea.NEWS,
         signs=_answers,
-        tally=_calls_tally,
+        turnout=_calls_turnout,
         entries=_call_entries,
     ),
     Activity(
@@ -139,7 +139,7 @@ ACTIVITIES = [
         title=gettext_lazy("Posts"),
         area=DeskArea.NEWS,
         signs=_posts,
-        tally=_posts_tally,
+        turnout=_posts_turnout,
         entries=_post_entries,
     ),
 ]

@@ -24,7 +24,7 @@ PERIOD = timedelta(days=365)
 
 
 @dataclass(frozen=True)
-class Tally:
+class Turnout:
     """How often a member took part in one activity within `PERIOD`."""
 
     count: int
@@ -48,7 +48,7 @@ class Activity:
     # Returns all of a member's entries for its timeline.
     entries: Callable[[Member], list[Entry]]
     # Counts how often a member took part from the given time on. A rare activity has None, and so no figure.
-    tally: Callable[[Member, datetime], Tally] | None = None
+    turnout: Callable[[Member, datetime], Turnout] | None = None
 
 
 # `contents.py` fills this list.
@@ -60,12 +60,12 @@ def figures_of(member: Member) -> list[Figure]:
     since = timezone.now() - PERIOD
     figures = []
     for activity in ACTIVITIES:
-        if activity.tally is None:
+        if activity.turnout is None:
             continue
-        tally = activity.tally(member, since)
-        figure = Figure(activity.title, tally.count, total=tally.out_of)
-        if tally.last:
-            line = _("Last time: %(day)s") % {"day": day_in_words(tally.last)}
+        turnout = activity.turnout(member, since)
+        figure = Figure(activity.title, turnout.count, total=turnout.out_of)
+        if turnout.last:
+            line = _("Last time: %(day)s") % {"day": day_in_words(turnout.last)}
             figure = replace(figure, line=line, url=topic_address(activity.name))
         figures.append(figure)
     if not any(figure.line or figure.total for figure in figures):

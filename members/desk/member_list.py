@@ -51,8 +51,12 @@ class MemberChangeList(OverviewChangeList):
     def get_results(self, request: HttpRequest) -> None:
         """Select the page's members, together with what the columns show."""
         super().get_results(request)
-        page = self.result_list.annotate(last_activity=F("last_activity"))
-        self.result_list = page.prefetch_related("representatives__user")
+        self.result_list = self.result_list.prefetch_related("representatives__user")
+        # In the list's own query, the database would also work this out for every row of the earlier pages.
+        on_page = Member.with_mistakes.filter(pk__in=[member.pk for member in self.result_list])
+        moments = dict(on_page.order_by().values_list("pk", last_activity()))
+        for member in self.result_list:
+            member.last_activity = moments.get(member.pk)
 
 
 class MemberList(AdminWithOverview[Member]):
@@ -91,7 +95,7 @@ class MemberList(AdminWithOverview[Member]):
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Member]:
         """Return the members, leaving out those entered by mistake unless the list is filtered by that status.
 
-        The database works out `last_activity` only for a query that selects it or sorts by it.
+        The database works out `last_activity` only for a query that sorts by it.
         """
         members = super().get_queryset(request)
         if request.GET.get("status__exact") == Member.Status.MISTAKE:

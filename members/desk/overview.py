@@ -3,7 +3,6 @@
 from django.contrib.postgres.search import TrigramSimilarity
 from django.db.models import Q, prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
-from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from cluster_portal.desk.admin import DeskAdmin
@@ -62,7 +61,7 @@ def _email_entries(member: Member) -> list[Entry]:
             icon="mail",
             what=_("Email sent:"),
             subject=str(mailing),
-            address=reverse("admin:members_mailing_send", args=[mailing.pk]),
+            address=mailing.get_absolute_url(),
             who=str(mailing.sent_by),
             topic=EMAILS,
         )
