@@ -101,7 +101,7 @@ NEW = [
 SEARCHED = [
     Source(
         name="posts",
-        title=_("News, events and calls"),
+        title=_("News, calls and events"),
         records=search_posts,
         page=POST_PAGE,
         label=TITLE,

@@ -144,12 +144,13 @@ def address_of(page: str) -> str:
 
 
 def facts(*parts: str | Promise | None) -> str:
-    """Join the parts of a grey line with dots, leaving out the empty ones. Short parts do not break across lines."""
-    texts = []
-    for text in map(str, filter(None, parts)):
-        if len(text) <= SHORT_FACT:
-            text = text.replace(" ", "\N{NO-BREAK SPACE}")
-        texts.append(text)
+    """Join the parts of a grey line with dots, leaving out the empty ones.
+
+    A short last part, such as "2 answers", does not break across lines.
+    """
+    texts = [str(part) for part in parts if part]
+    if len(texts) > 1 and len(texts[-1]) <= SHORT_FACT:
+        texts[-1] = texts[-1].replace(" ", "\N{NO-BREAK SPACE}")
     return "\N{NO-BREAK SPACE}· ".join(texts)
 
 

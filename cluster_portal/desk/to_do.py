@@ -48,7 +48,7 @@ class ToDo:
 
 
 @dataclass(frozen=True)
-class Section:
+class ToDoSection:
     """The to-do items of one urgency. There is at least one."""
 
     urgency: Urgency
@@ -92,9 +92,11 @@ def item_for_all(group: Group) -> ToDo:
     )
 
 
-def sections(groups: list[Group]) -> list[Section]:
+def sections(groups: list[Group]) -> list[ToDoSection]:
     """Sort the groups into the sections of the to-do list, leaving out the empty sections."""
-    every = [Section(urgency, [group for group in groups if group.source.urgency == urgency]) for urgency in Urgency]
+    every = [
+        ToDoSection(urgency, [group for group in groups if group.source.urgency == urgency]) for urgency in Urgency
+    ]
     return [section for section in every if section.groups]
 
 

@@ -25,7 +25,7 @@ from news.start_page import POST_PAGE, TITLE
 TIME_TO_FOLLOW_UP = timedelta(days=14)
 
 _REGISTRATIONS = Registration.objects.filter(post=OuterRef("pk"))
-TAKEN = count_of(_REGISTRATIONS.coming())
+BOOKED = count_of(_REGISTRATIONS.coming())
 ON_WAITING_LIST = count_of(_REGISTRATIONS.waiting())
 PARTICIPANTS = count_of(_REGISTRATIONS.participants())
 PRESENT = count_of(_REGISTRATIONS.filter(attended=True))
@@ -85,8 +85,8 @@ def _places(row: Row) -> str:
     if row.details["waiting"]:
         return gettext("full, %(waiting)d waiting") % row.details
     if row.details["places"]:
-        return gettext("%(taken)d of %(places)d places") % row.details
-    return gettext("%(taken)d registered") % row.details
+        return gettext("%(booked)d of %(places)d places") % row.details
+    return gettext("%(booked)d registered") % row.details
 
 
 def _describe_todays(row: Row) -> str:
@@ -144,7 +144,7 @@ DATES = [
         label=TITLE,
         moment="starts_at",
         describe=lambda row: facts(_start(row), _places(row), _link_reminder(row)),
-        details={"taken": TAKEN, "places": "places", "waiting": ON_WAITING_LIST, "lacks_link": LACKS_LINK},
+        details={"booked": BOOKED, "places": "places", "waiting": ON_WAITING_LIST, "lacks_link": LACKS_LINK},
         is_event=True,
     )
 ]
@@ -152,13 +152,13 @@ DATES = [
 
 def next_event() -> Figure | None:
     """Count the places that are taken at the first event after today."""
-    event = later_events().order_by("starts_at", "pk").values("pk", "starts_at", "places", taken=TAKEN).first()
+    event = later_events().order_by("starts_at", "pk").values("pk", "starts_at", "places", booked=BOOKED).first()
     if event is None:
         return None
     day = timezone.localdate(event["starts_at"])
     return Figure(
         label=gettext("Next event"),
-        number=event["taken"],
+        number=event["booked"],
         total=event["places"],
         url=reverse(POST_PAGE, args=[event["pk"]]),
         line=capfirst(f"{date_format(day, 'l')}, {date_format(day, 'MONTH_DAY_FORMAT')}"),
