@@ -13,7 +13,7 @@ from members.mailings import send
 from members.models import Mailing, Member, User
 from news import audiences, emails
 from news.events.emails import key_of
-from news.models import CallAnswer, Document, Post, Registration
+from news.models import CallAnswer, CallPartner, Document, Post, Registration
 
 ATTENDEES = (
     "Eglė Šilaitė",
@@ -92,6 +92,9 @@ def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -
         )
         for name, (member, text) in zip(ATTENDEES, answers.items(), strict=False)
     )
+    if post.outcome:
+        Post.objects.filter(pk=post.pk).update(outcome_on=last_day + timedelta(days=30))
+        CallPartner.objects.bulk_create(CallPartner(post=post, member=members[member]) for member in answers)
 
 
 def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> None:

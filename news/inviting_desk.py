@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from django import forms
 from django.conf import settings
+from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse, QueryDict
 from django.urls import URLPattern, path
 from django.utils.formats import date_format
@@ -61,7 +62,7 @@ class InviteStep(Step[Post]):
         self.may_email_all = may_email_all
         self.sent = inviting.invitations_sent(post)
         self.uninvited: dict[str, Reach] = {}
-        allowed = Member.objects.none()
+        allowed: QuerySet[Member] = Member.objects.none()
         matching = post.kind.matching_members()
         if matching is not None:
             allowed = matching

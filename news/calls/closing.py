@@ -140,7 +140,8 @@ class RecordOutcome(CallStep):
         self.likely_ids = {*self.partner_ids, *record.answers.standing().values_list("member", flat=True)}
         field = cast(forms.ModelMultipleChoiceField, self.fields["members"])
         field.queryset = Member.objects.filter(Q(status=Member.Status.ACTIVE) | Q(pk__in=self.likely_ids))
-        self.initial |= {
+        self.initial = {
+            **self.initial,
             "outcome": record.outcome,
             "is_joint_project": record.is_joint_project,
             "outcome_on": record.outcome_on or timezone.localdate(),

@@ -48,8 +48,9 @@ def _with_contacts(answers: list[CallAnswer], *, may_read_register: bool) -> lis
     """
     accounts = {}
     if may_read_register:
-        authors = User.objects.alias(address=Lower("email")).filter(address__in=[answer.email for answer in answers])
-        accounts = {account.email.lower(): account for account in authors}
+        addresses = [answer.email for answer in answers]
+        authors = User.objects.annotate(lower_email=Lower("email")).filter(lower_email__in=addresses)
+        accounts = {account.lower_email: account for account in authors}
     rows = []
     for answer in answers:
         member = answer.member
