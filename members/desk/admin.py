@@ -208,10 +208,6 @@ class MemberAdmin(MemberList, CertificateSteps):
         context = {"losses": losses_on_removal(member, everybody_with_access(member)), **(extra_context or {})}
         return super().change_view(request, object_id, form_url, context)
 
-    def _history_context(self, record: models.Model) -> dict[str, Any]:
-        """Return nothing for the form's page, because the overview's timeline has the history and the notes."""
-        return {}
-
     def changeform_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:
         """Resize an uploaded logo before any lock is taken, then show or process the member's form."""
         scale_logo(request)

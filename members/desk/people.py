@@ -72,7 +72,7 @@ class UserAdmin(DeskAdmin):
     list_title = _("People")
     add_title = _("New person")
     change_title = _("The person’s account")
-    list_display = ["shown_address", "first_name", "last_name", "job_title", "shown_phone", "acts_for", "last_login"]
+    list_display = ["shown_address", "shown_name", "shown_phone", "acts_for", "last_login"]
     list_filter = [RoleFilter, MemberFilter, LastLogInFilter, "is_active", "is_staff"]
     search_fields = ["email", "first_name", "last_name"]  # This only turns the search box on. See `get_search_results`.
     search_help_text = _("Search by name, email address or phone number")
@@ -107,6 +107,11 @@ class UserAdmin(DeskAdmin):
     def shown_address(self, person: User) -> str:
         """Return the person's email address, or a placeholder if their data were erased."""
         return person.address or str(person)
+
+    @admin.display(description=_("person"), ordering="last_name")
+    def shown_name(self, person: User) -> str:
+        """Return the person's name, with their job title below it."""
+        return format_html('{}<div class="meta">{}</div>', person.get_full_name(), person.job_title)
 
     @admin.display(description=_("phone"))
     def shown_phone(self, person: User) -> str:
