@@ -12,11 +12,11 @@ from uuid import UUID, uuid4
 
 from django.conf import settings
 from django.db import InterfaceError, OperationalError, connection, transaction
-from django.db.models import F, Max, Q, QuerySet
+from django.db.models import Exists, F, Max, OuterRef, Q, QuerySet
 from django.db.models.functions import Now
 
 from cluster_portal.mail.conversation import DATA_TIMEOUT
-from cluster_portal.mail.models import OutgoingMail, Pace, Stoppage
+from cluster_portal.mail.models import MailFile, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.pace import RUN_SECONDS, latest_possible_slot
 
 logger = logging.getLogger(__name__)
@@ -92,12 +92,16 @@ def claim_first_due(claim_id: UUID, urgent: bool | None) -> OutgoingMail | None:
     if urgent is not None:
         waiting = waiting.filter(urgent=urgent)
     waiting = waiting.select_related("content").order_by("-urgent", "due_at", "pk")
-    mail = waiting.select_for_update(skip_locked=True, of=("self",)).first()
+    has_files = Exists(MailFile.objects.filter(contents=OuterRef("content")))
+    mail = waiting.annotate(has_files=has_files).select_for_update(skip_locked=True, of=("self",)).first()
     if mail:
-        if mail.files:
+        if mail.has_files:
             # Without this, the trigger of `sql/files.sql` refuses the claim.
             with connection.cursor() as cursor:
                 cursor.execute("SET LOCAL portal.attaches_files = 'on'")
+        else:
+            # This saves a query for each email.
+            mail.files = []
         mail.status = Status.SENDING
         mail.claim = claim_id
         mail.attempts += 1

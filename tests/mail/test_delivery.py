@@ -270,10 +270,10 @@ def test_what_is_taken_back_while_it_is_on_its_way_is_not_tried_again(sink, monk
     mail = queued()
     converse = delivery.converse
 
-    def meanwhile(smtp, one, waiting):
+    def meanwhile(smtp, one, waiting, files):
         assert OutgoingMail.objects.all().recall() == 1
         assert state(mail)[0] == "sending"
-        converse(smtp, one, waiting)
+        converse(smtp, one, waiting, files)
 
     monkeypatch.setattr(delivery, "converse", meanwhile)
     sink.at_data = answer
@@ -285,7 +285,7 @@ def test_what_is_taken_back_while_it_is_on_its_way_is_not_tried_again(sink, monk
 def test_a_late_outcome_does_not_touch_what_another_worker_has_claimed_since(sink, monkeypatch, late):
     mail = queued()
 
-    def meanwhile(smtp, one, waiting):
+    def meanwhile(smtp, one, waiting, files):
         # Simulate that the email timed out, was resent by hand and was claimed by another worker.
         OutgoingMail.objects.update(claim=uuid4())
         if late:
@@ -300,7 +300,7 @@ def test_a_late_outcome_does_not_touch_what_another_worker_has_claimed_since(sin
 def test_whoever_sent_it_knows_best_even_after_the_lease(sink, monkeypatch, late, status):
     mail = queued()
 
-    def meanwhile(smtp, one, waiting):
+    def meanwhile(smtp, one, waiting, files):
         OutgoingMail.objects.update(status="uncertain")
         if late:
             raise late
