@@ -94,10 +94,12 @@ def item_for_all(group: Group) -> ToDo:
 
 def sections(groups: list[Group]) -> list[ToDoSection]:
     """Sort the groups into the sections of the to-do list, leaving out the empty sections."""
-    every = [
-        ToDoSection(urgency, [group for group in groups if group.source.urgency == urgency]) for urgency in Urgency
-    ]
-    return [section for section in every if section.groups]
+    found = []
+    for urgency in Urgency:
+        of_this_urgency = [group for group in groups if group.source.urgency == urgency]
+        if of_this_urgency:
+            found.append(ToDoSection(urgency, of_this_urgency))
+    return found
 
 
 def waiting_for(person: Account, sources: list[Source], most: int = ROWS_SHOWN) -> list[Group]:

@@ -28,6 +28,8 @@ class Bilingual:
 class BilingualF(F):
     """A query expression that reads a pair of fields as `Bilingual` does, in the current language."""
 
+    name: str
+
     def resolve_expression(self, *args: Any, **kwargs: Any) -> Any:
         """Resolve to the field of the current language, or to the other one where that is empty."""
         preferred, fallback = field_order(self.name)
