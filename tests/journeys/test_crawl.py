@@ -128,7 +128,7 @@ def beginnings() -> dict[str, list[str]]:
             reverse("admin:password_change"),
             f"{reverse('admin:members_member_changelist')}?q=niekaip",
             reverse("admin:news_registration_changelist"),
-            Subject(Post, today.pk).address,
+            *(Subject(Post, post.pk).address for post in (today, training, visit)),
             *(reverse("admin:news_post_change", args=[post.pk]) for post in (training, visit, call, for_members)),
             *(
                 reverse("admin:applications_application_overview", args=[one.pk])
