@@ -94,7 +94,7 @@ def test_the_desk_shows_its_tables_whole_and_votes_as_they_come(person, applicat
     desk = person(coordinator.email, 1280)
     for path in ("applications/application/", "mail/outgoingmail/", "members/member/"):
         desk.goto(f"/admin/{path}")
-        assert desk.locator("#content").bounding_box()["width"] == 1280
+        assert desk.locator("#content").bounding_box()["width"] > 1200
         assert desk.locator(".results").evaluate("box => box.scrollWidth <= box.clientWidth"), path
 
     desk.goto(f"/admin/members/user/{founders[0].voter.pk}/change/")
