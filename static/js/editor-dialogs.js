@@ -8,7 +8,7 @@ class Refusal extends Error {
   }
 }
 
-// Wire up a dialog's buttons. `confirm` and `remove` get the dialog's parts by name, and it closes once they succeed.
+// Wire up a dialog's buttons. `confirm` and `remove` get its named parts, and it closes once they succeed.
 const wire = (dialog, editor, { confirm, remove }) => {
   // Outside the form, typing in the dialog is no unsaved change, and Enter submits nothing.
   document.body.append(dialog);

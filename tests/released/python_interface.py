@@ -21,6 +21,7 @@ FUNCTIONS = {
     "applications.workflow.transitions": ["verb"],
     "cluster_portal.base.dates": ["short_date"],
     "cluster_portal.base.forms.editing": ["EditForm"],
+    "cluster_portal.base.forms.editor": ["EditorField", "FormattedField"],
     "cluster_portal.base.text.bilingual": ["Bilingual"],
     "cluster_portal.base.text.cleaning": ["AddressField", "LineField", "LongTextField", "WebsiteField"],
     "cluster_portal.base.uploads.chosen": ["KeepsFiles", "KeepsFiles.keep"],
