@@ -55,7 +55,7 @@ class SimpleConverter(MarkdownConverter):
     def unformatted(self, html: str) -> str:
         """Return only the words of any HTML, as paragraphs of Markdown, without parsing it."""
         lines = re.sub(r"</(?:p|h\d|pre)>|<br>", "\n", OVERLONG_ENTITY.sub("", html))
-        words = unescape(re.sub(r"<[^<>]*>", "", lines))
+        words = unescape(re.sub(r"<[^<>]*>", "", lines))[:HTML_LENGTH_MAX]
         return "\n\n".join(self.as_line(self.escape(line, set())) for line in words.splitlines() if line.strip())
 
     def escape(self, text: str, parent_tags: set[str]) -> str:
