@@ -84,7 +84,7 @@ class FormPage(DeskAdmin):
 
         fieldsets: list[tuple[Any, Any]] = []
         if only_kind := kind_in_form(request, obj):
-            fieldsets.append((None, {"fields": ["title_lt", *only_kind.form_fields, *text_fields]}))
+            fieldsets.append((None, {"fields": ["title_lt", *only_kind.form_rows(), *text_fields]}))
             more_fields += later_fields(only_kind, obj)
         else:
             fieldsets.append((None, {"fields": ["title_lt", *text_fields]}))

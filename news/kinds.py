@@ -4,7 +4,7 @@ All posts share one table, in which each kind but news has a boolean column, its
 flags. It asks `post.kind`, an instance of one of the classes that `KINDS` lists.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, ClassVar
 
@@ -60,6 +60,11 @@ class PostKind:
     form_fields: ClassVar[tuple[str, ...]] = ()
     # Further fields, which are shown only once the post has appeared.
     later_form_fields: ClassVar[tuple[str, ...]] = ()
+
+    @classmethod
+    def form_rows(cls) -> Sequence[str | tuple[str, str]]:
+        """Return `form_fields` as the kind's own form lays them out. A pair of names stands side by side."""
+        return cls.form_fields
 
     @classmethod
     def validate(cls, data: dict[str, Any], stored: "Post") -> dict[str, str]:

@@ -41,6 +41,11 @@ class EventKind(PostKind):
     form_fields = ("is_event", "starts_at", "ends_at", "venue", "online_url", "places", "last_day", "admits_guests")
 
     @classmethod
+    def form_rows(cls) -> list[str | tuple[str, str]]:
+        """Give one row each to when, where and how many, so that the text is near the top of the form."""
+        return ["is_event", ("starts_at", "ends_at"), ("venue", "online_url"), ("places", "last_day"), "admits_guests"]
+
+    @classmethod
     def validate(cls, data: dict[str, Any], stored: Post) -> dict[str, str]:
         """Validate the event's times, places and guest setting, and return error messages by field name.
 
