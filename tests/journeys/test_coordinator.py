@@ -9,7 +9,7 @@ from members.models import Member, Representative
 from news.models import Post
 from tests import factories
 from tests.journeys.hand import Hand
-from tests.journeys.test_news import PHOTOGRAPH
+from tests.journeys.test_editor import PHOTOGRAPH
 from tests.processes import eventually
 
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
@@ -61,8 +61,12 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.press("link", "Nauja naujiena")
     desk.locator("[name=title_lt]").fill("Nariai parodoje")
     desk.locator("#id_body_lt_editor").fill("Susitikime Kaune.")
-    desk.locator("[name=picture]").set_input_files(PHOTOGRAPH)
-    desk.locator("[name=picture_alt_lt]").fill("Nariai prie stendo")
+    desk.get_by_role("button", name="Paveikslėlis").click()  # This is part of choosing a file, which is not counted.
+    desk.get_by_role("dialog").get_by_label("Failas").set_input_files(PHOTOGRAPH)
+    description = desk.get_by_role("dialog").get_by_role("textbox")
+    description.fill("Nariai prie stendo")
+    description.press("Enter")
+    expect(desk.get_by_role("img", name="Nariai prie stendo")).to_be_visible()
     hand.press("button", "Paskelbti…")
     hand.press("button", "Paskelbti dabar")
     hand.said("Paskelbta 1 naujiena.")
