@@ -7,6 +7,7 @@ from playwright.sync_api import expect
 
 from cluster_portal.identity.models import Identity
 from tests import factories
+from tests.journeys.audit import faults
 
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
@@ -105,3 +106,22 @@ def test_an_email_that_is_asked_for_on_a_phone_comes_into_view(person, coordinat
     expect(frame).not_to_be_in_viewport()
     page.get_by_role("button", name="Peržiūrėti laišką").click()
     expect(frame).to_be_in_viewport()
+
+
+@pytest.mark.parametrize(("width", "menu"), [(1280, ".bar .tools .menu"), (320, ".bar .narrow")])
+def test_the_menus_of_the_desk_work_by_keyboard(person, coordinator, width, menu):
+    page = person(coordinator.email, width=width)
+    page.goto("/admin/")
+    button = page.locator(f"{menu} > summary")
+    account = page.get_by_role("link", name="Paskyra", exact=True)
+    button.press("Enter")
+    account.press("Escape")
+    expect(account).to_be_hidden()
+    expect(button).to_be_focused()
+
+    button.press("Enter")
+    page.get_by_role("button", name="Atsijungti").press("Tab")
+    expect(account).to_be_hidden()
+
+    button.press("Enter")
+    assert faults(page) == []
