@@ -17,7 +17,7 @@ from applications.workflow import balloting, joining
 from applications.workflow.transitions import Verb
 from cluster_portal.operations.checks.finding import Finding, fault, fine
 from cluster_portal.operations.checks.work import by_the_clock
-from cluster_portal.operations.metrics import Figure
+from cluster_portal.operations.metrics import Gauge
 
 logger = logging.getLogger(__name__)
 # The applicant is reminded of a draft that has not been changed for this long.
@@ -105,7 +105,7 @@ def ballots() -> Finding:
     return fine("none is open after its end")
 
 
-OVERDUE = Figure("portal_ballots_overdue", "Ballots that should have been closed.", overdue_ballots)
+OVERDUE = Gauge("portal_ballots_overdue", "Ballots that should have been closed.", overdue_ballots)
 # A label and a counter for the work that becomes overdue while the scheduled tasks are paused.
 WHILE_QUIET = (
     "Ballots past their deadline, which close",

@@ -52,7 +52,7 @@ def record_response(request: HttpRequest, response: HttpResponseBase, seconds: f
 
 
 @dataclass(frozen=True)
-class Figure:
+class Gauge:
     """A Prometheus gauge that is read on every scrape. `words` is its help text.
 
     `read` returns a single number. If the gauge has a `label`, it returns a number for each value of that label
@@ -72,15 +72,15 @@ def email_counts() -> dict[str, int]:
 
 
 FIGURES = [
-    Figure(name="portal_info", words="The version that runs.", read=lambda: {__version__: 1}, label="version"),
-    Figure(
+    Gauge(name="portal_info", words="The version that runs.", read=lambda: {__version__: 1}, label="version"),
+    Gauge(
         name="portal_check_state",
         words="What /healthz/full checks: 0 is well, 1 a warning, 2 a fault.",
         read=lambda: {finding.check: finding.state for finding in findings(WATCHED)},
         label="check",
     ),
-    Figure(name="portal_mails", words="Emails by status.", read=email_counts, label="status"),
-    Figure(
+    Gauge(name="portal_mails", words="Emails by status.", read=email_counts, label="status"),
+    Gauge(
         name="portal_mail_queue_age_seconds",
         words="How long the oldest due email waits.",
         read=lambda: queue_age().total_seconds(),
@@ -88,7 +88,7 @@ FIGURES = [
 ]
 
 
-def read_gauge(figure: Figure) -> GaugeMetricFamily:
+def read_gauge(figure: Gauge) -> GaugeMetricFamily:
     """Call the metric's `read` function, and return its current value or values as a Prometheus gauge."""
     value = figure.read()
     if not isinstance(value, Mapping):

@@ -37,7 +37,7 @@ MATCHES_NEEDED = 3  # The table of offers and needs is linked once this many tag
 NOT_ON_CARDS = ("search_vector", "description_lt", "description_en", "phone", "contact_phone")
 
 
-class Link(NamedTuple):
+class ChoiceLink(NamedTuple):
     """A link that switches the directory's view or sort order."""
 
     label: str
@@ -143,7 +143,7 @@ def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
     return result
 
 
-def view_links(wanted: DirectoryQuery, *, with_map: bool, with_matches: bool) -> list[Link]:
+def view_links(wanted: DirectoryQuery, *, with_map: bool, with_matches: bool) -> list[ChoiceLink]:
     """Return the links that switch the directory's view, keeping the search and filters of `wanted`.
 
     The link to the list is always included. `with_map` adds a link to the map, and `with_matches` adds one to the table
@@ -157,7 +157,7 @@ def view_links(wanted: DirectoryQuery, *, with_map: bool, with_matches: bool) ->
     return links(wanted, "view", views, current=wanted.view)
 
 
-def sort_links(wanted: DirectoryQuery) -> list[Link]:
+def sort_links(wanted: DirectoryQuery) -> list[ChoiceLink]:
     """Return the links that sort the directory by name or by joining date.
 
     If there is a search text, a "Best match" link comes first and is the default.
@@ -168,7 +168,7 @@ def sort_links(wanted: DirectoryQuery) -> list[Link]:
     return links(wanted, "sort", sorts, current=wanted.sort or sorts[0])
 
 
-def links(wanted: DirectoryQuery, name: str, values: list[str], current: str) -> list[Link]:
+def links(wanted: DirectoryQuery, name: str, values: list[str], current: str) -> list[ChoiceLink]:
     """Return a directory link for each of `values`, which sets the query parameter `name` to that value.
 
     The links keep the rest of the query `wanted`. The link for the value `current` is marked as current.
@@ -177,7 +177,7 @@ def links(wanted: DirectoryQuery, name: str, values: list[str], current: str) ->
     result = []
     for value in values:
         url = path + wanted.query_string(without=None, **{name: value})
-        result.append(Link(label=CHOICES[name][value], url=url, is_current=value == current))
+        result.append(ChoiceLink(label=CHOICES[name][value], url=url, is_current=value == current))
     return result
 
 

@@ -17,7 +17,7 @@ from news.inviting import InvitationsSent, invitations_sent
 from news.models import Post, Registration
 
 
-class State(NamedTuple):
+class EventState(NamedTuple):
     """The arguments of the template tag `status`."""
 
     word: str
@@ -97,21 +97,21 @@ def _tab(wanted: str, has_list: bool) -> str:
     return "details"
 
 
-def _state(post: Post) -> State | None:
+def _state(post: Post) -> EventState | None:
     """Return the state to show beside the title, or None if it is enough to say that the post is not published."""
     if post.cancelled_at:
-        return State(pgettext("event", "Cancelled"), "late", "x")
+        return EventState(pgettext("event", "Cancelled"), "late", "x")
     if post.is_hidden:
         return None
     if post.is_over:
-        return State(pgettext("event", "Over"), "neutral", "check")
+        return EventState(pgettext("event", "Over"), "neutral", "check")
     if post.has_begun:
-        return State(pgettext("event", "Under way"), "good", "play")
+        return EventState(pgettext("event", "Under way"), "good", "play")
     if not post.is_open:
-        return State(pgettext("event", "Registration closed"), "neutral", "lock")
+        return EventState(pgettext("event", "Registration closed"), "neutral", "lock")
     if post.free_places() == 0:
-        return State(pgettext("event", "Full"), "neutral", "users")
-    return State(pgettext("event", "Registration open"), "good")
+        return EventState(pgettext("event", "Full"), "neutral", "users")
+    return EventState(pgettext("event", "Registration open"), "good")
 
 
 def _hours(post: Post) -> str:

@@ -27,6 +27,7 @@ FUNCTIONS = {
     "cluster_portal.base.uploads.chosen": ["KeepsFiles", "KeepsFiles.keep"],
     "cluster_portal.base.uploads.files": ["RowFileField", "RowImageField"],
     "cluster_portal.desk.admin": ["DeskAdmin.log_done"],
+    "cluster_portal.desk.overviews": ["AdminWithOverview", "AdminWithOverview.overview"],
     "cluster_portal.desk.permissions": ["keeps_rights", "works_on"],
     "cluster_portal.desk.rows": ["Source"],
     "cluster_portal.desk.start_page": ["FigureSource", "Item", "NewEntry", "Part"],
