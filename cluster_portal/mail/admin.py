@@ -426,7 +426,8 @@ class WordingAdmin(StaffReads):
         submitted: Mapping[str, Any] = request.POST
         if request.method != "POST":
             submitted = WordsForm(kind, language).initial
-        form = WordsForm(kind, language, {name: submitted.get(name, "") for name in WordsForm.Meta.fields})
+        # A preview saves nothing, so it does not check for a colleague's edit.
+        form = WordsForm(kind, language, {name: value for name, value in submitted.items() if name != "seen"})
         if not form.is_valid():
             return framed_faults(request, form)
         mail = example(kind, language, form.words)

@@ -92,5 +92,7 @@ def test_the_wording_of_an_email_keeps_its_placeholders(desk):
     page = desk.get(url)
     assert '<p><a href="{post}">Skaityti naujieną</a></p>' in in_editor(page)
     html = '<blockquote><p>{summary}</p></blockquote><p><a href="{post}">Plačiau</a></p>'
-    desk.post(url, filled_in(page, "text") | {"text_html": html})
+    fields = filled_in(page, "text") | {"text_html": html}
+    assert "Plačiau" in desk.post(url.replace("/edit/", "/preview/"), fields).text
+    desk.post(url, fields)
     assert Wording.objects.get().text == "> {summary}\n\n[Plačiau]({post})"
