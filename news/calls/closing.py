@@ -51,7 +51,7 @@ class ChangeDeadline(CallStep):
 
     title = _("Close or extend the call")
     template = "admin/news/call/deadline.html"
-    stale = _("The call was closed or extended after you opened this page. Check it, and press again if need be.")
+    stale = _("The call was closed or extended after you opened this page. Check it and try again.")
     prompts = {"answer_by": _("Enter the last day to answer.")}
 
     answer_by = forms.DateField(label=_("Last day to answer"), widget=forms.DateInput({"type": "date"}, "%Y-%m-%d"))
