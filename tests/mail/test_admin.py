@@ -133,7 +133,7 @@ def test_emails_to_an_address_that_takes_none_are_listed_and_say_so(desk):
 
 
 def test_words_are_edited_looked_at_and_put_back(desk):
-    first, others = desk.get("/admin/mail/wording/").content.decode().split("<details")
+    first, others = desk.get("/admin/mail/wording/").text.partition("<main")[2].split("<details")
     assert (first.count("/edit/lt/"), "please_vote" in first, "ballot_reminder" in others) == (6, True, True)
     new = {"subject": "Balsuokite: {organisation}", "text": "Balsuokite iki {deadline}.\r\n\r\n[Balsuoti]({vote})"}
     assert "Balsuokite iki" in desk.post(PREVIEW, new).content.decode()
