@@ -57,7 +57,7 @@ def mailing_rows(mailings: Sequence[Mailing]) -> list[EmailRow]:
 
 
 def _delivery_counts(mailings: Sequence[Mailing]) -> dict[str, dict[str, int]]:
-    """Return the `COUNTS` of each mailing's outgoing emails, by its topic. `Mailing.mails` explains the two columns."""
+    """Return the `COUNTS` of each mailing's outgoing emails, by its topic. Either of two columns may name it."""
     topics = [mailing.topic for mailing in mailings]
     counts = {}
     for column in ("occasion", "topic"):
@@ -69,6 +69,6 @@ def _delivery_counts(mailings: Sequence[Mailing]) -> dict[str, dict[str, int]]:
 
 def _sole_members(mailings: Sequence[Mailing]) -> dict[int, str]:
     """Return the member's name for each mailing that goes to a single one, by the mailing's primary key."""
-    links = Mailing.members.through.objects.filter(mailing__in=mailings).values("mailing")
-    sole = links.annotate(count=Count("pk"), name=Min("member__name")).filter(count=1)
-    return dict(sole.values_list("mailing", "name"))
+    listed = Mailing.objects.filter(pk__in=[mailing.pk for mailing in mailings])
+    sole = listed.annotate(member_count=Count("members"), name=Min("members__name")).filter(member_count=1)
+    return dict(sole.values_list("pk", "name"))

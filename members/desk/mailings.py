@@ -1,6 +1,6 @@
 """The desk's pages for listing, writing, previewing and sending emails."""
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from django.contrib import admin, messages
@@ -46,8 +46,10 @@ class MailingAdmin(DeskAdmin):
     search_fields = ["subject_lt", "subject_en"]
     search_help_text = _("Search by subject")
     actions = None
+    # Drafts come first, because PostgreSQL sorts a missing time above all others.
+    ordering = ["-sent_at", "-created_at"]
 
-    def has_module_permission(self, request: HttpRequest) -> bool:
+    def has_module_permission(self, request: HttpRequest, obj: Mailing | None = None) -> bool:
         """Admit everybody who may write to anybody. Each view then checks the email that it is asked for."""
         return any(works_on(request.user, addressees.area) for addressees in ADDRESSEES.values())
 
@@ -203,9 +205,10 @@ class MailingAdmin(DeskAdmin):
             readers=addressees.readers() if mailing.about else None,
         )
 
-    def log_deletions(self, request: HttpRequest, queryset: Any) -> list[LogEntry]:
+    def log_deletions(self, request: HttpRequest, queryset: Iterable[Mailing]) -> list[LogEntry]:
         """Log the deletion of drafts to members only, because this log is for those who work on members."""
-        return super().log_deletions(request, [mailing for mailing in queryset if not mailing.about])
+        to_members = Mailing.objects.filter(pk__in=[mailing.pk for mailing in queryset], about="")
+        return super().log_deletions(request, to_members)
 
     def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
         """Ask for a confirmation, then delete the draft with its files and return to the page that listed it."""
