@@ -78,6 +78,9 @@ def _figures(post: Post, answer_count: int, invited: InvitationsSent) -> list[Fi
         # The last day itself counts, because members can answer until it ends.
         days = (required(post.answer_by) - timezone.localdate()).days + 1
         figures.append(Figure(_("Days left"), days))
+    if len(figures) == 1:
+        # The tab of the answers shows the same number.
+        return []
     return figures
 
 
