@@ -57,7 +57,7 @@ def link_back(context: RequestContext) -> Link | None:
     # The page of a step has the URL to go back to, and names its record below the title.
     if url := context.get("back"):
         return Link(_("Back"), url)
-    return way_back(context.request, context.get("navigation", []), context.get("original"))
+    return way_back(context.request, context.get("navigation") or [], context.get("original"))
 
 
 @register.simple_tag(takes_context=True)
@@ -68,4 +68,4 @@ def menu_section(context: RequestContext) -> str:
     """
     if section := context.get("section"):
         return section
-    return next((section.name for section in context.get("navigation", []) if section.is_current), "")
+    return next((section.name for section in context.get("navigation") or [] if section.is_current), "")
