@@ -16,7 +16,8 @@ from members.models.member import Representative
 class Mailing(models.Model):
     """An email that the coordinator writes. It is a draft until it is sent, and then a record of what was sent.
 
-    It goes to `members`, unless it is `about` an event or a call. See `members/addressees.py`.
+    It goes to `members`, unless it is `about` an event or a call. See `members/addressees.py`. Sending it removes the
+    members that it does not reach.
     """
 
     class Untranslated(models.TextChoices):
