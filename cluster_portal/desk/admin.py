@@ -26,7 +26,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm, RecordRows, model_fields
 from cluster_portal.base.forms.editor import EditorField, FormattedField
-from cluster_portal.base.history import HistoryEntry, kept_fields, revisions
+from cluster_portal.base.history import kept_fields, revisions
 from cluster_portal.base.required import required
 from cluster_portal.desk.filters import filter_of
 from cluster_portal.desk.models import SavedFilter
@@ -258,12 +258,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         """Label the empty choice "Choose an action" instead of showing dashes."""
         return super().get_action_choices(request, [("", gettext("Choose an action"))])
 
-    def history_of(self, record: Any) -> list[HistoryEntry]:
-        """Return the history entries for the record's page, or an empty list if the model has no history."""
-        if not hasattr(record, "events"):
-            return []
-        return revisions(record)
-
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
@@ -283,7 +277,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         """
         if self.takes_notes:
             return {}
-        editions = self.history_of(record)
+        editions = revisions(record) if hasattr(record, "events") else []
         log_url = Subject(self.model, record.pk).log
         return {"editions": editions, "log_address": log_url, "history_address": "#history" if editions else log_url}
 

@@ -330,7 +330,7 @@ def build_lines(rows: list[tuple[Trail, Any]], admins: Admins) -> list[LogLine]:
         if words is None or not any(words):
             continue
         new_line = empty_line(trail, row, admins[trail.record], records)
-        line = next((existing for existing in lines if is_same_action(existing, new_line)), None)
+        line = line_of_same_action(lines, new_line)
         if line is None:
             line = new_line
             lines.append(line)
@@ -343,9 +343,14 @@ def build_lines(rows: list[tuple[Trail, Any]], admins: Admins) -> list[LogLine]:
     return lines
 
 
-def is_same_action(newer: LogLine, older: LogLine) -> bool:
-    """Return whether two log lines have the same user and record, and almost the same time."""
-    return newer.by == older.by and newer.record == older.record and newer.at - older.at < SAME_ACTION_WITHIN
+def line_of_same_action(lines: list[LogLine], older: LogLine) -> LogLine | None:
+    """Return the line with the user, the record and almost the time of `older`, or None. `lines` is newest first."""
+    for line in reversed(lines):
+        if line.at - older.at >= SAME_ACTION_WITHIN:
+            break
+        if line.by == older.by and line.record == older.record:
+            return line
+    return None
 
 
 def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records) -> LogLine:

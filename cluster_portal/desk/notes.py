@@ -30,7 +30,7 @@ from cluster_portal.desk.rows import Row, Source
 
 
 def page_of(record: models.Model | None) -> str:
-    """Return the URL of the record's admin change page, or of the admin's start page if `record` is None."""
+    """Return the URL of the record's page at the desk, or of the start page if `record` is None."""
     if record is None:
         return reverse("admin:index")
     return Subject(type(record), record.pk).address
@@ -46,6 +46,15 @@ def content_types_for(person: Account) -> list[ContentType]:
     return list(ContentType.objects.get_for_models(*accessible_models).values())
 
 
+def record_named(request: HttpRequest, about: str) -> models.Model | None:
+    """Return the record that `about` names as "<content type ID>-<pk>", or None if the user can open no such record."""
+    content_type_id, _dash, pk = about.partition("-")
+    for content_type in content_types_for(request.user):
+        if str(content_type.pk) == content_type_id:
+            return desk_admin_for(required(content_type.model_class())).get_object(request, pk)
+    return None
+
+
 def visible_to(person: Account) -> models.Q:
     """Return a Q filter for the notes and tasks that this staff member may see.
 
@@ -57,27 +66,21 @@ def visible_to(person: Account) -> models.Q:
 class AboutForm(EditForm):
     """The base form for a note or a task. Its hidden field `about` names the record as "<content type ID>-<pk>"."""
 
-    # The content types that the user may attach it to. The admin sets this for each request.
-    content_types: ClassVar[list[ContentType]] = []
+    # The admin sets this on the subclass that it builds for each request.
+    request: ClassVar[HttpRequest]
 
     about = forms.CharField(required=False, initial="", widget=forms.HiddenInput)
     must_be_about = False
 
     def clean_about(self) -> str:
-        """Attach a new note or task to the record that the field `about` names as "<content type ID>-<pk>".
-
-        Refuse a record that does not exist, or whose type the user has no access to.
-        """
+        """Attach a new note or task to the record that `about` names. Refuse one that the user cannot open."""
         about: str = self.cleaned_data["about"]
         if self.instance.pk or (not about and not self.must_be_about):
             return about
-        content_type_id, _dash, pk = about.partition("-")
-        allowed = {str(content_type.pk): content_type for content_type in self.content_types}
-        content_type = allowed.get(content_type_id)
-        if content_type is None or not pk.isdecimal() or not content_type.get_all_objects_for_this_type(pk=pk).exists():
+        record = record_named(self.request, about)
+        if record is None:
             raise ValidationError(_("The related record has been removed."))
-        self.instance.content_type = content_type
-        self.instance.object_id = int(pk)
+        self.instance.record = record
         return about
 
 
@@ -128,22 +131,21 @@ class AboutAdmin(DeskAdmin):
     def get_form(
         self, request: HttpRequest, obj: Any = None, change: bool = False, **kwargs: Any
     ) -> type[forms.ModelForm]:
-        """Return a form class that attaches notes or tasks only to the types of record that the user has access to."""
+        """Return a form class that attaches notes or tasks only to records that the user can open."""
         # Django builds a new subclass on each call, so the attribute is not shared between requests.
         form_class = cast(type[AboutForm], super().get_form(request, obj, change, **kwargs))
-        form_class.content_types = content_types_for(request.user)
+        form_class.request = request
         return form_class
 
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
-        """Render the form of a note or task, adding `record_page` to the context.
-
-        That is the admin URL of the record that it is attached to, or of the start page if there is none. On the add
-        form it is None.
-        """
-        original = context["original"]
-        context["record_page"] = page_of(original.record) if original else None
+        """Render the form of a note or task, with a link to the record that it is attached to or will be."""
+        if original := context["original"]:
+            record = original.record
+        else:
+            record = record_named(request, request.POST.get("about") or request.GET.get("about", ""))
+        context |= {"record": record, "record_page": page_of(record)}
         return super().render_change_form(request, context, *args, **kwargs)
 
     def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:

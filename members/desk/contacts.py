@@ -24,12 +24,17 @@ class Contact:
         return self.name or next(iter(self.emails), "")
 
     @property
+    def is_closed(self) -> bool:
+        """Return whether the person has an account that is closed."""
+        return self.account is not None and not self.account.is_active
+
+    @property
     def position(self) -> str:
         """Return the person's job title and roles as one line, which also says if their account is closed."""
         parts = list(self.roles)
         if self.account and self.account.job_title:
             parts.insert(0, self.account.job_title)
-        if self.account and not self.account.is_active:
+        if self.is_closed:
             parts.append(_("account closed"))
         return " · ".join(parts)
 
@@ -72,11 +77,14 @@ def _representatives_of(member: Member) -> list[Contact]:
 
 
 def _contact_person_among(contacts: list[Contact], member: Member) -> Contact | None:
-    """Return the representative who has the email address of the member's contact person, or else their name."""
+    """Return the representative who has the email address of the member's contact person, or else their name.
+
+    A closed account does not match by name, because the person may have gone on with another address.
+    """
     for contact in contacts:
         if member.contact_email.lower() in contact.emails:
             return contact
     for contact in contacts:
-        if contact.name and contact.name.casefold() == member.contact_name.casefold():
+        if contact.name and not contact.is_closed and contact.name.casefold() == member.contact_name.casefold():
             return contact
     return None

@@ -41,7 +41,7 @@ class Activity:
     # The topic of its entries in the timeline, and the title of that filter and of its figure.
     name: str
     title: str | Promise
-    # The `DeskArea` of the pages that its entries link to.
+    # The `DeskArea` whose staff may follow its entries' links, and see who took part.
     area: str
     # Returns the rows that show any member to be active. Each has a foreign key `member`, and its time as `at`.
     signs: Callable[[], QuerySet]
@@ -74,12 +74,13 @@ def figures_of(member: Member) -> list[Figure]:
 
 
 def activity_entries(member: Member, reader: Account) -> list[Entry]:
-    """Return the timeline's entries of all activities, without links to pages that `reader` may not open."""
+    """Return the timeline's entries of all activities. Those outside the reader's areas have no links and no names."""
     entries = []
     for activity in ACTIVITIES:
-        for entry in activity.entries(member):
-            address = entry.address if works_on(reader, activity.area) else ""
-            entries.append(replace(entry, topic=activity.name, address=address))
+        found = [replace(entry, topic=activity.name) for entry in activity.entries(member)]
+        if not works_on(reader, activity.area):
+            found = [replace(entry, address="", who="") for entry in found]
+        entries += found
     return entries
 
 

@@ -119,8 +119,9 @@ class MemberList(AdminWithOverview[Member]):
 
     @admin.display(description=_("contact person"))
     def contact(self, member: Member) -> SafeString:
-        """Return the name and phone number of the contact person, or else of the first representative."""
-        return render_to_string("admin/members/member/contact_cell.html", {"contacts": contacts_of(member)})
+        """Return the name and phone number of the member's first contact, skipping people whose account is closed."""
+        contacts = [contact for contact in contacts_of(member) if not contact.is_closed]
+        return render_to_string("admin/members/member/contact_cell.html", {"contacts": contacts})
 
     @admin.display(description=_("last activity"), ordering=F("last_activity").asc(nulls_first=True))
     def last_active(self, member: Member) -> str | None:

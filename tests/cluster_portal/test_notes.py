@@ -3,6 +3,7 @@
 from typing import Any
 
 import pytest
+from django.contrib.contenttypes.models import ContentType
 from django.urls import reverse
 from django.utils import timezone
 
@@ -52,6 +53,15 @@ def test_a_note_about_nothing_keeps_its_text(client, coordinator, wrong):
     assert "Svarbu" in page
     assert "Susijęs įrašas pašalintas." in page or not wrong
     assert not Note.objects.exists()
+
+
+def test_the_form_of_a_new_task_names_its_record_unless_that_is_a_draft(client, coordinator, applicant):
+    client.force_login(coordinator)
+    member = factories.member("Lygi siūlė")
+    draft = factories.application(applicant)
+    for record, is_named in ((member, True), (draft, False)):
+        query = {"about": f"{ContentType.objects.get_for_model(record).pk}-{record.pk}"}
+        assert (f">{record}</a>" in client.get(reverse("admin:desk_task_add"), query).text) is is_named
 
 
 @pytest.mark.parametrize("is_about_somebody", [True, False])

@@ -10,7 +10,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.desk.models import Note, Task
+from cluster_portal.mail.models import BadAddress, Subscription
 from members.desk.contacts import contacts_of
+from members.mailings import new_mailing, send
 from members.models import (
     Area,
     Departure,
@@ -54,14 +56,14 @@ def decisions(desk, member: Member) -> list[str]:
 
 def test_the_contact_person_comes_first_and_closed_accounts_last():
     alfa = factories.member(contact_name="Rasa Rasaitė", contact_phone="+37060000001")
-    represent(alfa, "buves@example.org", is_active=False)
+    represent(alfa, "buves@example.org", is_active=False, first_name="Rasa", last_name="Rasaitė")
     represent(alfa, "tomas@example.org", "editor")
     represent(alfa, "ona@example.org", first_name="Ona", job_title="Direktorė")
     assert [(str(contact), contact.position) for contact in contacts_of(alfa)] == [
         ("Rasa Rasaitė", "kontaktinis asmuo"),
         ("Ona", "Direktorė · pagrindinis atstovas"),
         ("tomas@example.org", "redaktorius"),
-        ("buves@example.org", "pagrindinis atstovas · paskyra uždaryta"),
+        ("Rasa Rasaitė", "pagrindinis atstovas · paskyra uždaryta"),
     ]
 
 
@@ -139,6 +141,24 @@ def test_the_timeline_has_the_emails_sent_to_the_member_and_to_its_merged_record
         Mailing.objects.create(author=coordinator, subject_lt=subject, **fields).members.set(members)
     entries = desk.get(overview(alfa), {"show": "emails"}).context["timeline"].entries
     assert sorted(entry.subject for entry in entries) == ["Abiem", "Prijungtam"]
+
+
+def test_an_email_is_not_in_the_timeline_of_a_member_that_was_left_out(desk, coordinator):
+    members = [factories.member(name) for name in ("Gavo", "Atmeta", "Atsisakė", "Be žmonių")]
+    for member, address in zip(members, ("gavo@example.org", "atmeta@example.org", "ne@example.org"), strict=False):
+        represent(member, address)
+    BadAddress.objects.create(address="atmeta@example.org")
+    Subscription.objects.choose("ne@example.org", "mailings", False, "lt")
+    send(new_mailing(Member.objects.all(), coordinator, subject_lt="Sveiki", text_lt="Tekstas."), coordinator)
+    timelines = [desk.get(overview(member), {"show": "emails"}).context["timeline"] for member in members]
+    assert [len(timeline.entries) for timeline in timelines] == [1, 1, 0, 0]
+
+
+def test_the_list_offers_nobody_with_a_closed_account_as_the_contact_person(desk):
+    represent(factories.member(), "buves@example.org", is_active=False)
+    represent(factories.member(), "esamas@example.org")
+    page = desk.get(reverse("admin:members_member_changelist")).text
+    assert ("esamas@example.org" in page, "buves@example.org" in page) == (True, False)
 
 
 @pytest.mark.parametrize("status", ["merged", "mistake"])

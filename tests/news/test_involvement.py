@@ -98,12 +98,13 @@ def test_a_member_has_no_figures_while_there_is_nothing_to_count(desk):
     assert desk.get(overview(factories.member())).context["figures"] == []
 
 
-@pytest.mark.parametrize(("areas", "has_links"), [(["members"], False), (["members", "news"], True)])
-def test_only_those_who_work_on_news_get_links_to_posts(client, alfa, areas, has_links):
+@pytest.mark.parametrize(("areas", "sees_all"), [(["members"], False), (["members", "news"], True)])
+def test_only_those_who_work_on_news_get_links_to_posts_and_participants_names(client, alfa, areas, sees_all):
     client.force_login(factories.person(is_staff=True, desk_areas=areas))
     page = client.get(overview(alfa)).text
     assert "Prisidėjo prie bendro projekto" in page
-    assert ("/admin/news/" in page) is has_links
+    assert ("/admin/news/" in page) is sees_all
+    assert ("Ona, Tomas" in page) is sees_all
 
 
 def names(desk, **query) -> list[str]:
