@@ -158,10 +158,11 @@ class EventPages(OverviewPage):
             raise PermissionDenied
         if request.method == "POST":
             self.lock(str(pk))
-        post = self.get_event_or_404(request, pk)
+        post = self.get_editable_or_404(request, pk)
         step = AddAttendee(submitted_data(request), record=post)
         obstacle = step.obstacle(post)
-        if obstacle and not step.is_bound:
+        # A refusal keeps what was typed in the form, which only an event's overview has.
+        if obstacle and not (step.is_bound and post.is_event):
             messages.error(request, obstacle)
             return self.overview(request, post)
         if obstacle:

@@ -137,9 +137,8 @@ def _may_take_over(person: Respondent, members: set[int], typed: Registration, k
 def add_by_hand(post: Post, row: Registration, *, is_here: bool = False) -> Registration:
     """Save and return a registration that the coordinator has entered, even after the deadline.
 
-    The person gets a place or joins the waiting list, and is emailed a confirmation. If the event has begun, or the
-    person `is_here` before its start, they are marked as present instead. At an event without guests, a person who was
-    removed from the chosen member is saved without that member.
+    `enter` decides on the place, the attendance and the email. At an event without guests, a person who was removed
+    from the chosen member is saved without that member.
 
     Raises RegistrationRefused if the person is already on the list.
     """
@@ -156,25 +155,26 @@ def add_by_hand(post: Post, row: Registration, *, is_here: bool = False) -> Regi
 def enter(post: Post, rows: list[Registration], *, are_here: bool = False) -> list[Registration]:
     """Save and return new registrations that share one email address, and email it a confirmation.
 
-    They get the free places in order, and the rest join the waiting list. If the event has begun, or the people
-    `are_here` before its start, all of them are marked as present instead, even if it is full. The email is then sent
-    only if the link for joining online is still of use. The caller must hold the post's row lock.
+    They get the free places in order, and the rest join the waiting list. People who `are_here` before the start are
+    also marked as present, with or without a place, and get no email. Once the event has begun, all are saved as
+    walk-ins and marked as present. The caller must hold the post's row lock.
     """
-    are_walk_ins = are_here or post.has_begun
+    has_begun = post.has_begun
+    are_present = are_here or has_begun
     free = post.free_places()
     for turn, row in enumerate(rows):
-        if are_walk_ins:
+        if has_begun:
             row.status = State.WALK_IN
         elif free is None or turn < free:
             row.status = State.COMING
         else:
             row.status = State.WAITING
         row.post = post
-        row.attended = are_walk_ins
+        row.attended = are_present
         row.changed_at = timezone.now()
         row.save()
     # Somebody who is added while an online event is under way still needs its link.
-    if not are_walk_ins or (post.online_url and not post.is_over):
+    if not are_present or (has_begun and post.online_url and not post.is_over):
         emails.registered(post, rows)
     return rows
 

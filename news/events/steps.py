@@ -73,9 +73,9 @@ class AddAttendee(EventStep):
     is_here = forms.BooleanField(label=_("Is already here"), required=False, initial=True)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Ask whether the person is here only on the event's day before its start, when both answers are possible."""
+        """Ask whether the person is here only on the event's day before its start, and only if it has a venue."""
         super().__init__(*args, **kwargs)
-        if self.record.has_begun or not self.record.takes_attendance:
+        if self.record.has_begun or not (self.record.takes_attendance and self.record.address):
             del self.fields["is_here"]
 
     def preview(self) -> Preview:
@@ -101,7 +101,7 @@ class AddAttendee(EventStep):
     def take(self, by: User) -> str:
         """Register the person whom the coordinator entered, and return a message with their name and status.
 
-        Before the event starts, a person with an email address is sent a confirmation.
+        A person who has an email address and is yet to come is sent a confirmation.
         """
         typed = self.cleaned_data
         person = Respondent(typed["email"].lower())
@@ -116,6 +116,8 @@ class AddAttendee(EventStep):
         if row.member is None:
             row.organisation = clean_line(typed["organisation"])
         row = registering.add_by_hand(self.record, row, is_here=typed.get("is_here", False))
+        if row.attended:
+            return f"{row}: {Registration.State.WALK_IN.label}."
         return f"{row}: {row.get_status_display()}."
 
 

@@ -150,7 +150,7 @@ def demo_user(local_part: str, password_hash: str, first_name: str, **fields: An
 
 
 def example_members(owner: User, coordinator: User) -> None:
-    """Create the example members and a year of news about them, without sending any email.
+    """Create the example members and a year of news about them, and the coordinator's emails and notes.
 
     `owner` becomes the main representative of the first member, with which `coordinator` has kept in touch.
     """

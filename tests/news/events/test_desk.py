@@ -107,7 +107,7 @@ def test_somebody_added_by_hand_takes_their_turn_and_at_the_door_is_present(desk
 @pytest.mark.parametrize(
     ("day", "sent", "expected"),
     [
-        (14, {"is_here": "on"}, ("walk_in", True)),
+        (14, {"is_here": "on"}, ("waiting", True)),
         (14, {}, ("waiting", False)),
         (13, {"is_here": "on"}, ("waiting", False)),
     ],
@@ -116,6 +116,32 @@ def test_somebody_who_is_here_on_the_day_is_present_before_a_full_event_starts(d
     clock(at(day, 9, 45))
     desk.post(step(event, "add-person/"), {"name": "Petras", **sent})
     assert event.registrations.values_list("status", "attended").get(name="Petras") == expected
+
+
+def test_somebody_who_is_here_early_takes_a_free_place_and_can_be_cancelled(desk, event, clock):
+    Post.objects.update(places=4)
+    registering.fill_places(Post.objects.get())
+    clock(at(14, 9))
+    typed = {"name": "Petras", "email": "petras@example.org", "is_here": "on"}
+    assert "Petras: atvyko be registracijos." in desk.post(step(event, "add-person/"), typed, follow=True).text
+    assert (Post.objects.get().free_places(), mails("petras")) == (0, [])
+    desk.post(step(event, f"cancel-registration/?who={event.registrations.get(name='Petras').pk}"))
+    assert event.registrations.values_list("status", "attended").get(name="Petras") == ("cancelled", False)
+
+
+def test_nobody_is_here_before_an_online_event_starts(desk, event, clock):
+    Post.objects.update(venue="", online_url="https://example.org/meet", places=None)
+    clock(at(14, 9))
+    desk.post(step(event, "add-person/"), {"name": "Petras", "email": "petras@example.org", "is_here": "on"})
+    assert not event.registrations.get(name="Petras").attended
+    assert "https://example.org/meet" in mails("petras")[0].text
+
+
+def test_nobody_is_added_to_a_post_that_is_no_event(desk, event):
+    Post.objects.update(is_event=False)
+    page = desk.post(step(event, "add-person/"), {"name": "Petras"}, follow=True)
+    assert "Ši naujiena nėra paskelbtas renginys." in page.text
+    assert "Petras" not in statuses(event)
 
 
 def test_the_coordinator_cancels_a_registration_after_reading_who_gets_the_place(desk, event):
