@@ -12,7 +12,7 @@ from django.conf import settings
 from django.contrib import messages
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import redirect
+from django.shortcuts import get_object_or_404, redirect
 from django.urls import URLPattern, path
 from django.utils import timezone, translation
 from django.utils.functional import cached_property
@@ -56,8 +56,8 @@ class PostAddressees(Addressees):
 
     @cached_property
     def record(self) -> Post:
-        """The post that the mailing is about."""
-        return self._post_query().get()
+        """The post that the mailing is about. Reading it raises Http404 if the post has been deleted."""
+        return get_object_or_404(self._post_query())
 
     def _post_query(self) -> QuerySet[Post]:
         """Return a query for the post that the mailing is about."""

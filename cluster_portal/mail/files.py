@@ -8,7 +8,7 @@ from urllib.parse import quote
 
 from django.db.models import QuerySet
 
-from cluster_portal.mail.models import MailFile
+from cluster_portal.mail.models import Content, MailFile
 
 # A header line may have 998 octets, and an encoded letter takes up to twelve of them.
 MAX_ENCODED_NAME = 900
@@ -69,7 +69,8 @@ def _fitting_name(name: str) -> str:
 
 def delete_unused_files() -> None:
     """Delete the files that belong to no email's content and are not `NEEDED_ELSEWHERE`."""
-    unused = MailFile.objects.filter(contents=None)
+    # An older release deletes a content but not its links to files, so a link alone proves nothing.
+    unused = MailFile.objects.exclude(contents__in=Content.objects.all())
     for needed_files in NEEDED_ELSEWHERE:
         unused = unused.exclude(pk__in=needed_files())
     unused.delete()

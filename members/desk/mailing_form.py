@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.forms.editor import EditorField
+from cluster_portal.base.text.rendering import as_text
 from cluster_portal.base.uploads.attachments import CheckedFile, size_limit
 from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.mail.files import delete_unused_files
@@ -98,7 +99,9 @@ class MailingForm(EditForm):
             if bool(subject) != bool(text):
                 missing = "text" if subject else "subject"
                 self.add_error(f"{missing}_{language}", _("The email needs both a subject and a text."))
-            for fault in faults(WITHOUT_PLACEHOLDERS, subject, text):
+            # A wording may link only to https URLs. `as_text` spells out every link that the editor accepts, so that
+            # http and mailto links pass too.
+            for fault in faults(WITHOUT_PLACEHOLDERS, subject, as_text(text)):
                 self.add_error(f"text_{language}", fault)
         if not cleaned.get("text_lt") and not cleaned.get("text_en") and not self.errors:
             self.add_error("text_lt", _("Write the text in at least one language."))
@@ -106,8 +109,13 @@ class MailingForm(EditForm):
         return cleaned
 
     def remaining_files(self) -> list[MailFile]:
-        """Return the attached files that the user has not ticked for removal."""
-        return [file for file in self.attached if file.pk not in self.cleaned_data.get("removed_files", [])]
+        """Return the attached files that the user has neither ticked for removal nor uploaded again.
+
+        A form that is submitted twice uploads its files twice. A file of the same name and size replaces the first.
+        """
+        removed = self.cleaned_data.get("removed_files", [])
+        uploaded = {(upload.name, upload.content.size) for upload in self.cleaned_data.get("new_files", [])}
+        return [file for file in self.attached if file.pk not in removed and (file.name, file.size) not in uploaded]
 
     def check_files(self, new: list[CheckedFile]) -> None:
         """Add an error if the email would have too many files after this edit, or if they are too large together."""

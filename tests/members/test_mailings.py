@@ -263,6 +263,21 @@ def test_files_that_are_too_large_together_are_refused_and_kept_until_one_is_lef
     assert [file.name for file in Mailing.objects.get().files.all()] == ["a.pdf", "c.pdf"]
 
 
+def test_a_form_that_is_submitted_twice_attaches_its_file_once(desk):
+    change = write(desk, [factories.member()], new_files=[pdf("a.pdf", 30)]).replace("send", "change")
+    for _time in range(2):
+        desk.post(change, {**TYPED, "new_files": [pdf("a.pdf", 40)]})
+    assert [file.size for file in MailFile.objects.all()] == [30, 40]
+
+
+@pytest.mark.parametrize("url", ["mailto:ona@example.org", "http://example.org/a"])
+def test_the_text_may_have_every_link_that_the_editor_accepts(desk, url):
+    alfa = factories.member()
+    owner("a@example.org", alfa)
+    send(desk, write(desk, [alfa], text_lt=f"Rašykite [Onai]({url})."))
+    assert f'href="{url}"' in Mailing.objects.get().mails().get().html
+
+
 def test_a_draft_keeps_its_files_until_they_or_it_are_removed(desk):
     alfa = factories.member()
     owner("a@example.org", alfa)

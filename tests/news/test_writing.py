@@ -91,6 +91,20 @@ def test_the_saved_wording_surrounds_the_text_in_each_readers_language(desk, eve
     assert ['href="https://example.org/a"' in mail.html for mail in (ona, john)] == [True, True]
 
 
+def test_a_wording_of_version_1_1_0_introduces_the_text_and_keeps_its_list(desk, event):
+    text = "Koordinatorius rašo dėl renginio „{title}“:\n\n> {text}\n\n[Apie renginį]({post})"
+    Wording.objects.create(template="news/emails/event_message", language="lt", subject="{title}", text=text)
+    send(desk, draft(desk, event, text_lt="Atsineškite:\n\n- kompiuterį\n- užrašus"))
+    assert "„Mokymai“:\n\nAtsineškite:\n\n- kompiuterį\n- užrašus\n\nApie renginį" in letters()["ona"].text
+    assert "<li>užrašus</li>" in letters()["ona"].html
+
+
+def test_a_draft_whose_post_an_older_version_has_deleted_is_not_found(desk, event):
+    page = draft(desk, event)
+    Mailing.objects.update(about="event:0")
+    assert desk.get(page).status_code == 404
+
+
 def test_the_preview_names_those_who_cannot_be_emailed(desk, event):
     event.registrations.filter(name="Ona").update(email="")
     assert "praneškite patys: Ona." in desk.get(draft(desk, event)).text
