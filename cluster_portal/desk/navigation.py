@@ -83,7 +83,7 @@ class Page:
     may_see: Callable[[HttpRequest], bool] = lambda request: True
     purpose: str | Promise = ""
 
-    @property
+    @cached_property
     def address(self) -> str:
         """Return the URL of the page."""
         return reverse(self.name)
@@ -109,7 +109,7 @@ class MenuSection:
 
     @property
     def address(self) -> str:
-        """Return the URL that this menu section links to: its first page, or the overview for "settings"."""
+        """Return the URL that this menu section links to: its first page, or the list of all settings."""
         if self.name == "settings":
             return reverse("admin:settings")
         return self.pages[0].address
