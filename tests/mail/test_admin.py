@@ -182,7 +182,7 @@ def test_a_failing_address_is_flagged_on_its_persons_and_its_members_page(desk, 
     person = founders[0].voter
     member = founders[0]
     pages = [f"/admin/members/{page}/change/" for page in (f"user/{person.pk}", f"member/{member.pk}")]
-    assert ["is-flagged" in desk.get(page).content.decode() for page in pages] == [False, False]
+    assert ["desk-flag" in desk.get(page).content.decode() for page in pages] == [False, False]
     BadAddress.objects.create(address=person.email, answer="550 no such person")
     for page in pages:
         found = desk.get(page).content.decode()
