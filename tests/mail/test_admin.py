@@ -181,7 +181,7 @@ def test_a_subscription_is_ended_on_request(desk):
 def test_a_failing_address_is_flagged_on_its_persons_and_its_members_page(desk, founders):
     person = founders[0].voter
     member = founders[0]
-    pages = [f"/admin/members/{page}/change/" for page in (f"user/{person.pk}", f"member/{member.pk}")]
+    pages = [f"/admin/members/user/{person.pk}/change/", f"/admin/members/member/{member.pk}/"]
     assert ["desk-flag" in desk.get(page).content.decode() for page in pages] == [False, False]
     BadAddress.objects.create(address=person.email, answer="550 no such person")
     for page in pages:
