@@ -147,7 +147,9 @@ def faults(kind: EmailKind, subject: str, text: str) -> list[str]:
     if re.search(r"[{}]", PLACEHOLDER.sub("", subject + text)):
         errors.append(_("There is a single curly bracket: a placeholder is written as {name}."))
     for label, target in LINK.findall(text):
-        if not _is_valid_link_target(kind, target):
+        if target.startswith("http://"):
+            errors.append(_("The address of the link “%(label)s” must begin with https://.") % {"label": label})
+        elif not _is_valid_link_target(kind, target):
             errors.append(_("The link “%(label)s” leads to no address of this email.") % {"label": label})
     for placeholder in kind.placeholders:
         if placeholder.required and placeholder.name not in in_text:
@@ -156,11 +158,11 @@ def faults(kind: EmailKind, subject: str, text: str) -> list[str]:
 
 
 def _is_valid_link_target(kind: EmailKind, target: str) -> bool:
-    """Return whether `target` is one of the kind's link placeholders, or an https URL without placeholders."""
+    """Return whether `target` is one of the kind's link placeholders, or an https or mailto URL without any."""
     if match := PLACEHOLDER.fullmatch(target):
         placeholder = kind.placeholder(match[1])
         return placeholder is not None and placeholder.is_link
-    return re.fullmatch(r"https://[^\s{}]+", target) is not None
+    return re.fullmatch(r"(https://|mailto:)[^\s{}]+", target) is not None
 
 
 def _is_part_of_url(name: str, text: str) -> bool:

@@ -86,10 +86,10 @@ const linkDialog = (dialog, editor) => {
 };
 
 // Upload a picture and return its URL. The server explains a refusal, unless the request did not get that far.
-const upload = async (url, form, { file, description, confirm }, messages) => {
+const upload = async (url, form, file, { description, confirm }, messages) => {
   const body = new FormData();
   body.set("csrfmiddlewaretoken", form.elements.csrfmiddlewaretoken.value);
-  body.set("file", file.files[0]);
+  body.set("file", file);
   body.set("description", description.value);
   const label = confirm.textContent;
   confirm.textContent = confirm.dataset.busy;
@@ -102,30 +102,34 @@ const upload = async (url, form, { file, description, confirm }, messages) => {
 };
 
 const pictureDialog = (dialog, editor, url, form) => {
+  let newFile; // Without a file, the dialog describes the selected picture.
   const { parts, show } = wire(dialog, editor, {
-    confirm: async ({ file, description }, messages) => {
-      const isNew = !file.parentElement.hidden;
+    confirm: async ({ description }, messages) => {
+      const file = newFile;
       const alt = description.value.trim();
-      if (isNew && !file.files.length) throw new Refusal(messages.file, file);
       if (!alt) throw new Refusal(messages.description, description);
-      if (!isNew) return editor.commands.updateAttributes("image", { alt });
-      const src = await upload(url, form, parts, messages);
+      if (!file) return editor.commands.updateAttributes("image", { alt });
+      const src = await upload(url, form, file, parts, messages);
       // The writer may have cancelled during the upload.
-      if (dialog.open) editor.chain().setImage({ src, alt }).scrollIntoView().run();
+      if (dialog.open && file === newFile) editor.chain().setImage({ src, alt }).scrollIntoView().run();
     },
     remove: () => editor.commands.deleteSelection(),
   });
-  // The dialog describes the selected picture, or else adds one: the pasted or dropped `file`, if there is one.
-  return (file) => {
-    const selected = !file && editor.state.selection.node?.type.name === "image";
-    const chosen = new DataTransfer();
-    if (file) chosen.items.add(file);
-    parts.file.files = chosen.files;
-    parts.file.parentElement.hidden = selected;
-    parts.remove.hidden = !selected;
-    parts.description.value = selected ? (editor.getAttributes("image").alt ?? "") : "";
+  const describe = (file) => {
+    newFile = file;
+    parts.remove.hidden = Boolean(file);
+    parts.description.value = file ? "" : (editor.getAttributes("image").alt ?? "");
     show();
-    if (file) parts.description.focus();
+  };
+  parts.file.addEventListener("change", () => {
+    if (parts.file.files.length) describe(parts.file.files[0]);
+    // Choosing the same file again must count as a change.
+    parts.file.value = "";
+  });
+  // A pasted or dropped `file` and a selected picture need only a description. Otherwise a file is chosen first.
+  return (file) => {
+    if (file || editor.state.selection.node?.type.name === "image") describe(file);
+    else parts.file.click();
   };
 };
 

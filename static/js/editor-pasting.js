@@ -2,13 +2,26 @@
 
 // The marker of a list item in text without formatting. `BULLET` in base/text/rendering.py finds the same ones.
 const MARKER = /^\s*(?:[•·▪●○◦‣■□\uf000-\uf0ff]|(?:[-–—o§Ø]|\d{1,3}[.)])(?=\t|[ \xa0]{2}))\s*/;
+// The style that stands for each tag.
+const STYLES = {
+  b: /(^|[;\s])font-weight:(bold|[6-9]00)/,
+  i: /(^|[;\s])font-style:italic/,
+  s: /text-decoration:[^;]*line-through/,
+  sub: /vertical-align:sub/,
+  sup: /vertical-align:super/,
+};
+// Word also copies what is not meant for the reader: comments, tracked deletions and hidden text.
+const NOT_FOR_READERS = ".MsoCommentReference, [data-style*='comment-list'], .msoDel, [data-style*='mso-hide:all']";
 
 // Parse pasted HTML. Its styles become `data-style` first, because the Content-Security-Policy refuses them.
 const parse = (html) => {
   const unstyled = html
     .replace(/<style[^]*?<\/style>|<(link|base)\b[^>]*>/gi, "")
     .replace(/<[a-z][^>]*>/gi, (tag) => tag.replace(/\sstyle=/gi, " data-style="));
-  return new DOMParser().parseFromString(unstyled, "text/html").body;
+  const { body } = new DOMParser().parseFromString(unstyled, "text/html");
+  // Word wraps its long lines also after the colon of a style.
+  for (const { dataset } of body.querySelectorAll("[data-style]")) dataset.style = dataset.style.replace(/:\s+/g, ":");
+  return body;
 };
 
 // Move an element's content into a new element with the tag `name`, and return that.
@@ -18,16 +31,27 @@ const withContentOf = (element, name) => {
   return wrapper;
 };
 
+// Return HTML in which the captions of tables and folds are paragraphs. The editor has no other place for them.
+export const withPlainCaptions = (html) => {
+  const body = parse(html);
+  for (const caption of body.querySelectorAll("caption, summary")) {
+    caption.parentElement.before(withContentOf(caption, "p"));
+    caption.remove();
+  }
+  return body.innerHTML;
+};
+
 // Express as tags and attributes the formatting that other programs express as styles.
 const keepFormatting = (body) => {
   for (const element of body.querySelectorAll("[data-style]")) {
     const { style } = element.dataset;
     // Google Docs wraps everything in a <b> that is not bold.
-    if (element.matches("b") && /font-weight:\s*normal/.test(style.replace(/mso-[^;]*/g, ""))) {
+    if (element.matches("b") && /font-weight:normal/.test(style.replace(/mso-[^;]*/g, ""))) {
       element.replaceWith(...element.childNodes);
     } else if (element.matches("span")) {
-      if (/(^|[;\s])font-weight:\s*(bold|[6-9]00)/.test(style)) element.append(withContentOf(element, "b"));
-      if (/(^|[;\s])font-style:\s*italic/.test(style)) element.append(withContentOf(element, "i"));
+      for (const [tag, pattern] of Object.entries(STYLES)) {
+        if (pattern.test(style)) element.append(withContentOf(element, tag));
+      }
     }
   }
   // Word aligns a cell's paragraph instead of the cell.
@@ -49,11 +73,12 @@ const buildLists = (body) => {
   for (const paragraph of body.querySelectorAll("p[data-style*='mso-list:l']")) {
     const level = Number(/level(\d)/.exec(paragraph.dataset.style)?.[1] ?? 1);
     const marker = paragraph.querySelector("[data-style*='Ignore']");
-    const number = /(\w+)[.)]\s*$/.exec(marker?.textContent ?? "")?.[1];
+    const number = /\d+(?=[.)]?\s*$)|\p{L}+(?=[.)]\s*$)/u.exec(marker?.textContent ?? "")?.[0];
     const tag = number ? "OL" : "UL";
     marker?.remove();
     lists = paragraph.previousElementSibling === lists[0] ? lists.slice(0, level) : [];
-    if (lists[level - 1] && lists[level - 1].tagName !== tag) lists.pop();
+    // Another kind of marker begins a new list, and so does a numbering that starts again.
+    if (lists[level - 1] && (lists[level - 1].tagName !== tag || number === "1")) lists.pop();
     // A list may begin at an inner level, so its items are compared with the level at which it began.
     if (Number(lists.at(-1)?.dataset.level ?? 0) < level) {
       const list = body.ownerDocument.createElement(tag);
@@ -64,6 +89,25 @@ const buildLists = (body) => {
       lists.push(list);
     }
     lists.at(-1).appendChild(body.ownerDocument.createElement("li")).append(paragraph);
+  }
+};
+
+// Turn each row of a table into a line, for a text that takes no tables. Otherwise its cells would run together.
+const flattenTables = (body) => {
+  for (const table of [...body.querySelectorAll("table")].reverse()) {
+    for (const row of table.rows) {
+      const line = body.ownerDocument.createElement("div");
+      for (const cell of [...row.cells].filter((one) => one.textContent.trim())) {
+        for (const paragraph of cell.querySelectorAll(":scope > p")) {
+          if (paragraph.nextElementSibling) paragraph.append(body.ownerDocument.createElement("br"));
+          paragraph.replaceWith(...paragraph.childNodes);
+        }
+        if (line.hasChildNodes()) line.append(" | ");
+        line.append(...cell.childNodes);
+      }
+      table.before(line);
+    }
+    table.remove();
   }
 };
 
@@ -117,12 +161,14 @@ export const pastingProps = (box, editor, addPicture) => {
 
   return {
     transformPastedHTML: (html) => {
-      const body = parse(html);
+      const body = parse(withPlainCaptions(html));
+      for (const element of body.querySelectorAll(NOT_FOR_READERS)) element.remove();
       tellOfPictures(removePictures(body, Boolean(addPicture)));
       // What was copied from an editor needs no repair.
       if (body.querySelector("[data-pm-slice]")) return body.innerHTML;
       keepFormatting(body);
       buildLists(body);
+      if (!editor.schema.nodes.table) flattenTables(body);
       for (const paragraph of body.querySelectorAll(":scope > p")) {
         if (!paragraph.textContent.trim() && !paragraph.querySelector("img")) paragraph.remove();
       }

@@ -23,7 +23,15 @@ const TOOLBAR_ROOM = { top: 96, bottom: 96, left: 0, right: 0 };
 
 // Return the Tiptap extensions for the buttons that `has` finds. Formatting without an extension cannot be entered.
 const extensionsFor = (tiptap, has) => {
-  const link = tiptap.Link.extend({ addKeyboardShortcuts: () => ({}), inclusive: () => false }).configure({
+  const link = tiptap.Link.extend({
+    addKeyboardShortcuts: () => ({}),
+    inclusive: () => false,
+    addPasteRules() {
+      // A pasted link keeps its target even if its words look like another address.
+      const isLinked = ({ state, range }) => state.doc.rangeHasMark(range.from, range.to, this.type);
+      return this.parent().map((rule) => ({ ...rule, handler: (found) => isLinked(found) || rule.handler(found) }));
+    },
+  }).configure({
     defaultProtocol: "https",
     // The server makes links of the same addresses.
     shouldAutoLink: (text) => /^(https?:\/\/|www\.|mailto:)|@/i.test(text),
@@ -64,10 +72,12 @@ const postExtensions = (tiptap) => {
     parseHTML: () => [{ tag: "span[lang]" }],
     renderHTML: ({ HTMLAttributes }) => ["span", HTMLAttributes, 0],
   });
+  // By default code would lose the link or emphasis around it.
+  const code = tiptap.Code.extend({ excludes: "code" });
   return [
     tiptap.Heading.configure({ levels: [2, 3, 4, 5, 6] }),
     ...[tiptap.Bold, tiptap.Italic, tiptap.Strike, tiptap.Subscript, tiptap.Superscript, language],
-    ...[tiptap.Code, tiptap.CodeBlock, tiptap.HorizontalRule, tiptap.Image.configure({ inline: true })],
+    ...[code, tiptap.CodeBlock, tiptap.HorizontalRule, tiptap.Image.configure({ inline: true })],
     ...[table, tiptap.TableRow, tiptap.TableHeader.extend(aligned), tiptap.TableCell.extend(aligned), tiptap.Gapcursor],
     // An empty paragraph after a closing table gives the writer somewhere to go on.
     tiptap.TrailingNode.configure({ notAfter: ["heading", "bulletList", "orderedList", "blockquote"] }),
@@ -140,7 +150,7 @@ const start = async (box) => {
   const textarea = box.querySelector("textarea");
   // The modules' URLs come from the page, because their file names contain hashes.
   const urls = [box.dataset.library, box.dataset.pasting, box.dataset.dialogs];
-  const [tiptap, { pastingProps }, { setUpDialogs }] = await Promise.all(urls.map((url) => import(url)));
+  const [tiptap, pasting, { setUpDialogs }] = await Promise.all(urls.map((url) => import(url)));
   // On a slow connection the writer may have begun in the textarea.
   if (textarea.value !== textarea.defaultValue) return;
 
@@ -148,7 +158,7 @@ const start = async (box) => {
   const keys = Object.assign(box.querySelector(".editor-keys"), { id: `${textarea.id}_keys` });
   const editor = new tiptap.Editor({
     element: box.querySelector(".editor-page"),
-    content: box.dataset.html,
+    content: pasting.withPlainCaptions(box.dataset.html),
     extensions: extensionsFor(tiptap, (tool) => box.querySelector(`[data-tool=${tool}]`)),
     // The Content-Security-Policy forbids Tiptap's own styles.
     injectCSS: false,
@@ -162,7 +172,7 @@ const start = async (box) => {
     // The cursor keeps clear of the toolbars, which stay on the screen.
     scrollThreshold: TOOLBAR_ROOM,
     scrollMargin: TOOLBAR_ROOM,
-    ...pastingProps(box, editor, dialogs.picture),
+    ...pasting.pastingProps(box, editor, dialogs.picture),
   };
   editor.setOptions({ editorProps });
   sendChanges(editor, textarea, box.querySelector(".editor-memory"));

@@ -61,8 +61,9 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.press("link", "Nauja naujiena")
     desk.locator("[name=title_lt]").fill("Nariai parodoje")
     desk.locator("#id_body_lt_editor").fill("Susitikime Kaune.")
-    desk.get_by_role("button", name="Paveikslėlis").click()  # This is part of choosing a file, which is not counted.
-    desk.get_by_role("dialog").get_by_label("Failas").set_input_files(PHOTOGRAPH)
+    with desk.expect_file_chooser() as chooser:  # Choosing a file is not counted.
+        desk.get_by_role("button", name="Paveikslėlis").click()
+    chooser.value.set_files(PHOTOGRAPH)
     description = desk.get_by_role("dialog").get_by_role("textbox")
     description.fill("Nariai prie stendo")
     description.press("Enter")

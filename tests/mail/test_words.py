@@ -196,13 +196,18 @@ def test_a_subject_is_one_line_and_not_endless():
         ("{name", "{name}"),
         ("[x]({name})", "x“"),
         ("[x](javascript:alert)", "x“"),
-        ("[x](http://example.org)", "x“"),
+        ("[x](http://example.org)", "x“ adresas turi prasidėti https://"),
+        ("[x](mailto:{name})", "x“"),
         ("[x]({page}/more)", "x“"),
     ],
 )
 def test_faults_are_named(text, fault):
     [found] = faults(KIND, "Subject", text)
     assert fault in found
+
+
+def test_a_link_may_lead_to_an_email_address():
+    assert faults(KIND, "Subject", "[Write to us](mailto:info@example.org)") == []
 
 
 @pytest.mark.parametrize(

@@ -184,8 +184,11 @@ class FullConverter(SimpleConverter):
         return text
 
     def accepts(self, url: str) -> bool:
-        """Accept also phone numbers and the portal's own pages."""
-        return super().accepts(url) or url.startswith(("tel:", "/", "#"))
+        """Accept also phone numbers, and URLs without a scheme, which lead to the portal's own pages."""
+        has_scheme = re.match("[^/?#]*:", url) is not None
+        if has_scheme:
+            return super().accepts(url.lower()) or url.startswith("tel:")
+        return bool(url)
 
     def link(self, element: Tag, words: str, url: str) -> str:
         """Return the Markdown of a link, or its HTML after an exclamation mark, which would make it a picture."""
@@ -286,7 +289,6 @@ def _is_gap(neighbour: PageElement | None, pattern: str) -> bool:
 
 def _is_own_address(words: str, url: str) -> bool:
     """Return whether the words are an address that is rendered as a link to `url` even without markup."""
-    return (
-        url in (words, f"mailto:{words}", f"http://{words}", f"https://{words}")
-        and ADDRESS.fullmatch(words) is not None
-    )
+    # Word and Outlook add a slash to the address of a website.
+    own_urls = (words, f"mailto:{words}", f"http://{words}", f"http://{words}/", f"https://{words}")
+    return url in own_urls and ADDRESS.fullmatch(words) is not None
