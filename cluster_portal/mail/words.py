@@ -148,7 +148,7 @@ def faults(kind: EmailKind, subject: str, text: str) -> list[str]:
         errors.append(_("There is a single curly bracket: a placeholder is written as {name}."))
     for label, target in LINK.findall(text):
         if target.startswith("http://"):
-            errors.append(_("The address of the link “%(label)s” must begin with https://.") % {"label": label})
+            errors.append(_("The address of the link “%(label)s” must start with https://.") % {"label": label})
         elif not _is_valid_link_target(kind, target):
             errors.append(_("The link “%(label)s” leads to no address of this email.") % {"label": label})
     for placeholder in kind.placeholders:
