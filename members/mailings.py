@@ -201,21 +201,20 @@ def send_to(mailing: Mailing, by: User, people: list[Recipient], key: str = "") 
     transaction.
     """
     _queue(mailing, people, key=key or mailing.topic)
-    _drop_missed_members(mailing, people)
+    mailing.missed_members.set(_missed_members(mailing, people))
     mailing.sent_at = timezone.now()
     mailing.sent_by = by
     mailing.save(update_fields=["sent_at", "sent_by"])
 
 
-def _drop_missed_members(mailing: Mailing, recipients: list[Recipient]) -> None:
-    """Remove the members that have nobody among the recipients, so that their timelines do not list the mailing."""
+def _missed_members(mailing: Mailing, recipients: list[Recipient]) -> list[Member]:
+    """Return those of the mailing's members that have nobody among the recipients."""
     addresses = {person.email.lower() for person in recipients}
-    missed = [
+    return [
         member
         for member, people in people_by_member(mailing.members.all()).items()
         if addresses.isdisjoint(person.email.lower() for person in people)
     ]
-    mailing.members.remove(*missed)
 
 
 def send_test(mailing: Mailing, to: User) -> None:

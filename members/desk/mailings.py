@@ -295,7 +295,7 @@ def _preview(mailing: Mailing) -> dict[str, object]:
 
 
 def _outcome(mailing: Mailing) -> dict[str, object]:
-    """Return the template context for a sent email: its outgoing emails by status, those in trouble first."""
+    """Return the template context for a sent email: whom it missed, and its outgoing emails by status."""
     status = OutgoingMail.Status
     order = [status.FAILED, status.UNCERTAIN, status.QUEUED, status.SENDING, status.SENT, status.DISCARDED]
     mails = list(mailing.mails().order_by("to"))
@@ -303,5 +303,6 @@ def _outcome(mailing: Mailing) -> dict[str, object]:
     return {
         "outcome": [(one, theirs) for one, theirs in by_status if theirs],
         "troubled": [str(mail.pk) for mail in mails if mail.status in (status.FAILED, status.UNCERTAIN)],
+        "missed_members": mailing.missed_members.all(),
         "keep_days": periods()["email-texts"],
     }

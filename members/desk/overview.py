@@ -1,7 +1,7 @@
 """A member's overview at the desk: what waits for a decision, its people, its involvement and its timeline."""
 
 from django.contrib.postgres.search import TrigramSimilarity
-from django.db.models import Q, prefetch_related_objects
+from django.db.models import Exists, OuterRef, Q, prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext as _
 
@@ -54,7 +54,9 @@ def _timeline(request: HttpRequest, member: Member) -> Timeline:
 def _email_entries(member: Member) -> list[Entry]:
     """Return an entry for each email that staff sent to the member, or to a record that was merged into it."""
     records = Member.with_mistakes.filter(Q(pk=member.pk) | Q(merged_into=member))
-    mailings = Mailing.objects.filter(members__in=records).distinct().select_related("sent_by")
+    missed = Mailing.missed_members.through.objects.filter(mailing=OuterRef("mailing"), member=OuterRef("member"))
+    reached = Mailing.members.through.objects.filter(~Exists(missed), member__in=records)
+    mailings = Mailing.objects.filter(pk__in=reached.values("mailing")).select_related("sent_by")
     return [
         Entry(
             at=mailing.sent_at,

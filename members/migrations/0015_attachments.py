@@ -30,4 +30,9 @@ class Migration(migrations.Migration):
             name='groups',
             field=django.contrib.postgres.fields.ArrayField(base_field=models.CharField(max_length=20), blank=True, db_default=[], default=list, size=None, verbose_name='to whom'),
         ),
+        migrations.AddField(
+            model_name='mailing',
+            name='missed_members',
+            field=models.ManyToManyField(db_constraint=False, related_name='+', to='members.member', verbose_name='members left out'),
+        ),
     ]

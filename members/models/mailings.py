@@ -16,8 +16,7 @@ from members.models.member import Representative
 class Mailing(models.Model):
     """An email that the coordinator writes. It is a draft until it is sent, and then a record of what was sent.
 
-    It goes to `members`, unless it is `about` an event or a call. See `members/addressees.py`. Sending it removes the
-    members that it does not reach.
+    It goes to `members`, unless it is `about` an event or a call. See `members/addressees.py`.
     """
 
     class Untranslated(models.TextChoices):
@@ -33,6 +32,11 @@ class Mailing(models.Model):
         models.CharField(max_length=20), verbose_name=_("to whom"), default=list, db_default=[], blank=True
     )
     members = models.ManyToManyField("members.Member", related_name="+", verbose_name=_("members"))
+    # These are the `members` of which nobody was sent the email. Older releases do not know of this relation, so it
+    # has no constraint.
+    missed_members = models.ManyToManyField(
+        "members.Member", related_name="+", db_constraint=False, verbose_name=_("members left out")
+    )
     roles = ArrayField(
         models.CharField(max_length=8, choices=Representative.Role),
         verbose_name=_("to which representatives"),

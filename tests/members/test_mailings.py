@@ -11,6 +11,7 @@ from lxml import html
 
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import MailFile, OutgoingMail, Subscription
+from members.desk.merging import merge
 from members.desk.steps import take_step
 from members.models import Mailing, Member, Representative, User
 from tests import factories
@@ -301,6 +302,21 @@ def test_the_page_of_a_sent_email_says_who_did_not_get_it_and_why(desk):
     assert [words in shown.text for words in ("Nepristatyta: 1", "a@example.org", "552 too big")] == [True] * 3
     desk.post(reverse("admin:mail_outgoingmail_resend"), {**filled_in(shown, "mails"), "confirmed": ""})
     assert Mailing.objects.get().mails().get().status == "queued"
+
+
+def test_a_missed_member_stays_chosen_and_is_named_but_its_timeline_lacks_the_email(desk):
+    def has_email(member: Member) -> bool:
+        return page in desk.get(reverse("admin:members_member_overview", args=[member.pk])).text
+
+    alfa, beta = factories.member("Alfa"), factories.member("Beta")
+    owner("a@example.org", alfa)
+    page = write(desk, [alfa, beta], roles=["owner"])
+    send(desk, page)
+    assert set(Mailing.objects.get().members.all()) == {alfa, beta}
+    assert html.fromstring(desk.get(page).text).xpath("//*[@class='left-out']/a/text()") == ["Beta"]
+    assert (has_email(alfa), has_email(beta)) == (True, False)
+    merge(beta, alfa, {}, Mailing.objects.get().author)
+    assert has_email(beta)
 
 
 def test_the_list_takes_as_many_queries_for_many_emails_as_for_one(desk):
