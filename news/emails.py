@@ -22,7 +22,7 @@ from members.mail_kinds import TO_MEMBERS
 from members.mailings import in_languages_of, new_mailing, send_to
 from members.models import Member, User
 from members.people.represented import members_addresses
-from news.audiences import Audience, mails_with_key, not_yet_emailed, split_by_email
+from news.audiences import Audience, mails_with_key, not_yet_emailed, split_by_email, who_may_respond
 from news.models import TEXTS, Post
 from news.respondents import Respondent
 
@@ -71,8 +71,12 @@ def queue_invitations(
 
     `announcement` is the `Announcement` category from which the email lets the recipient unsubscribe. `put` is the
     function that queues the emails. `key` is the deduplication key of a repeated invitation, and is empty for the
-    first. This does not check who may respond. To email a post, call `send_post`.
+    first. To email a post, call `send_post`.
+
+    An invitation carries the whole text, so people who may not read a members-only post are left out.
     """
+    if post.members_only:
+        people = who_may_respond(post, people)
     subscribed = set(Subscription.objects.wanting(Announcement.NEWS).values_list("address", flat=True))
     recipients = []
     for person in people:
@@ -130,6 +134,8 @@ def send_test(post: Post, person: User) -> None:
             template=template,
             context={"post": post, "link": preview, "page": preview()},
             topic=post.topic,
+            # An invitation carries the whole text, and staff who may not read a draft can open the outgoing emails.
+            confidential=post.kind.is_inviting,
             words={language: Words(subject, words.text)},
             is_asked_for=True,
         )

@@ -17,7 +17,6 @@ from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.uploads.attachments import size_limit
 from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.base.uploads.pictures import KeepsPicture
-from members.organisation.forms import TagsField
 from news.documents import as_choice, refuse_too_many
 from news.kinds import PostKind, registered_kinds
 from news.models import Document, Post
@@ -52,11 +51,6 @@ class PostForm(EditForm):
     picture_alt_en = forms.CharField(label=_("What the picture shows (English)"), max_length=200, required=False)
     new_files = DocumentsField(label=_("Add files"), required=False)
     removed_files = RemovedFilesField(label=_("Remove files"), help_text=_("Tick a file to remove it when you save."))
-    offers = TagsField(
-        label=_("Offers that it concerns"),
-        required=False,
-        help_text=_("Separate with commas. When you publish, the members that offer any of these are emailed."),
-    )
 
     class Meta:
         model = Post

@@ -23,6 +23,7 @@ from members.reach import Reach
 from news import audiences, emails, inviting
 from news.models import Post
 from news.permissions import may_email_all_members
+from news.publishing_steps import WHOLE_TEXT_FOR_MEMBERS
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -118,7 +119,7 @@ class InviteStep(Step[Post]):
         post = self.record
         sentences: list[StrOrPromise] = [_("Everybody gets one email, with a personal link that needs no log-in.")]
         if post.members_only:
-            sentences.append(_("It is for members only, so the email has the summary, and the rest needs a log-in."))
+            sentences.append(WHOLE_TEXT_FOR_MEMBERS)
         if "subscribers" in self.groups and not post.kind.invites_guests and not post.members_only:
             sentences.append(_("Subscribers who represent no member get it as ordinary news."))
         return Preview([*sentences, *self.notes()])

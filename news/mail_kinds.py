@@ -40,13 +40,8 @@ SUMMARY = Placeholder(
 
 
 def invitation_text(context: Context) -> str:
-    """Return the post's summary for an invitation, together with its whole text as the long form.
-
-    An email can be forwarded, so a members-only post has no long form.
-    """
+    """Return the post's summary for an invitation, together with its whole text as the long form."""
     post = context["post"]
-    if post.members_only:
-        return post_summary(context)
     return _long_text(post.summary, post.lead, post.body, post.emailed_link())
 
 

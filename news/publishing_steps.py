@@ -30,6 +30,7 @@ from news.models import TEXTS, Post, PostQuerySet
 SCHEDULE_BUTTON = "_schedule"
 NOW_BUTTON = "_now"
 TEST_BUTTON = "_test"
+WHOLE_TEXT_FOR_MEMBERS = _("The invitation goes only to members and carries the whole text. Files need a log-in.")
 
 
 class PostsStep(Step[Post]):
@@ -183,6 +184,8 @@ class PublishStep(PostsStep):
             audience = describe_audience(post)
             if audience not in sentences:
                 sentences.append(audience)
+        if any(post.members_only and post.kind.is_inviting for post in self.emailed):
+            sentences.append(str(WHOLE_TEXT_FOR_MEMBERS))
         sentences.append(gettext("You can unpublish it at any time, but emails already sent cannot be recalled."))
         for post in self.unpublished:
             if post.untranslated:

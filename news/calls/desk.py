@@ -1,7 +1,10 @@
 """A call at the desk: the notes for publishing it, its unsent emails after an edit, and its answers as a workbook."""
 
 from collections.abc import Iterable
+from typing import Any
 
+from django import forms
+from django.db import models
 from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import URLPattern, path
 from django.utils import timezone
@@ -9,6 +12,7 @@ from django.utils.formats import date_format
 from django.utils.http import content_disposition_header
 from django.utils.text import Truncator
 from django.utils.translation import gettext, pgettext
+from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.required import required
 from cluster_portal.desk.admin import DeskAdmin
@@ -16,6 +20,7 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
 from members.models import Member
+from members.organisation.forms import TagsField
 from news import emails
 from news.models import CallAnswer, Post
 
@@ -80,6 +85,16 @@ def as_workbook(post: Post) -> bytes:
 
 class CallPages(DeskAdmin):
     """The views that calls add to the admin of posts."""
+
+    def formfield_for_dbfield(self, db_field: models.Field, request: HttpRequest, **kwargs: Any) -> forms.Field | None:
+        """Return a field of tags for a call's offers. Declaring it on the form would add it for every kind of post."""
+        if db_field.name == "offers":
+            return TagsField(
+                label=_("Offers that it concerns"),
+                required=False,
+                help_text=_("Separate with commas. When you publish, the members that offer any of these are emailed."),
+            )
+        return super().formfield_for_dbfield(db_field, request, **kwargs)
 
     def get_urls(self) -> list[URLPattern]:
         """Add the URL that downloads a call's answers as an XLSX file."""

@@ -33,6 +33,8 @@ class Migration(migrations.Migration):
             name='CallPartner',
             fields=[
                 ('id', models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name='ID')),
+                ('member', models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='partnerships', to='members.member', verbose_name='member')),
+                ('post', models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='partners', to='news.post', verbose_name='call for partners')),
             ],
             options={
                 'verbose_name': 'part in the outcome of a call',
@@ -89,16 +91,6 @@ class Migration(migrations.Migration):
         pgtrigger.migrations.AddTrigger(
             model_name='post',
             trigger=pgtrigger.compiler.Trigger(name='delete_delete', sql=pgtrigger.compiler.UpsertTriggerSql(func='INSERT INTO "news_postevent" ("admits_guests", "answer_by", "body_en", "body_lt", "cancelled_at", "corrections_en", "corrections_lt", "ends_at", "id", "is_call", "is_closed_early", "is_event", "is_joint_project", "is_mailed", "last_day", "member_id", "members_only", "offers", "online_url", "outcome", "outcome_on", "pgh_context_id", "pgh_created_at", "pgh_label", "pgh_obj_id", "places", "published_at", "shares_answers", "slug", "starts_at", "status", "summary_en", "summary_lt", "title_en", "title_lt", "venue") VALUES (OLD."admits_guests", OLD."answer_by", OLD."body_en", OLD."body_lt", OLD."cancelled_at", OLD."corrections_en", OLD."corrections_lt", OLD."ends_at", OLD."id", OLD."is_call", OLD."is_closed_early", OLD."is_event", OLD."is_joint_project", OLD."is_mailed", OLD."last_day", OLD."member_id", OLD."members_only", OLD."offers", OLD."online_url", OLD."outcome", OLD."outcome_on", _pgh_attach_context(), NOW(), \'delete\', OLD."id", OLD."places", OLD."published_at", OLD."shares_answers", OLD."slug", OLD."starts_at", OLD."status", OLD."summary_en", OLD."summary_lt", OLD."title_en", OLD."title_lt", OLD."venue"); RETURN NULL;', hash='054380f2493fd18c7562c1e7ff81881af3e9dea7', operation='DELETE', pgid='pgtrigger_delete_delete_04ee2', table='news_post', when='AFTER')),
-        ),
-        migrations.AddField(
-            model_name='callpartner',
-            name='member',
-            field=models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='partnerships', to='members.member', verbose_name='member'),
-        ),
-        migrations.AddField(
-            model_name='callpartner',
-            name='post',
-            field=models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='partners', to='news.post', verbose_name='call for partners'),
         ),
         migrations.AddConstraint(
             model_name='callpartner',

@@ -79,9 +79,3 @@ def test_a_saved_wording_gets_the_whole_text_but_a_short_subject(line):
     assert mail.subject == "Tema: Trumpai"
     assert "Kviečiame (Trumpai)." in mail.text
     assert "Pabaiga.\n\nLaukiame." in mail.text
-
-
-@pytest.mark.django_db
-def test_the_text_of_a_members_only_post_stays_behind_the_log_in():
-    mail = invitation(factories.call(members_only=True, summary_lt="Trumpai.", body_lt=AGENDA))
-    assert ("Trumpai." in mail.text, "Robotai" in mail.text + mail.html) == (True, False)

@@ -10,8 +10,8 @@ from django.test import Client
 from django.urls import NoReverseMatch, reverse
 from django.utils import timezone, translation
 
-from cluster_portal.mail.models import Subscription
-from members.models import Member, Representative
+from cluster_portal.mail.models import OutgoingMail, Subscription
+from members.models import Member, Representative, User
 from members.people.represented import members_addresses
 from news.events.registering import register
 from news.models import Picture, Post
@@ -199,6 +199,54 @@ def test_emails_to_outsiders_that_have_not_left_stay_once_it_is_for_members(desk
     mail_new_posts()
     edit(desk, post, members_only="on")
     assert (len(mails("alfa")), mails("svecias")) == (1, [])
+
+
+def emailed_the_secret() -> list[str]:
+    queued = OutgoingMail.objects.filter(status="queued", content__text__contains=SECRET)
+    return sorted(mail.to.partition("@")[0] for mail in queued)
+
+
+@pytest.mark.parametrize("make", [factories.event, factories.call])
+def test_its_invitation_carries_the_whole_text_to_members_alone(alfa, coordinator, make):
+    subscribe("alfa", "svecias")
+    make(members_only=True, admits_guests=False, summary_lt="Trumpai.", body_lt=SECRET, to_members_by=coordinator)
+    mail_new_posts()
+    assert (emailed_the_secret(), mails("svecias")) == (["alfa", "kontaktas"], [])
+
+
+def test_its_news_email_carries_only_the_summary(alfa):
+    subscribe("alfa")
+    secret(title_lt="Protokolas", summary_lt="Trumpai.", body_lt=SECRET)
+    mail_new_posts()
+    [mail] = mails("alfa")
+    assert ("Trumpai." in mail.text, SECRET in mail.text + mail.html) == (True, False)
+
+
+@pytest.mark.parametrize("make", [factories.event, factories.call])
+def test_queued_invitations_are_renewed_only_for_those_who_may_read_it(desk, alfa, coordinator, make):
+    subscribe("svecias")
+    beta = factories.member("Beta", email="info@example.org")
+    post = make(to_members_by=coordinator)
+    mail_new_posts()
+    assert (len(mails("svecias")), len(mails("info"))) == (1, 1)
+    # The public email address has access only while the member has no representative.
+    Representative.objects.create(member=beta, user=factories.person("beta@example.org"), role="editor")
+    edit(desk, post, members_only="on", admits_guests=None, body_lt=SECRET)
+    assert (emailed_the_secret(), mails("svecias")) == (["alfa", "kontaktas"], [])
+
+
+def test_the_outgoing_emails_show_neither_its_invitation_nor_a_test_of_it(desk, alfa, coordinator):
+    event = factories.event(members_only=True, admits_guests=False, body_lt=SECRET, status="draft")
+    page = f"/admin/news/post/publish/?post={event.pk}"
+    assert "jame bus visas tekstas" in desk.post(page, {"_test": ""}).text
+    desk.post(page, {"to_members": "on"})
+    mail_new_posts()
+    assert emailed_the_secret() == sorted(["alfa", "kontaktas"] + [coordinator.email.partition("@")[0]] * 2)
+    User.objects.filter(is_staff=True).update(desk_areas=["members"])
+    for mail in OutgoingMail.objects.all():
+        for name in ("change", "html"):
+            shown = desk.get(reverse(f"admin:mail_outgoingmail_{name}", args=[mail.pk]))
+            assert (shown.status_code, SECRET in shown.text) == (200, False)
 
 
 def test_a_scheduled_one_is_not_there_yet_and_is_unpublished_like_any_other(desk, alfa):
