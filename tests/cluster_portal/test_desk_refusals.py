@@ -75,6 +75,8 @@ def test_whatever_a_form_of_the_desk_refuses_its_page_says(db, client, refused):
             continue
         answer = client.get(address, follow=True)
         if answer.status_code != 200 or "html" not in answer["Content-Type"]:
+            # Reading a download to its end closes its file.
+            answer.getvalue()
             continue
         seen[name] += 1
         page = Page(address, answer.content.decode(), "a")

@@ -26,6 +26,8 @@ from tests.test_permissions import TABLE
 
 pytestmark = pytest.mark.django_db
 SECRET = "Paslaptingas"
+# The secret is too far down to be in the beginning of the text, which stands in for a missing summary.
+AGENDA = "Darbotvarkė. " * 50 + SECRET
 
 
 @pytest.fixture
@@ -209,14 +211,14 @@ def emailed_the_secret() -> list[str]:
 @pytest.mark.parametrize("make", [factories.event, factories.call])
 def test_its_invitation_carries_the_whole_text_to_members_alone(alfa, coordinator, make):
     subscribe("alfa", "svecias")
-    make(members_only=True, admits_guests=False, summary_lt="Trumpai.", body_lt=SECRET, to_members_by=coordinator)
+    make(members_only=True, admits_guests=False, body_lt=AGENDA, is_mailed=True, to_members_by=coordinator)
     mail_new_posts()
     assert (emailed_the_secret(), mails("svecias")) == (["alfa", "kontaktas"], [])
 
 
 def test_its_news_email_carries_only_the_summary(alfa):
     subscribe("alfa")
-    secret(title_lt="Protokolas", summary_lt="Trumpai.", body_lt=SECRET)
+    secret(title_lt="Protokolas", summary_lt="Trumpai.", body_lt=AGENDA)
     mail_new_posts()
     [mail] = mails("alfa")
     assert ("Trumpai." in mail.text, SECRET in mail.text + mail.html) == (True, False)
@@ -226,23 +228,23 @@ def test_its_news_email_carries_only_the_summary(alfa):
 def test_queued_invitations_are_renewed_only_for_those_who_may_read_it(desk, alfa, coordinator, make):
     subscribe("svecias")
     beta = factories.member("Beta", email="info@example.org")
-    post = make(to_members_by=coordinator)
+    post = make(is_mailed=True, to_members_by=coordinator)
     mail_new_posts()
     assert (len(mails("svecias")), len(mails("info"))) == (1, 1)
     # The public email address has access only while the member has no representative.
     Representative.objects.create(member=beta, user=factories.person("beta@example.org"), role="editor")
-    edit(desk, post, members_only="on", admits_guests=None, body_lt=SECRET)
+    edit(desk, post, members_only="on", admits_guests=None, body_lt=AGENDA)
     assert (emailed_the_secret(), mails("svecias")) == (["alfa", "kontaktas"], [])
 
 
 def test_the_outgoing_emails_show_neither_its_invitation_nor_a_test_of_it(desk, alfa, coordinator):
-    event = factories.event(members_only=True, admits_guests=False, body_lt=SECRET, status="draft")
+    event = factories.event(members_only=True, admits_guests=False, body_lt=AGENDA, status="draft")
     page = f"/admin/news/post/publish/?post={event.pk}"
     assert "jame bus visas tekstas" in desk.post(page, {"_test": ""}).text
     desk.post(page, {"to_members": "on"})
     mail_new_posts()
     assert emailed_the_secret() == sorted(["alfa", "kontaktas"] + [coordinator.email.partition("@")[0]] * 2)
-    User.objects.filter(is_staff=True).update(desk_areas=["members"])
+    User.objects.filter(is_staff=True).update(desk_areas=["settings"])
     for mail in OutgoingMail.objects.all():
         for name in ("change", "html"):
             shown = desk.get(reverse(f"admin:mail_outgoingmail_{name}", args=[mail.pk]))
