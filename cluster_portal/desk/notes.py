@@ -24,7 +24,7 @@ from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.required import required
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.models import Note, Task
-from cluster_portal.desk.navigation import Subject
+from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import Account, is_coordinator, staff, works_on
 from cluster_portal.desk.rows import Row, Source
 
@@ -145,7 +145,8 @@ class AboutAdmin(DeskAdmin):
             record = original.record
         else:
             record = record_named(request, request.POST.get("about") or request.GET.get("about", ""))
-        context |= {"record": record, "record_page": page_of(record)}
+        page = page_of(record)
+        context |= {"record": record, "record_page": page, "back_link": Link(gettext("Back"), page)}
         return super().render_change_form(request, context, *args, **kwargs)
 
     def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:

@@ -38,6 +38,8 @@ class ReportTable:
     columns: Sequence[str | Promise]
     rows: Callable[[int], list[ReportRow]]
     hint: str | Promise = ""
+    # Whether the values are sentences, which wrap, and not figures, which line up on the right.
+    is_text: bool = False
 
 
 @dataclass(frozen=True)

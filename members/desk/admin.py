@@ -56,7 +56,7 @@ class MemberAdmin(MemberList, CertificateSteps):
         (_("Contact person"), {"fields": ["contact_name", "contact_email", "contact_phone"]}),
         (_("What it does"), {"fields": ["summary_lt", "summary_en", "offers", "seeks", "areas", "logo"]}),
         (
-            _("More about it"),
+            _("Description and other details"),
             {
                 "classes": ["collapse"],
                 "fields": [
@@ -88,6 +88,8 @@ class MemberAdmin(MemberList, CertificateSteps):
     formfield_overrides = {
         **DeskAdmin.formfield_overrides,
         models.ManyToManyField: {"widget": forms.CheckboxSelectMultiple},
+        # The admin's own widget repeats the address above the field.
+        models.URLField: {"widget": forms.URLInput(attrs={"class": "vTextField"})},
     }
     inlines = [RepresentativeInline]
 

@@ -45,8 +45,8 @@ class DeskColleagueForm(Prompts, forms.Form):
         required=False,
         widget=forms.DateInput(attrs={"type": "date"}),
         help_text=gettext_lazy(
-            "After it the right ends by itself. Without one it stays, and who works on everything can invite colleagues"
-            " too."
+            "Access ends after this day. A colleague who has no last day and works on everything can also invite "
+            "others."
         ),
     )
     areas = forms.MultipleChoiceField(

@@ -145,7 +145,7 @@ class UserAdmin(DeskAdmin):
         """
         if obj and obj.is_erased:
             return [(None, {"fields": ["language", "is_active", "date_joined"]})]
-        person = (None, {"fields": ["email", ("first_name", "last_name"), "job_title", "phone", "language"]})
+        person = (None, {"fields": ["email", "first_name", "last_name", "job_title", "phone", "language"]})
         if obj is None:
             return [person]
         account = ["is_active", "date_joined", "last_login"]
@@ -217,6 +217,8 @@ class UserAdmin(DeskAdmin):
             EmailAddress.objects.filter(user=obj).delete()
             EmailAddress.objects.create(user=obj, email=obj.email, primary=True)
             emails.account_made(obj)
+            message = gettext("An email that explains how to log in is on its way to %(address)s.")
+            messages.success(request, message % {"address": obj.email})
 
     def save_related(self, request: HttpRequest, form: Any, formsets: Any, change: bool) -> None:
         """Save the person's roles in members, and show warnings about anybody who lost access.

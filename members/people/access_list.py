@@ -76,7 +76,7 @@ def remarks_on_access(member: Member) -> list[str]:
     nobody else has.
     """
     if member.status != Member.Status.ACTIVE:
-        return [_("Nobody has access, because the membership is not active.")]
+        return [_("The membership is not active, so its representatives cannot see what is for members only.")]
     sentences = []
     listed = listed_address(member)
     if member.contact_email and listed != member.contact_email:

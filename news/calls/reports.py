@@ -33,5 +33,6 @@ YEAR = [
         title=gettext_lazy("Joint projects of members"),
         columns=[gettext_lazy("What came of it"), gettext_lazy("Members that took part")],
         rows=joint_projects,
+        is_text=True,
     )
 ]

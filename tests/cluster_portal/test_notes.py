@@ -116,3 +116,8 @@ def test_notes_and_tasks_are_of_those_who_work_on_what_they_are_about(client, co
     client.post(reverse("admin:desk_task_add"), {**task, "assignee": coordinator.pk})
     client.post(reverse("admin:desk_note_add"), {**task, "kind": "call", "day": today})
     assert (Task.objects.count(), Note.objects.count()) == (1, 0)
+
+
+def test_the_form_of_a_task_about_no_record_leads_back_to_the_start_page(client, coordinator):
+    client.force_login(coordinator)
+    assert client.get(reverse("admin:desk_task_add")).context["back_link"].address == reverse("admin:index")

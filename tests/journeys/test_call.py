@@ -76,7 +76,7 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     hand.begin()
     hand.open("Bendras stendas")
     hand.press("link", "Įrašyti rezultatą")
-    desk.locator("[name=outcome]").fill("Stende dalyvavo du nariai.")
+    desk.locator("[name=outcome]").fill("Stende dalyvavo du nariai. " + "Sulaukta daug užsakymų. " * 8)
     hand.press("checkbox", "Alfa")
     hand.press("button", "Išsaugoti rezultatą")
     expect(desk.locator("#outcome")).to_contain_text(re.compile("Stende dalyvavo du nariai.*Alfa", re.DOTALL))
@@ -84,3 +84,8 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     expect(member.locator(".call")).to_contain_text("Stende dalyvavo du nariai.")
     desk.goto("/admin/reports/readiness/")
     expect(desk.get_by_role("row", name="Bendri narių projektai 1", exact=True)).to_be_visible()
+    # A long outcome must not push the names of the members out of sight.
+    desk.set_viewport_size({"width": 1280, "height": 800})
+    desk.goto("/admin/reports/year/")
+    projects = desk.get_by_role("region", name="Bendri narių projektai")
+    assert projects.evaluate("box => box.scrollWidth <= box.clientWidth")

@@ -126,6 +126,11 @@ def test_a_person_invited_from_the_overview_represents_that_member(desk, has_own
     saved = desk.post(form, {**filled_in(desk.get(form), "email"), "email": "tomas@example.org"})
     assert saved.url == overview(alfa)
     assert alfa.representatives.get(user__email="tomas@example.org").role == role
+    assert "kaip prisijungti, siunčiamas adresu tomas@example.org" in desk.get(saved.url).text
+
+
+def test_the_overview_of_a_suspended_member_says_which_access_its_people_lack(desk):
+    assert "nemato to, kas skirta tik nariams" in desk.get(overview(factories.member(status="suspended"))).text
 
 
 def test_the_timeline_has_the_emails_sent_to_the_member_and_to_its_merged_records(desk, coordinator):
