@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, cast
 from django import forms
 from django.conf import settings
 from django.db.models import QuerySet
-from django.http import HttpRequest, HttpResponse, QueryDict
+from django.http import Http404, HttpRequest, HttpResponseBase, QueryDict
 from django.urls import URLPattern, path
 from django.utils.formats import date_format
 from django.utils.timezone import localdate
@@ -18,6 +18,7 @@ from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.outbox import Letter, Recipient, render_letters, without_repeats
+from cluster_portal.mail.views import framed
 from members.models import Member, User
 from members.reach import Reach
 from news import audiences, emails, inviting
@@ -129,7 +130,8 @@ class InviteStep(Step[Post]):
         reaches = [(gettext("The repeated invitation"), self.unanswered.members)]
         if "matching" in self.uninvited and ("matching" in self.groups or not self.may_email_all):
             reaches.append((gettext("Members whose offers match"), self.uninvited["matching"]))
-        if "all" in self.uninvited:
+        # Beside a repeated invitation, "All members: it reaches 0" would read as if nobody got the email.
+        if "all" in self.uninvited and ("all" in self.groups or "unanswered" not in self.groups):
             reaches.append((gettext("All members"), self.uninvited["all"]))
         return reaches
 
@@ -141,6 +143,14 @@ class InviteStep(Step[Post]):
         # The footer's reason and its link to unsubscribe differ between the recipients.
         kind = replace(KINDS[post.kind.invitation_template], reason="", announcement="")
         return render_letters(kind, readers, {"post": post, "link": post.emailed_link}, None)
+
+    def letter_in(self, language: str) -> Letter:
+        """Return the invitation in this language. Raise Http404 if it cannot be sent, or no recipient reads that."""
+        if not self.obstacles():
+            for letter in self.letters():
+                if letter.language == language:
+                    return letter
+        raise Http404
 
     def take(self, by: User) -> str:
         """Email the chosen groups, and return a message with the number of emails."""
@@ -168,10 +178,15 @@ class InvitingPages(DeskAdmin):
             *super().get_urls(),
         ]
 
-    def invite_view(self, request: HttpRequest, pk: int) -> HttpResponse:
-        """Show who can be invited to the event or the call, or on POST lock the post and invite them."""
+    def invite_view(self, request: HttpRequest, pk: int) -> HttpResponseBase:
+        """Show who can be invited to the event or the call, or on POST lock the post and invite them.
+
+        `?letter=` names a language, and asks for the email alone, for the iframe on that page.
+        """
         if request.method == "POST":
             self.lock(str(pk))
         post = self.get_editable_or_404(request, pk)
         step = InviteStep(submitted_data(request), post, may_email_all=may_email_all_members(request.user))
+        if "letter" in request.GET:
+            return framed(request, step.letter_in(request.GET["letter"]).html)
         return self.run_step(request, step)

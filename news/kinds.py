@@ -129,6 +129,8 @@ class PostKind:
 
     # Publishing
 
+    unpublishing_note = _("You can unpublish it at any time, but emails already sent cannot be recalled.")
+
     def publishing_notes(self) -> list[str]:
         """Return the sentences that the coordinator should read before publishing the post."""
         return []

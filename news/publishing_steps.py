@@ -186,7 +186,7 @@ class PublishStep(PostsStep):
                 sentences.append(audience)
         if any(post.members_only and post.kind.is_inviting for post in self.emailed):
             sentences.append(str(WHOLE_TEXT_FOR_MEMBERS))
-        sentences.append(gettext("You can unpublish it at any time, but emails already sent cannot be recalled."))
+        sentences += dict.fromkeys(str(post.kind.unpublishing_note) for post in self.unpublished)
         for post in self.unpublished:
             if post.untranslated:
                 message = gettext(
@@ -325,7 +325,7 @@ def describe_audience(post: Post) -> str:
 
 
 def describe_published(posts: Sequence[Post], at: datetime | None) -> str:
-    """Return the message that says how many posts were published, or scheduled for `at`, and whether emails follow."""
+    """Return the message that says what was published, or scheduled for `at`, and whether emails follow."""
     count = len(posts)
     email_count = sum(
         audiences.count_recipients(
@@ -340,8 +340,11 @@ def describe_published(posts: Sequence[Post], at: datetime | None) -> str:
         if email_count:
             sentences.append(gettext("Emails will be sent then."))
     else:
-        message = ngettext("%(count)d post was published.", "%(count)d posts were published.", count)
-        sentences = [message % {"count": count}]
+        if count == 1:
+            sentences = [gettext("Published: “%(title)s”.") % {"title": posts[0]}]
+        else:
+            message = ngettext("%(count)d post was published.", "%(count)d posts were published.", count)
+            sentences = [message % {"count": count}]
         if email_count:
             sentences.append(gettext("Emails being sent: %(count)d.") % {"count": email_count})
     return " ".join(sentences)

@@ -114,6 +114,8 @@ class EventKind(PostKind):
 
     # Publishing
 
+    unpublishing_note = _("You can unpublish it until somebody registers, but emails already sent cannot be recalled.")
+
     def publishing_notes(self) -> list[str]:
         """Return the publishing page's notes: the event's time, venue and terms, and the waiting list it invites."""
         notes = [desk.as_announced(self.post)]

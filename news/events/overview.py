@@ -15,6 +15,7 @@ from news.events import door
 from news.events.steps import AddAttendee
 from news.inviting import InvitationsSent, invitations_sent
 from news.models import Post, Registration
+from news.writing import mailings_about
 
 
 class EventState(NamedTuple):
@@ -132,6 +133,11 @@ def _slides(post: Post) -> Action:
     return Action(gettext("Send slides to those who came"), url, "mail")
 
 
+def _has_written_to_attendees(post: Post) -> bool:
+    """Return whether an email has been sent to the group of those who attended."""
+    return mailings_about(post).filter(groups__contains=["attended"], sent_at__isnull=False).exists()
+
+
 def _main_action(post: Post, counts: door.Counts, invited: InvitationsSent) -> Action | None:
     """Return the action for the header's filled button, or None.
 
@@ -139,7 +145,7 @@ def _main_action(post: Post, counts: door.Counts, invited: InvitationsSent) -> A
     """
     if post.is_hidden or post.cancelled_at:
         return None
-    if post.is_over and counts.present:
+    if post.is_over and counts.present and not _has_written_to_attendees(post):
         return _slides(post)
     # The invitation that was ordered with the publication is queued a moment later.
     is_invited = invited.people or post.to_members_by_id
@@ -156,7 +162,7 @@ def _next_actions(post: Post, counts: door.Counts, invite: Action | None) -> lis
     if post.is_online and not post.online_url and not (post.cancelled_at or post.is_over):
         hint = gettext("Those who have a place are emailed the link.")
         actions.append(Action(gettext("Add the link to join"), f"{form}#id_online_url", "video", hint))
-    if invite and post.free_places() != 0:
+    if invite and post.free_places() != 0 and not post.to_members_by_id:
         actions.append(invite)
     if post.is_ahead and counts.waiting:
         hint = gettext("They go to those who are waiting.")

@@ -35,7 +35,7 @@ for (const table of document.querySelectorAll("#result_list")) {
 if (document.activeElement === document.body)
   document
     .querySelector("#content .errorlist:not(.nonfield)")
-    ?.parentElement.querySelector("input:not([type=hidden]), select, textarea")
+    ?.parentElement.querySelector("input:not([type=hidden], .kept-files *), select, textarea")
     ?.focus();
 // A menu is a <details> element, which works without scripts. With them, Escape or leaving the menu closes it.
 const closeMenusOutside = (event) => {

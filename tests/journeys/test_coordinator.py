@@ -70,7 +70,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     expect(desk.get_by_role("img", name="Nariai prie stendo")).to_be_visible()
     hand.press("button", "Paskelbti…")
     hand.press("button", "Paskelbti dabar")
-    hand.said("Paskelbta 1 naujiena.")
+    hand.said("Paskelbta: „Nariai parodoje“.")
     assert hand.presses == 3
 
     hand.begin()  # Write to all members.

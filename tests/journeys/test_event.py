@@ -44,7 +44,7 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
     hand.press("checkbox", "Gali dalyvauti ir svečiai")
     hand.press("button", "Paskelbti…")
     hand.press("button", "Paskelbti dabar")
-    hand.said("Paskelbta 1 naujiena.")
+    hand.said("Paskelbta: „Meistrų mokymai“.")
     assert hand.presses == 5
     mail_new_posts()
 

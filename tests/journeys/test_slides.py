@@ -48,3 +48,15 @@ def test_slides_reach_those_who_came_in_four_presses(person, inbox, coordinator)
         )
     hand.press("link", "Mokymai")
     expect(desk.locator("#content .row", has_text=NAME)).to_contain_text("2 gavėjai")
+
+
+def test_a_refused_file_leaves_the_focus_on_the_file_field_and_not_on_a_kept_file(person, coordinator):
+    desk = person(coordinator.email)
+    desk.goto("/admin/members/mailing/add/")
+    desk.locator("[name=subject_lt]").fill("Skaidrės")
+    desk.locator("#id_text_lt_editor").fill("Pridedame.")
+    slides = {"name": NAME, "mimeType": "application/zip", "buffer": SLIDES}
+    desk.set_input_files("[name=new_files]", [slides, {**slides, "name": "programa.exe", "buffer": b"MZ"}])
+    desk.locator("[name=_save]").click()
+    expect(desk.locator(".kept-files")).to_contain_text(NAME)
+    expect(desk.locator("[name=new_files]")).to_be_focused()

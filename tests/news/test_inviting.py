@@ -72,6 +72,22 @@ def test_an_event_published_in_silence_is_sent_later_to_those_who_have_not_regis
     assert inviting.invitations_sent(event) == (3, timezone.now())
 
 
+def test_the_invitation_is_shown_as_its_readers_see_it_without_a_personal_link(desk):
+    event = factories.event(is_mailed=False, body_lt="| Laikas | Tema |\n| - | - |\n| 10:00 | Sauga |")
+    assert 'src="?letter=lt"' in desk.get(page(event)).text
+    letter = desk.get(page(event), {"letter": "lt"})
+    assert letter["X-Frame-Options"] == "SAMEORIGIN"
+    assert "Sauga</td>" in letter.text
+    assert "/renginiai/nuoroda/" not in letter.text
+    assert desk.get(page(event), {"letter": "de"}).status_code == 404
+
+
+def test_a_repeated_invitation_does_not_say_that_it_reaches_nobody(desk, invited):
+    shown = desk.get(page(invited)).text
+    assert "pasieks 3 iš 3" in shown
+    assert "pasieks 0 iš" not in shown
+
+
 def test_a_registration_answers_for_the_member_and_a_cancellation_for_the_person(desk):
     add_colleague("Alfa", "kolega")
     add_colleague("Beta", "kitas")

@@ -58,7 +58,7 @@ def test_a_draft_is_saved_and_published_after_a_page_that_says_how_many_are_emai
     assert "„Šventė“ dar neišversta į anglų kalbą: antraštė, tekstas." in page
     Post.objects.update(published_at=timezone.now() - timedelta(days=9))  # The draft was written long ago.
     done = desk.post(answer.url, {"is_mailed": "on"}, follow=True).content.decode()
-    assert "Paskelbta 1 naujiena. Siunčiama laiškų: 2." in done
+    assert "Paskelbta: „Šventė“. Siunčiama laiškų: 2." in done
     assert "Būsena: juodraštis → paskelbta" in done  # This line is in the post's history.
     assert client.get("/naujienos/svente/").status_code == 200
     assert mailed() == readers
@@ -134,7 +134,7 @@ def test_several_posts_are_published_and_taken_back_from_the_list_after_the_same
     page = desk.post("/admin/news/post/", {"action": "publish", **chosen})
     assert Post.objects.published().get() == second
     assert "Naujiena a" in desk.get(page.url).content.decode()
-    assert "Paskelbta 1 naujiena." in desk.post(page.url, follow=True).content.decode()
+    assert "Paskelbta: „Naujiena a“." in desk.post(page.url, follow=True).content.decode()
     second.refresh_from_db()
     assert second.published_at == old  # It was already published, so its date is unchanged.
     page = desk.post("/admin/news/post/", {"action": "take_back", **chosen})

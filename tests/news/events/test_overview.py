@@ -6,6 +6,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from lxml import html
 
+from members.models import Mailing
 from news import audiences, emails
 from news.events import registering
 from news.models import Post, Registration
@@ -101,6 +102,25 @@ def test_an_open_event_asks_for_its_invitation_and_for_its_missing_link(desk, co
     emails.send_post(event, audiences.all_members(event, coordinator))
     Post.objects.update(online_url="https://example.org/meet")
     assert offered(desk, event) == (["Vyksta registracija"], [], ["invite/"])
+
+
+def test_an_invitation_ordered_with_the_publication_is_not_asked_for(desk, coordinator):
+    event = factories.event(to_members_by=coordinator)
+    assert offered(desk, event)[1:] == ([], [])
+
+
+def test_publishing_an_event_says_until_when_it_can_be_unpublished(desk):
+    draft = factories.event(status="draft")
+    assert "kol niekas neužsiregistravo" in desk.get(f"/admin/news/post/publish/?post={draft.pk}").text
+
+
+def test_slides_that_were_sent_are_not_asked_for_again(desk, event, clock, coordinator):
+    event.registrations.filter(name="Ona").update(attended=True)
+    clock(at(15, 9))
+    Mailing.objects.create(author=coordinator, about=f"event:{event.pk}", groups=["attended"])
+    assert offered(desk, event)[1] == ["Siųsti skaidres dalyvavusiems"]
+    Mailing.objects.update(sent_at=at(15, 8), sent_by=coordinator)
+    assert offered(desk, event)[1] == []
 
 
 def test_after_the_event_the_slides_go_to_those_who_came(desk, event, clock):
