@@ -25,7 +25,7 @@ class Note(models.Model):
     """An internal note about a member, a person or an application. Only the coordinator's staff see it."""
 
     class Kind(models.TextChoices):
-        CALL = "call", _("call")
+        CALL = "call", _("phone call")
         MEETING = "meeting", _("meeting")
         EMAIL = "email", _("email")
         OTHER = "other", _("note")

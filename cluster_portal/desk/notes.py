@@ -171,9 +171,11 @@ class AboutAdmin(DeskAdmin):
             self.log_done(request, obj.record or obj, self.removed)
 
     def response_add(self, request: HttpRequest, obj: Any, post_url_continue: str | None = None) -> HttpResponse:
-        """Confirm that the note or task was saved, and redirect to its record's page, or else to the start page."""
+        """Confirm that the note or task was saved, and redirect to its record's timeline or to the start page."""
         messages.success(request, gettext("Saved."))
-        return redirect(page_of(obj.record))
+        if obj.record is None:
+            return redirect("admin:index")
+        return redirect(f"{page_of(obj.record)}#timeline")
 
     response_change = response_add
 

@@ -59,6 +59,11 @@ class Letter:
     html: str
     recipients: list[Recipient]
 
+    @property
+    def text_without_marks(self) -> str:
+        """Return the plain text without the ">" that begins each quoted line, for a preview at the desk."""
+        return "\n".join(line.removeprefix("> ") for line in self.text.replace("\n>\n", "\n\n").splitlines())
+
 
 def without_repeats(recipients: Iterable[Recipient]) -> list[Recipient]:
     """Return the recipients without duplicate email addresses, ignoring case. The first of each is kept."""

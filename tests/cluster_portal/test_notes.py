@@ -35,7 +35,7 @@ def test_a_note_stands_in_the_records_history_and_is_the_staffs_alone(client, co
     typed = {"about": about(markup(client.get(page))), "kind": "call", "day": timezone.localdate()}
     empty = client.post(reverse("admin:desk_note_add"), {**typed, "text": "   "})
     assert "Įrašykite pastabą." in markup(empty)
-    assert client.post(reverse("admin:desk_note_add"), {**typed, "text": "Atsiliepė\nOna."}).url == page
+    assert client.post(reverse("admin:desk_note_add"), {**typed, "text": "Atsiliepė\nOna."}).url == f"{page}#timeline"
     shown = markup(client.get(page))
     assert "Skambutis" in shown.split("Istorija</h2>")[1]
     assert "Atsiliepė<br>Ona." in shown

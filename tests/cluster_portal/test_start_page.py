@@ -258,7 +258,7 @@ def test_a_task_waits_for_its_assignee_from_its_day_until_it_is_done(desk, coord
     page = desk.get(reverse("admin:members_member_overview", args=[member.pk]))
     about = markup(page).split('name="about" value="')[1].split('"')[0]
     typed = {"about": about, "text": "Paskambinti", "due_on": today + timedelta(days=3), "assignee": coordinator.pk}
-    assert desk.post(reverse("admin:desk_task_add"), typed).url == page.wsgi_request.path
+    assert desk.post(reverse("admin:desk_task_add"), typed).url == f"{page.wsgi_request.path}#timeline"
     assert "tasks" not in waits(desk)
     assert [row.label for row in desk.get("/admin/").context["dates"]] == ["Paskambinti"]
     Task.objects.update(due_on=today)
