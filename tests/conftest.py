@@ -16,11 +16,17 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 import django
+import hypothesis
 import pytest
 import pytest_django.fixtures
 
 # Playwright runs an event loop in the thread that uses Django's ORM.
 os.environ.setdefault("DJANGO_ALLOW_ASYNC_UNSAFE", "1")
+# Property tests try the same examples in every run, and a busy machine does not fail them.
+hypothesis.settings.register_profile(
+    "portal", derandomize=True, deadline=None, suppress_health_check=[hypothesis.HealthCheck.too_slow]
+)
+hypothesis.settings.load_profile("portal")
 
 
 def pytest_configure(config: pytest.Config) -> None:

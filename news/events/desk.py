@@ -9,7 +9,6 @@ from django.contrib.contenttypes.models import ContentType
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect
-from django.template.loader import render_to_string
 from django.urls import URLPattern, path
 from django.utils import timezone
 from django.utils.http import content_disposition_header
@@ -109,11 +108,11 @@ def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:
 
 
 def _door_state(post: Post, counts: door.Counts) -> dict[str, object]:
-    """Return what `static/js/door.js` shows after a tick: who is present, the counts, and the figures as HTML."""
+    """Return what `static/js/door.js` shows after a tick: who is present, the counts, and the figures by label."""
     return {
         "present": list(post.registrations.listed().filter(attended=True).values_list("pk", flat=True)),
         "counts": asdict(counts),
-        "figures": render_to_string("admin/components/figures.html", {"figures": overview.figures(post, counts)}),
+        "figures": {str(figure.label): figure.number for figure in overview.figures(post, counts)},
     }
 
 

@@ -5,6 +5,8 @@ import pgtrigger.compiler
 import pgtrigger.migrations
 from django.db import migrations, models
 
+import cluster_portal.base.dates
+
 # An outcome is dated by the edit that wrote it. Later corrections of its text do not count. If the post was created
 # with its outcome, the history does not know the date, and the call stays in the yearly report of its publication.
 DATE_OUTCOMES = """
@@ -62,7 +64,7 @@ class Migration(migrations.Migration):
         migrations.AddField(
             model_name='post',
             name='outcome_on',
-            field=models.DateField(blank=True, null=True, verbose_name='date of the outcome'),
+            field=models.DateField(blank=True, null=True, validators=[cluster_portal.base.dates.day_until_now], verbose_name='date of the outcome'),
         ),
         migrations.AddField(
             model_name='postevent',
@@ -72,7 +74,7 @@ class Migration(migrations.Migration):
         migrations.AddField(
             model_name='postevent',
             name='outcome_on',
-            field=models.DateField(blank=True, null=True, verbose_name='date of the outcome'),
+            field=models.DateField(blank=True, null=True, validators=[cluster_portal.base.dates.day_until_now], verbose_name='date of the outcome'),
         ),
         # The history's triggers are absent at this point, so the dating is not recorded as an edit.
         migrations.RunSQL(DATE_OUTCOMES, migrations.RunSQL.noop),

@@ -14,7 +14,12 @@
       tick.name = isPresent ? "absent" : "present";
     }
     for (const number of document.querySelectorAll("[data-count]")) number.textContent = counts[number.dataset.count];
-    document.querySelector(".figures").outerHTML = figures;
+    for (const figure of document.querySelectorAll(".figures > li")) {
+      const number = figures[figure.querySelector(".meta").textContent.trim()];
+      if (number === undefined) continue;
+      figure.querySelector(".number").firstChild.data = `${number} `;
+      figure.querySelector("progress")?.setAttribute("value", number);
+    }
     if (counts.present) document.getElementById("all-present")?.remove();
   };
 

@@ -114,7 +114,7 @@ def test_each_email_of_an_admission_can_be_looked_at_before_it(desk, application
     letters = page.context["preview"].letters
     voters = sorted(founder.voter.email for founder in founders)
     assert [[person.email for person in letter.recipients] for letter in letters] == [[applicant.email], voters]
-    assert f'<summary lang="lt">{letters[0].subject}</summary>' in markup(page)
+    assert f'<summary lang="lt"><span>{letters[0].subject}</span>' in markup(page)
     typed = desk.post(url(application, "admit"), ANNOUNCEMENT | {"_preview": ""})
     assert "Sveikiname!" in markup(typed).split('id="letters"')[1]
     faulty = markup(desk.post(url(application, "admit"), {"text_lt": "{vardas}", "_preview": ""}))

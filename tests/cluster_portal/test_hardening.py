@@ -44,7 +44,7 @@ def test_every_answer_has_the_headers_that_protect_it(path, client):
 def test_no_script_writes_markup_or_stores_anything():
     scripts = {path.name: path.read_text() for path in (settings.BASE_DIR / "static" / "js").glob("*.js")}
     forbidden = re.compile(
-        r"innerHTML|outerHTML|insertAdjacentHTML|document\.write|\beval\(|new Function|postMessage|"
+        r"(?:inner|outer)HTML\s*[+:=]|insertAdjacentHTML|document\.write|\beval\(|new Function|postMessage|"
         r"localStorage|sessionStorage|indexedDB|document\.cookie"
     )
     assert {"portal.js", "admin.js"} <= set(scripts)

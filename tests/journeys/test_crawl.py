@@ -33,7 +33,7 @@ ADDRESS = "labai-ilgas-imones-pavadinimas-kuris-netelpa-i-ekrana.lt"
 APPLICANTS = [Status.DRAFT, Status.SUBMITTED, Status.INFORMATION_REQUESTED, Status.REJECTED]
 COORDINATORS = [Status.SUBMITTED, Status.VOTING, Status.APPROVED, Status.REJECTED, Status.CLOSED]
 # This script returns a page's internal links, excluding downloads.
-LINKS = """[...document.querySelectorAll("a[href]:not([download])")]
+LINKS = """[...document.querySelectorAll("a[href]:not([download], [contenteditable] a)")]
   .filter((link) => link.origin === location.origin && !/\\.\\w+$|\\/pdf\\/$/.test(link.pathname))
   .map((link) => link.pathname + link.search)"""
 
@@ -171,7 +171,8 @@ def test_no_page_has_a_fault(person):
     create_records()
     found: list[Fault] = []
     for language in ("lt", "en"):
-        seen = {"", "my-data", "applications:attachment", "news:file"}  # These are downloads or unknown URLs.
+        # These are downloads or unknown URLs.
+        seen = {"", "my-data", "applications:attachment", "news:file", "admin:members_user_data"}
         with translation.override(language):
             everybody, members = beginnings(), reverse("members:list")
         for email, paths in everybody.items():

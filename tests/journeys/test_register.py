@@ -29,6 +29,7 @@ def test_a_register_is_imported_from_the_start_page(person):
             page.get_by_role("button", name="Tikrinti failą").click()
 
     page.goto("/admin/")
+    page.locator(".bar .narrow > summary").click()
     page.locator(".bar").get_by_role("link", name="Nariai").click()
     page.get_by_role("link", name="Importuoti narius").click()
     look("choose")

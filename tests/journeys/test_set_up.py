@@ -39,6 +39,7 @@ def test_the_superuser_opens_the_portal_after_a_mistake(bare, superuser, person)
     page.get_by_role("button", name="Atverti portalą").click()
     expect(page.get_by_text("Portalas veikia.")).to_be_visible()
     expect(page.locator("[name=name_lt]")).to_have_value(TYPED["name_lt"])
+    page.locator(".bar .menu > summary:visible").click()
     page.get_by_role("link", name="Į portalą").click()
     expect(page.locator("h1")).to_have_text(TYPED["name_lt"])
     assert Identity.objects.get().primary_colour == TYPED["primary_colour"]

@@ -228,7 +228,7 @@ def test_a_lost_second_factor_is_reset_by_a_superuser_and_the_person(client, coo
     assert (stranger.get(address, follow=True).status_code, stranger.post(address).status_code) == (404, 404)
     assert Authenticator.objects.count() == 2
     shown = client.get(f"/admin/members/user/{coordinator.pk}/change/").content.decode()
-    assert "dviejų veiksnių autentifikavimas nustatytas iš naujo" in shown
+    assert "dviejų veiksnių autentifikavimas nustatytas iš naujo" in shown.lower()
 
 
 def test_one_person_alone_resets_no_second_factor(client, coordinator, superuser):
