@@ -93,6 +93,7 @@ from cluster_portal.operations.models import Backup
 from cluster_portal.page_cache import generation
 from cluster_portal.reports import tables
 from members.models import Area, Mailing, Member, Tag, User
+from members.models.mailings import MEMBERS_OF_EVENT
 from news.models import Post
 
 
@@ -304,6 +305,7 @@ def register_emails() -> None:
         "": members.mailings.ChosenMembers,
         "event": news.writing.Participants,
         "call": news.writing.Interested,
+        MEMBERS_OF_EVENT: news.writing.AllMembers,
     }
     files.NEEDED_ELSEWHERE += [members.mailings.files_of_drafts]
     topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE

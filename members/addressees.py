@@ -13,7 +13,7 @@ from django.db.models import Model
 from cluster_portal.desk.navigation import Link
 from cluster_portal.mail.outbox import Recipient
 from cluster_portal.mail.words import Words
-from members.models import Mailing
+from members.models import Mailing, User
 from members.reach import Reach
 
 if TYPE_CHECKING:
@@ -68,6 +68,10 @@ class Addressees:
         """The link to the page that lists the mailing."""
         raise NotImplementedError
 
+    def seen_by(self, user: User) -> "Addressees":
+        """Return the object whose `section` and `back_link` this user can open. The default is this one."""
+        return self
+
     def group_choices(self) -> list[tuple[str, str]]:
         """Return the names and labels of the groups that can be chosen in the form's field `groups`."""
         return []
@@ -93,7 +97,7 @@ class Addressees:
         raise NotImplementedError
 
 
-# The subclasses, by the part of `Mailing.about` before the colon. That is empty for an email to members.
+# The subclasses, by the part of `Mailing.about` before the colon. That is empty if no post is concerned.
 ADDRESSEES: dict[str, type[Addressees]] = {}
 
 

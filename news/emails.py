@@ -89,7 +89,7 @@ def queue_invitations(
         key=key or post.kind.invitation_key,
         recipients=recipients,
         template=post.kind.invitation_template,
-        context={"post": post},
+        context={"post": post, "has_files": bool(post.files())},
         topic=post.topic,
         series=post.topic,
         kind=REMINDER if key else "",
@@ -132,7 +132,7 @@ def send_test(post: Post, person: User) -> None:
             key=f"test:{post.topic}:{language}:{uuid4()}",
             recipients=[Recipient(person.email, language)],
             template=template,
-            context={"post": post, "link": preview, "page": preview()},
+            context={"post": post, "link": preview, "page": preview(), "has_files": bool(post.files())},
             topic=post.topic,
             # An invitation carries the whole text, and staff who may not read a draft can open the outgoing emails.
             confidential=post.kind.is_inviting,

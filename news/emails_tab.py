@@ -10,8 +10,9 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail
 from members.desk.mailing_rows import COUNTS, EmailRow, mailing_rows
+from members.models import Mailing
 from news.models import Post
-from news.writing import mailings_about
+from news.writing import mailings_about, mailings_to_members_about
 
 # The title and the icon of each kind of email that is listed. Those that answer one person's action are not.
 LISTED = {
@@ -28,12 +29,13 @@ LISTED = {
 }
 
 
-def rows_about(post: Post, *, links_to_outbox: bool) -> list[EmailRow]:
+def rows_about(post: Post, *, links_to_outbox: bool, with_members: bool = False) -> list[EmailRow]:
     """Return the rows of the post's tab "Emails": drafts first, and then the newest first.
 
     With `links_to_outbox`, an email that has no page of its own links to its lines among the outgoing emails.
+    `with_members` adds what was written to all members, which only staff who work on members may see.
     """
-    rows = mailing_rows(list(mailings_about(post)))
+    rows = mailing_rows(list(_mailings(post, with_members=with_members)))
     for batch in _batches(post).annotate(at=Max("created_at"), **COUNTS):
         title, icon = LISTED[batch["listed_as"]]
         url = ""
@@ -44,9 +46,16 @@ def rows_about(post: Post, *, links_to_outbox: bool) -> list[EmailRow]:
     return sorted(rows, key=attrgetter("is_draft", "at"), reverse=True)
 
 
-def count_rows(post: Post) -> int:
+def count_rows(post: Post, *, with_members: bool = False) -> int:
     """Return the number of rows in the post's tab "Emails"."""
-    return mailings_about(post).count() + _batches(post).distinct().count()
+    return _mailings(post, with_members=with_members).count() + _batches(post).distinct().count()
+
+
+def _mailings(post: Post, *, with_members: bool) -> QuerySet[Mailing]:
+    """Return what staff have written about the post, with or without the emails to all members."""
+    if with_members:
+        return mailings_about(post) | mailings_to_members_about(post)
+    return mailings_about(post)
 
 
 def _batches(post: Post) -> QuerySet:

@@ -11,6 +11,7 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import forget_mails
 from cluster_portal.operations.retention import Rule
 from members.models import Mailing
+from members.models.mailings import TO_MEMBERS
 from members.privacy.tables import Excerpt, PersonalDataTable, addressed, addresses
 from news.calls import upkeep
 from news.events import forgetting
@@ -50,7 +51,7 @@ def erase_old(retention: timedelta) -> int:
     The recipients of equally old emails about events and calls are erased too, even if the post has been deleted.
     What the coordinator wrote in them is deleted.
     """
-    Mailing.objects.exclude(about="").filter(created_at__lt=timezone.now() - retention).delete()
+    Mailing.objects.exclude(TO_MEMBERS).filter(created_at__lt=timezone.now() - retention).delete()
     mails = OutgoingMail.objects.filter(Q(series__startswith="event:") | Q(series__startswith="call:"))
     forget_mails(mails.filter(created_at__lt=timezone.now() - retention), FORGOTTEN)
     return erase(old_registrations(retention)) + upkeep.erase(old_answers(retention))

@@ -2,7 +2,7 @@
 
 from functools import lru_cache
 
-from django.utils.html import escape
+from django.utils.html import escape, format_html
 from django.utils.safestring import mark_safe
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -42,17 +42,23 @@ SUMMARY = Placeholder(
 def invitation_text(context: Context) -> str:
     """Return the post's summary for an invitation, together with its whole text as the long form."""
     post = context["post"]
-    return _long_text(post.summary, post.lead, post.body, post.emailed_link())
+    files_line = ""
+    if context.get("has_files"):
+        files_line = gettext("Files to download are on the portal")
+    return _long_text(post.summary, post.lead, post.body, post.emailed_link(), files_line)
 
 
 @lru_cache(maxsize=4)
-def _long_text(summary: str, lead: str, body: str, page_url: str) -> LongText:
-    """Render a post's lead and its Markdown `body` for an email.
+def _long_text(summary: str, lead: str, body: str, page_url: str, files_line: str) -> LongText:
+    """Render a post's lead and its Markdown `body` for an email, and then any `files_line` as a link to its page.
 
     The result is cached, because every invitation is rendered separately for the sake of its personal link.
     """
     body_html = text.as_html(body)
-    html = email_text.as_html(f"<p>{escape(lead)}</p>{body_html}", page_url)
+    whole = f"<p>{escape(lead)}</p>{body_html}"
+    if files_line:
+        whole += format_html('<p><a href="{}">{}</a></p>', page_url, files_line)
+    html = email_text.as_html(whole, page_url)
     return LongText(summary or rendering.beginning(body_html), text=email_text.as_text(html), html=mark_safe(html))
 
 

@@ -4,7 +4,7 @@ from datetime import timedelta
 
 from celery import shared_task
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from news import audiences, confirmations, emails, pictures
@@ -17,9 +17,8 @@ from news.models import Post
 FRESH = timedelta(days=7)
 
 
-@shared_task
-def mail_new_posts() -> int:
-    """Email each newly published post once to its chosen recipients, and return the number of posts.
+def posts_to_mail() -> QuerySet[Post]:
+    """Return the newly published posts that have recipients and have not been emailed yet.
 
     A call for partners always goes to the members that offer what it seeks, and the copy of an event to the waiting
     list that it names. Cancelled events and posts published more than `FRESH` ago are skipped.
@@ -29,7 +28,13 @@ def mail_new_posts() -> int:
         if kind.emails_matching_members:
             has_recipients |= Q(**{kind.flag: True})
     recent = Post.objects.live().in_news().filter(published_at__gt=timezone.now() - FRESH)
-    fresh = recent.filter(has_recipients, mailed_at=None, cancelled_at=None)
+    return recent.filter(has_recipients, mailed_at=None, cancelled_at=None)
+
+
+@shared_task
+def mail_new_posts() -> int:
+    """Email each newly published post once to its chosen recipients, and return the number of posts."""
+    fresh = posts_to_mail()
     mailed = 0
     for pk in fresh.values_list("pk", flat=True):
         with transaction.atomic():

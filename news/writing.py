@@ -1,15 +1,17 @@
-"""The coordinator's emails to an event's participants and to those who answered a call.
+"""The coordinator's emails about a post: to an event's participants or all members, and to a call's respondents.
 
 They are written, previewed and sent on the same pages as emails to members (see `members/addressees.py`).
 """
 
 import re
+from collections.abc import Callable
 from functools import partial
 from typing import ClassVar, cast
 
 from django import forms
 from django.conf import settings
 from django.contrib import messages
+from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
@@ -22,15 +24,16 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text.rendering import as_html, as_text
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.navigation import Link, Subject
-from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import LETTER
 from cluster_portal.mail.words import LongText, Words, compose
 from members.addressees import Addressees, Readers, addressees_of
 from members.desk.mailings import MailingAdmin
-from members.mailings import send_to
-from members.models import Mailing, Member
+from members.mailings import ChosenMembers, send_to
+from members.models import Mailing, Member, User
+from members.models.mailings import MEMBERS_OF_EVENT
 from members.permissions import signed_in
 from news.calls.emails import interested
 from news.events.outsiders import registrations_of_outsiders
@@ -71,7 +74,7 @@ class PostAddressees(Addressees):
     @property
     def back_link(self) -> Link:
         """The link to the post's tab "Emails"."""
-        return Link(self.record.title, f"{Subject(Post, self.record.pk).address}?tab=emails")
+        return _link_to_tab(self.record)
 
     def lock(self) -> None:
         """Lock the post, so that nobody loses their place or access while the emails are queued."""
@@ -100,8 +103,7 @@ class PostAddressees(Addressees):
     def suggested_subject(self) -> str:
         """Return the Lithuanian subject of the kind's current wording, such as "About “Title”"."""
         letter = compose(KINDS[self.template], settings.LANGUAGE_CODE, {"post": self.record, "text": ""})
-        # In a mailing, curly brackets would be read as a placeholder.
-        return re.sub("[{}]", "", letter["subject"])[:SUBJECT_LENGTH]
+        return _as_subject(letter["subject"])
 
 
 class Participants(PostAddressees):
@@ -171,6 +173,55 @@ class Interested(PostAddressees):
         return Readers(reach.recipients, reach)
 
 
+class AllMembers(ChosenMembers):
+    """The members, written to from an event's page, as for a general meeting.
+
+    The mailing is an email to members in every respect, and outlives the event. Only its place at the desk differs.
+    """
+
+    title = _("Write to all members")
+
+    @cached_property
+    def event(self) -> Post:
+        """The event that the mailing is about."""
+        return self._event_query().get()
+
+    def _event_query(self) -> QuerySet[Post]:
+        """Return a query for the event, which finds nothing if the event has been deleted."""
+        return Post.objects.filter(pk=self.mailing.about.removeprefix(f"{MEMBERS_OF_EVENT}:"))
+
+    @property
+    def section(self) -> str:
+        """The section of the event."""
+        return self.event.kind.desk_section
+
+    @property
+    def back_link(self) -> Link:
+        """The link to the event's tab "Emails"."""
+        return _link_to_tab(self.event)
+
+    def seen_by(self, user: User) -> Addressees:
+        """Place the mailing among the other emails to members if the event is deleted or closed to the user."""
+        if works_on(user, DeskArea.NEWS) and self._event_query().exists():
+            return self
+        return ChosenMembers(self.mailing)
+
+
+def _link_to_tab(post: Post) -> Link:
+    """Return the link to the post's tab "Emails"."""
+    return Link(post.title, f"{Subject(Post, post.pk).address}?tab=emails")
+
+
+def _as_subject(text: str) -> str:
+    """Shorten a text to fit a mailing's subject, and remove curly brackets, which would be read as a placeholder."""
+    return re.sub("[{}]", "", text)[:SUBJECT_LENGTH]
+
+
+def mailings_to_members_about(post: Post) -> QuerySet[Mailing]:
+    """Return the drafts and sent emails that staff have written to all members from the event's page."""
+    return Mailing.objects.filter(about=f"{MEMBERS_OF_EVENT}:{post.pk}")
+
+
 def mailings_about(post: Post) -> QuerySet[Mailing]:
     """Return the drafts and sent emails that staff have written to the post's participants or respondents."""
     return Mailing.objects.filter(about__in=[f"{kind}:{post.pk}" for kind in (Participants.kind, Interested.kind)])
@@ -205,6 +256,19 @@ def write(addressees_class: type[PostAddressees], request: HttpRequest, pk: int)
     return mailing_admin.write(request, mailing, Member.objects.none(), warning=warning)
 
 
+def write_to_members(request: HttpRequest, pk: int) -> HttpResponse:
+    """Show or save the form for a new email to all members about the event."""
+    mailing_admin = cast(MailingAdmin, desk_admin_for(Mailing))
+    if not mailing_admin.has_add_permission(request):
+        raise PermissionDenied
+    post = desk_admin_for(Post).get_editable_or_404(request, pk)
+    if not post.is_event:
+        raise Http404
+    subject = _as_subject(post.title_lt or post.title)
+    mailing = Mailing(author=signed_in(request), about=f"{MEMBERS_OF_EVENT}:{pk}", subject_lt=subject)
+    return mailing_admin.write(request, mailing, Member.objects.public())
+
+
 def _send_at_once(request: HttpRequest, mailing: Mailing, mailing_admin: MailingAdmin) -> None:
     """Send the posted `text` without a preview, as the form of versions up to 1.1.0 expects.
 
@@ -228,8 +292,13 @@ def _send_at_once(request: HttpRequest, mailing: Mailing, mailing_admin: Mailing
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
     """Return the URL patterns of the forms for a new email about a post, for the desk's admin site."""
+    views: dict[str, Callable[..., HttpResponse]] = {
+        "write": partial(write, Participants),
+        "write-to-interested": partial(write, Interested),
+        "write-to-members": write_to_members,
+    }
     patterns = []
-    for name, addressees_class in (("write", Participants), ("write-to-interested", Interested)):
-        view = site.admin_view(partial(write, addressees_class), part_of=desk_admin_for(Post))
+    for name, function in views.items():
+        view = site.admin_view(function, part_of=desk_admin_for(Post))
         patterns.append(path(f"news/post/<int:pk>/{name}/", view, name=f"news_post_{name}"))
     return patterns

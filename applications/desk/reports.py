@@ -16,6 +16,7 @@ from cluster_portal.mail.models import Announcement, Subscription
 from cluster_portal.operations.month import Counted
 from cluster_portal.reports.tables import ReportRow, ReportTable, Value, listed
 from members.models import Kind, Mailing, Member, User
+from members.models.mailings import TO_MEMBERS
 from news.models import Post
 
 if TYPE_CHECKING:
@@ -96,7 +97,12 @@ def evidence(year: int) -> list[ReportRow]:
             announcement__exact=Announcement.NEWS.value,
             wanted__exact=1,
         ),
-        count_row(_("Emails to members in the last year"), Mailing.objects.all(), about="", sent_at__gte=year_ago),
+        count_row(
+            _("Emails to members in the last year"),
+            Mailing.objects.filter(TO_MEMBERS),
+            "&to=members",
+            sent_at__gte=year_ago,
+        ),
         evidence_row(_("Statutes"), statutes_url, url=statutes_url),
         evidence_row(_("Strategy and yearly plan")),
         evidence_row(_("Budget and sources of income")),

@@ -27,9 +27,27 @@ from members.desk.mailing_form import MailingForm
 from members.desk.mailing_rows import mailing_rows
 from members.mailings import MailingRefused, letters_to, obstacle, seen, send, send_test
 from members.models import Mailing, Member
+from members.models.mailings import TO_MEMBERS
 from members.permissions import signed_in
 
 MEMBERS_SHOWN = 20
+
+
+class ToMembersFilter(admin.SimpleListFilter):
+    """The filter that leaves only the emails to members. The yearly report links to it."""
+
+    title = _("to whom")
+    parameter_name = "to"
+
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, str]]:
+        """Return the only choice."""
+        return [("members", gettext("To members"))]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Mailing]) -> QuerySet[Mailing]:
+        """Return the emails to members if they are chosen, or else all."""
+        if self.value():
+            return queryset.filter(TO_MEMBERS)
+        return queryset
 
 
 @admin.register(Mailing)
@@ -45,6 +63,7 @@ class MailingAdmin(DeskAdmin):
     change_title = _("Email")
     search_fields = ["subject_lt", "subject_en"]
     search_help_text = _("Search by subject")
+    list_filter = [ToMembersFilter]
     actions = None
     # Drafts come first, because PostgreSQL sorts a missing time above all others.
     ordering = ["-sent_at", "-created_at"]
@@ -77,7 +96,7 @@ class MailingAdmin(DeskAdmin):
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the allowed URL filter parameters, including those that a link in a report uses."""
-        return super().lookups(request) | {"sent_at__gte", "about"}
+        return super().lookups(request) | {"sent_at__gte"}
 
     def get_urls(self) -> list[URLPattern]:
         """Add the URLs of the page that previews and sends an email, of the rendered email, and of its files."""
@@ -189,7 +208,7 @@ class MailingAdmin(DeskAdmin):
             form.save_files()
             if is_new:
                 mailing.members.set(members)
-            if not mailing.about:
+            if mailing.is_to_members:
                 self.log_change(request, mailing, self.construct_change_message(request, form, [], add=is_new))
             return redirect(mailing)
         return self.show(
@@ -199,15 +218,15 @@ class MailingAdmin(DeskAdmin):
             form=form,
             mailing=mailing,
             warning=warning,
-            **_place(mailing),
+            **_place(request, mailing),
             members=members[:MEMBERS_SHOWN],
             member_count=members.count(),
-            readers=addressees.readers() if mailing.about else None,
+            readers=None if mailing.is_to_members else addressees.readers(),
         )
 
     def log_deletions(self, request: HttpRequest, queryset: Iterable[Mailing]) -> list[LogEntry]:
         """Log the deletion of drafts to members only, because this log is for those who work on members."""
-        to_members = Mailing.objects.filter(pk__in=[mailing.pk for mailing in queryset], about="")
+        to_members = Mailing.objects.filter(TO_MEMBERS, pk__in=[mailing.pk for mailing in queryset])
         return super().log_deletions(request, to_members)
 
     def delete_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
@@ -215,11 +234,11 @@ class MailingAdmin(DeskAdmin):
         mailing = self.get_object(request, object_id)
         if mailing is None:
             raise PermissionDenied
-        response = super().delete_view(request, object_id, _place(mailing))
+        response = super().delete_view(request, object_id, _place(request, mailing))
         if not request.POST:
             return response
         delete_unused_files()
-        return redirect(addressees_of(mailing).back_link.address)
+        return redirect(addressees_of(mailing).seen_by(signed_in(request)).back_link.address)
 
     # Previewing and sending
 
@@ -259,7 +278,9 @@ class MailingAdmin(DeskAdmin):
     ) -> HttpResponse:
         """Render the page of a draft or a sent email, with what its header needs."""
         [row] = mailing_rows([mailing])
-        return self.show(request, template, str(mailing), mailing=mailing, row=row, **_place(mailing), **context)
+        return self.show(
+            request, template, str(mailing), mailing=mailing, row=row, **_place(request, mailing), **context
+        )
 
     def letter_view(self, request: HttpRequest, pk: int, language: str) -> HttpResponseBase:
         """Render the email in one language, for the iframe on the preview page."""
@@ -276,9 +297,9 @@ class MailingAdmin(DeskAdmin):
         return file_response(request, self.requested_mailing(request, pk).files.all(), file)
 
 
-def _place(mailing: Mailing) -> dict[str, object]:
+def _place(request: HttpRequest, mailing: Mailing) -> dict[str, object]:
     """Return the template context that places the mailing's pages at the desk: their section and their way back."""
-    addressees = addressees_of(mailing)
+    addressees = addressees_of(mailing).seen_by(signed_in(request))
     return {"section": addressees.section, "back_link": addressees.back_link}
 
 

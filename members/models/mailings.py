@@ -12,11 +12,15 @@ from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.mail.models import TEST, MailFile, OutgoingMail, OutgoingMailQuerySet
 from members.models.member import Representative
 
+# An email to members that was written from an event's page is `about` this name, a colon and the event's primary key.
+MEMBERS_OF_EVENT = "event-members"
+TO_MEMBERS = Q(about="") | Q(about__startswith=f"{MEMBERS_OF_EVENT}:")
+
 
 class Mailing(models.Model):
     """An email that the coordinator writes. It is a draft until it is sent, and then a record of what was sent.
 
-    It goes to `members`, unless it is `about` an event or a call. See `members/addressees.py`.
+    It goes to `members`, or to those who responded to the event or call that it is `about`. See `addressees.py`.
     """
 
     class Untranslated(models.TextChoices):
@@ -25,7 +29,7 @@ class Mailing(models.Model):
         OTHER = "other", _("send them the text in the other language")
         NOTHING = "nothing", _("send them nothing")
 
-    # This is a label such as "event:12", because this package does not know posts. It is empty for an email to members.
+    # This is a label such as "event:12", because this package does not know posts. It is empty if no post is concerned.
     about = models.CharField(_("concerns"), max_length=100, blank=True, default="", db_default="", db_index=True)
     # These name the chosen groups of an event's participants, such as "attended".
     groups = ArrayField(
@@ -82,6 +86,11 @@ class Mailing(models.Model):
     def topic(self) -> str:
         """Return the label, such as "mailing:12", that marks this mailing's emails in the queue of outgoing email."""
         return f"mailing:{self.pk}"
+
+    @property
+    def is_to_members(self) -> bool:
+        """Return whether the mailing goes to its `members`. `TO_MEMBERS` is the same condition for a query."""
+        return self.about.partition(":")[0] in ("", MEMBERS_OF_EVENT)
 
     @property
     def languages(self) -> list[str]:

@@ -79,3 +79,15 @@ def test_a_saved_wording_gets_the_whole_text_but_a_short_subject(line):
     assert mail.subject == "Tema: Trumpai"
     assert "Kviečiame (Trumpai)." in mail.text
     assert "Pabaiga.\n\nLaukiame." in mail.text
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("has_files", [True, False])
+def test_even_a_saved_wording_links_to_the_files_if_there_are_any(has_files):
+    wording = "{summary}\n\n[Ateisiu]({link})"
+    Wording.objects.create(template="news/emails/invitation", language="lt", subject="Tema", text=wording)
+    event = factories.event()
+    if has_files:
+        event.documents.create(name="a.pdf", content_type="application/pdf", size=1)
+    line = f"Failus galite atsisiųsti portale <{event.emailed_link()}>"
+    assert (line in invitation(event).text) == has_files

@@ -7,10 +7,10 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
-from cluster_portal.mail.models import LETTER, OutgoingMail, Wording
+from cluster_portal.mail.models import LETTER, OutgoingMail, Subscription, Wording
 from cluster_portal.reports.tables import READINESS
-from members.models import Mailing
-from news import erasure
+from members.models import Mailing, Member
+from news import erasure, tasks
 from news.emails_tab import count_rows, rows_about
 from news.events import emails, registering
 from news.models import Post
@@ -174,3 +174,69 @@ def test_deleting_a_post_deletes_what_was_written_about_it(desk, event):
     Post.objects.update(status="draft")
     desk.post(f"/admin/news/post/{event.pk}/delete/", {"post": "yes"})
     assert (Post.objects.count(), Mailing.objects.count()) == (0, 0)
+
+
+@pytest.fixture
+def meeting():
+    """Return an event for which nobody has registered, in a cluster that has one member."""
+    factories.member(name="Alfa", contact_email="alfa@example.org")
+    return factories.event(title_lt="Visuotinis {susirinkimas}")
+
+
+def notice(desk, meeting) -> str:
+    """Save a mandatory notice with a file from the event's page, and return the URL of its preview."""
+    url = f"/admin/news/post/{meeting.pk}/write-to-members/"
+    typed = {
+        "text_lt": "Kviečiame.",
+        "duty": "pagal įstatus",
+        "new_files": [SimpleUploadedFile("a.pdf", b"%PDF-1.4 %%EOF")],
+    }
+    return desk.post(url, {**filled_in(desk.get(url), "text_lt"), **typed}).url
+
+
+def test_a_notice_to_all_members_is_listed_with_its_event_and_counts_as_an_email_to_members(desk, meeting):
+    unreachable = factories.member(name="Beta")
+    Subscription.objects.choose("alfa@example.org", "mailings", False, "lt")
+    tab = f"/admin/news/post/{meeting.pk}/?tab=emails"
+    assert desk.get(tab).text.count("/write-to-members/") == 2
+    page = notice(desk, meeting)
+    assert page in desk.get(tab).text
+    send(desk, page)
+    mail = Mailing.objects.get().mails().get()
+    assert (mail.to, mail.subject, len(mail.files)) == ("alfa@example.org", "Visuotinis susirinkimas", 1)
+    assert [row.recipients for row in desk.get(tab).context["rows"]] == [1]
+    sent = desk.get(page).context
+    assert (sent["back_link"].address, list(sent["missed_members"])) == (tab, [unreachable])
+    assert page in desk.get(f"/admin/members/member/{Member.objects.get(name='Alfa').pk}/").text
+    assert numbers(READINESS, meeting.starts_at.year)["label"]["Laiškai nariams per pastaruosius metus"] == [1]
+    Mailing.objects.create(author=Mailing.objects.get().author, about=f"event:{meeting.pk}")
+    assert desk.get("/admin/members/mailing/?to=members").context["cl"].result_count == 1
+
+
+def test_a_notice_to_all_members_belongs_to_those_who_work_on_members(desk, meeting):
+    news, members = staff_of("news"), staff_of("members")
+    page = notice(desk, meeting)
+    tab = news.get(f"/admin/news/post/{meeting.pk}/?tab=emails").text
+    assert (page in tab, "/write-to-members/" in tab) == (False, False)
+    form = f"/admin/news/post/{meeting.pk}/write-to-members/"
+    assert [news.get(page).status_code, news.get(form).status_code, members.get(form).status_code] == [403, 403, 403]
+    assert members.get(page).context["back_link"].address == "/admin/members/mailing/"
+
+
+def test_a_notice_to_all_members_outlives_the_registrations_and_the_event(desk, meeting):
+    page = notice(desk, meeting)
+    erasure.erase_old(timedelta())
+    Post.objects.update(status="draft")
+    desk.post(f"/admin/news/post/{meeting.pk}/delete/", {"post": "yes"})
+    assert not Post.objects.exists()
+    assert desk.get(page).context["back_link"].address == "/admin/members/mailing/"
+    send(desk, page)
+    assert Mailing.objects.get().mails().count() == 1
+
+
+def test_the_empty_tab_says_when_the_emails_are_about_to_go_out(desk):
+    event = factories.event(is_mailed=True, published_at=timezone.now())
+    tab = f"/admin/news/post/{event.pk}/?tab=emails"
+    assert "Laiškai netrukus bus išsiųsti" in desk.get(tab).text
+    tasks.mail_new_posts()
+    assert "Laiškai netrukus bus išsiųsti" not in desk.get(tab).text
