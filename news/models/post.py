@@ -250,7 +250,7 @@ class Post(EventDetails, CallDetails):
     events: models.Manager
 
     class Meta:
-        verbose_name = _("news post")
+        verbose_name = _("post")
         verbose_name_plural = _("news posts")
         ordering = ["-published_at", "-pk"]
         indexes = [

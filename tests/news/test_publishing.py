@@ -118,7 +118,7 @@ def test_taking_back_takes_unsent_emails_along_and_publishing_again_reaches_who_
     address = f"{TAKE_BACK}?post={public.pk}"
     assert "Laišką apie tai jau gavo 1 žmogus" in desk.get(address).content.decode()
     page = desk.post(address, follow=True).content.decode()
-    assert "1 naujiena vėl yra juodraštis. Atšauktas 1 laiškas." in page
+    assert "1 įrašas vėl yra juodraštis. Atšauktas 1 laiškas." in page
     assert client.get("/naujienos/a/").status_code == 404
     assert mailed() == readers[:1]
     assert "Išsiųsti 1 prenumeratoriui" in desk.get(f"{PUBLISH}?post={public.pk}").content.decode()
@@ -138,7 +138,7 @@ def test_several_posts_are_published_and_taken_back_from_the_list_after_the_same
     second.refresh_from_db()
     assert second.published_at == old  # It was already published, so its date is unchanged.
     page = desk.post("/admin/news/post/", {"action": "take_back", **chosen})
-    assert "2 naujienos vėl yra juodraščiai." in desk.post(page.url, follow=True).content.decode()
+    assert "2 įrašai vėl yra juodraščiai." in desk.post(page.url, follow=True).content.decode()
     assert not Post.objects.published()
     assert [history.events.count() for history in (first, second)] == [3, 2]
 
