@@ -1,5 +1,6 @@
 """The desk's own models: the staff's notes and tasks, snoozed items and saved list filters."""
 
+from datetime import datetime
 from typing import Self
 
 from django.conf import settings
@@ -51,6 +52,11 @@ class Note(models.Model):
     def __str__(self) -> str:
         """Return the note's kind, such as "call" or "meeting", and its date."""
         return f"{self.get_kind_display()}, {short_date(self.day)}"
+
+    @property
+    def at(self) -> datetime:
+        """Return the note's creation time, by which it is sorted among the entries of a record's timeline."""
+        return self.created_at
 
 
 class TaskQuerySet(AboutQuerySet):

@@ -147,7 +147,7 @@ def _note_entries(record: Model) -> list[Entry]:
             title = str(note)
         entries.append(
             Entry(
-                at=note.created_at,
+                at=note.at,
                 icon=NOTE_ICONS.get(note.kind, "pencil"),
                 what="",
                 subject=capfirst(title),
