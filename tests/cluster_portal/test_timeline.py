@@ -66,7 +66,9 @@ def test_a_task_stands_above_the_timeline_until_it_is_done(client, coordinator):
     overview = reverse("admin:members_member_overview", args=[factories.member().pk])
     client.force_login(coordinator)
     form = client.get(overview).context["timeline"].new_task_address
-    assert client.post(form, {**filled_in(client.get(form), "text"), "text": "Paskambinti"}).url == overview
+    assert (
+        client.post(form, {**filled_in(client.get(form), "text"), "text": "Paskambinti"}).url == f"{overview}#timeline"
+    )
     done = reverse("admin:desk_task_done", args=[Task.objects.get().pk])
     assert f'action="{done}"' in client.get(overview).text
     assert f'action="{done}"' not in client.post(done, follow=True).text
