@@ -50,6 +50,8 @@ import members.desk.reports
 import members.desk.start_page
 import members.desk.tags
 import members.directory.member_page
+import members.fees.desk.admin
+import members.fees.desk.urls
 import members.files.admin
 import members.mail_kinds
 import members.mailings
@@ -219,6 +221,7 @@ def register_desk_urls() -> None:
     """
     site.PAGES += [
         members.desk.colleagues.urls,
+        members.fees.desk.urls.urls,
         cluster_portal.operations.retention_page.urls,
         cluster_portal.reports.pages.urls,
         news.writing.urls,

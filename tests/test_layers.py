@@ -71,7 +71,18 @@ def test_a_room_imports_only_what_is_below_it(name):
     assert wrong == []
 
 
-MEMBERS_ROOMS = ["desk", "files", "accounts", "organisation", "directory", "privacy", "people", "models"]
+MEMBERS_ROOMS = [
+    "desk",
+    "fees",
+    "figures",
+    "files",
+    "accounts",
+    "organisation",
+    "directory",
+    "privacy",
+    "people",
+    "models",
+]
 
 
 @pytest.mark.parametrize("name", MEMBERS_ROOMS[1:])

@@ -4,7 +4,7 @@ from importlib import import_module
 
 import pytest
 from django.db import models
-from django.db.migrations import AddField, DeleteModel, RemoveField, RenameField, RenameModel
+from django.db.migrations import AddField, CreateModel, DeleteModel, RemoveField, RenameField, RenameModel
 from django.db.migrations.operations.base import Operation
 
 from tests.released import surface
@@ -24,7 +24,10 @@ def test_a_new_migration_says_whether_the_version_before_works_on_it():
         if name.endswith(".py"):
             migration = import_module(name.removesuffix(".py").replace("/", ".")).Migration
             assert hasattr(migration, "old_code_works"), f"{name}: True, or False to pause the portal for the upgrade"
-            breaking = [operation.describe() for operation in migration.operations if breaks_old_code(operation)]
+            # The previous release does not know the tables that this migration creates.
+            created = {one.name_lower for one in migration.operations if isinstance(one, CreateModel)}
+            on_old_tables = [one for one in migration.operations if getattr(one, "model_name", "") not in created]
+            breaking = [operation.describe() for operation in on_old_tables if breaks_old_code(operation)]
             assert not (migration.old_code_works and breaking), name
 
 

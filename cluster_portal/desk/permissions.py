@@ -15,6 +15,7 @@ class DeskArea(models.TextChoices):
 
     APPLICATIONS = "applications", _("Applications")
     MEMBERS = "members", _("Members")
+    FEES = "fees", _("Fees")
     NEWS = "news", _("News")
     SETTINGS = "settings", _("Settings")
 

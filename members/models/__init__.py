@@ -3,6 +3,8 @@
 from typing import TYPE_CHECKING
 
 from members.models.certificates import Certificate
+from members.models.fees import Fee, PaymentNotice
+from members.models.figures import YearlyFigures
 from members.models.files import Transfer, Upload
 from members.models.invitations import (
     Access,
@@ -17,15 +19,20 @@ from members.models.mailings import Mailing
 from members.models.member import Member, MemberArea, Representative, VoterNotice
 from members.models.messages import ReceivedMessage
 from members.models.organisation import Area, Kind, Organisation
+from members.models.payments import BankEntry, Payment
 from members.models.people import AccountChange, ErasureRequest, User
 from members.models.places import County, Municipality
 from members.models.register import MemberAddress, MembershipStep
 from members.models.requests import Departure, MemberRequest, RecordChange, YearlyConfirmation
 from members.models.tags import SearchWord, Tag, TagName
+from members.models.tariff import Billing, FeeClass, FeeSettings
 
 if TYPE_CHECKING:
     # At run time, pghistory creates these models and adds them to this module.
     from members.models.history_types import AreaEvent as AreaEvent
+    from members.models.history_types import FeeClassEvent as FeeClassEvent
+    from members.models.history_types import FeeEvent as FeeEvent
+    from members.models.history_types import FeeSettingsEvent as FeeSettingsEvent
     from members.models.history_types import MemberAreaEvent as MemberAreaEvent
     from members.models.history_types import MemberEvent as MemberEvent
     from members.models.history_types import RepresentativeEvent as RepresentativeEvent
@@ -36,10 +43,15 @@ __all__ = [
     "AccessRequest",
     "AccountChange",
     "Area",
+    "BankEntry",
+    "Billing",
     "Certificate",
     "County",
     "Departure",
     "ErasureRequest",
+    "Fee",
+    "FeeClass",
+    "FeeSettings",
     "Invitation",
     "Kind",
     "LogIn",
@@ -54,6 +66,8 @@ __all__ = [
     "MembershipStep",
     "Municipality",
     "Organisation",
+    "Payment",
+    "PaymentNotice",
     "ReceivedMessage",
     "RecordChange",
     "Representative",
@@ -65,4 +79,5 @@ __all__ = [
     "User",
     "VoterNotice",
     "YearlyConfirmation",
+    "YearlyFigures",
 ]

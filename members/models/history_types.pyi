@@ -14,6 +14,15 @@ from members.models.people import User
 class AreaEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
 
+class FeeClassEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
+
+class FeeEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
+
+class FeeSettingsEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
+
 class MemberEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
 

@@ -1,0 +1,29 @@
+"""The model admin of fees, through which the desk checks access, runs steps and writes its log."""
+
+from django.contrib import admin
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.desk.overviews import AdminWithOverview
+from cluster_portal.desk.permissions import DeskArea
+from members.fees.ledger import lock_ledger
+from members.models import Fee
+
+
+@admin.register(Fee)
+class FeeAdmin(AdminWithOverview[Fee]):
+    """The admin of fees. Their pages are in `urls.py`, because a fee changes only through steps."""
+
+    section = "members"
+    area = DeskArea.FEES
+    list_title = _("Fees")
+    change_title = _("Fee")
+
+    def lock(self, object_id: str | None) -> None:
+        """Lock the whole ledger, because a change of one fee can change how the member's others are covered."""
+        lock_ledger()
+
+    def changelist_view(self, request: HttpRequest, extra_context: object = None) -> HttpResponse:
+        """Redirect to the year's fees."""
+        return redirect("admin:fees")

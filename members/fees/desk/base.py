@@ -1,0 +1,62 @@
+"""What the steps about fees share."""
+
+from typing import Any
+
+from django.http import Http404, HttpRequest, HttpResponse
+from django.urls import reverse
+
+from cluster_portal.desk.admin import DeskAdmin, submitted_data
+from cluster_portal.desk.steps import Step
+from members.fees.ledger import lock_ledger
+from members.models import Fee, FeeSettings
+
+# Fees can be for these years. The limits only keep nonsense out of URLs and forms.
+YEARS = range(2000, 2100)
+
+
+def year_url(year: int) -> str:
+    """Return the URL of the page of a year's fees."""
+    return f"{reverse('admin:fees')}?year={year}"
+
+
+class FeeStep(Step[Fee]):
+    """A step on one fee. It is refused once if the fee was changed or paid while its page was open."""
+
+    def state(self) -> str:
+        """Return the amounts and the notice that the page has shown."""
+        fee = self.record
+        return f"{fee.amount} {fee.paid} {fee.due_on} {fee.payments.count()}"
+
+    def back_url(self) -> str:
+        """Return to the fee's row in its year."""
+        return f"{year_url(self.record.year)}#fee-{self.record.pk}"
+
+    def success_url(self) -> str:
+        """Return to the top of the fee's year, where the message is."""
+        return year_url(self.record.year)
+
+
+class YearStep(Step[FeeSettings]):
+    """A step on many fees, which starts from the page of a year. `serve` is its view."""
+
+    def __init__(self, *args: Any, year: int, **kwargs: Any) -> None:
+        """Create the form for the fees of this year."""
+        self.year = year
+        super().__init__(*args, **kwargs)
+
+    @classmethod
+    def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, year: int) -> HttpResponse:
+        """Show the step's page, or lock the ledger and take the step. Raise Http404 if the cluster charges no fees."""
+        if request.method == "POST":
+            lock_ledger()
+        fee_settings = FeeSettings.current()
+        if fee_settings is None or year not in YEARS:
+            raise Http404
+        initial = {name: value for name, value in request.GET.items() if name in cls.from_address}
+        return fee_admin.run_step(
+            request, cls(submitted_data(request), record=fee_settings, year=year, initial=initial)
+        )
+
+    def back_url(self) -> str:
+        """Return to the year's fees."""
+        return year_url(self.year)

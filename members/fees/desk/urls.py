@@ -1,0 +1,33 @@
+"""The URLs of the fees at the desk, which are all below `/admin/fees/`."""
+
+from collections.abc import Callable
+from functools import partial
+
+from django.http import HttpResponse
+from django.urls import URLPattern, path
+
+from cluster_portal.desk.admin import desk_admin_for
+from cluster_portal.desk.site import CoordinatorSite
+from cluster_portal.desk.steps import Step
+from members.fees.desk import year
+from members.models import Fee
+
+# Each page has its path, its URL name and its view. A view gets the admin of fees before the request.
+PAGES: list[tuple[str, str, Callable[..., HttpResponse]]] = [
+    ("", "fees", year.year_page),
+]
+# These steps act on one fee. A step's URL name is "fee-" and its key.
+STEPS: dict[str, type[Step[Fee]]] = {}
+
+
+def urls(site: CoordinatorSite) -> list[URLPattern]:
+    """Return the URL patterns of all pages about fees. Only the staff who work on fees may open them."""
+    fee_admin = desk_admin_for(Fee)
+    patterns = []
+    for route, name, view in PAGES:
+        protected = site.admin_view(partial(view, fee_admin), part_of=fee_admin)
+        patterns.append(path(f"fees/{route}", protected, name=name))
+    for name, step in STEPS.items():
+        protected = site.admin_view(partial(fee_admin.step_view, step=step))
+        patterns.append(path(f"fees/<int:pk>/{name}/", protected, name=f"fee-{name}"))
+    return patterns

@@ -1,0 +1,189 @@
+"""What members owe, and the notices that ask them to pay. Only `members/fees/ledger.py` changes amounts."""
+
+from decimal import Decimal
+from typing import TYPE_CHECKING, Self
+
+import pghistory
+import pgtrigger
+from django.conf import settings
+from django.db import models
+from django.db.models import CheckConstraint, F, Q, UniqueConstraint
+from django.utils import timezone
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.dates import day_or_moment_to_come
+from cluster_portal.base.money import ZERO, EuroField
+from cluster_portal.base.text.cleaning import LineField
+from members.models.member import Member
+from members.models.tariff import in_groups_of_four
+
+if TYPE_CHECKING:
+    from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
+
+    from members.models.history_types import FeeEvent
+
+# These letters stand for „mokėjimo pranešimas“. Without them, a year and an amount in a payment's purpose could be
+# mistaken for a notice's number.
+NOTICE_PREFIX = "MP"
+
+
+class FeeQuerySet(models.QuerySet["Fee"]):
+    def unpaid(self) -> Self:
+        """Return the fees of which something is left to pay."""
+        return self.filter(paid__lt=F("amount"))
+
+    def unsent(self) -> Self:
+        """Return the unpaid fees for which no notice has been sent."""
+        return self.unpaid().filter(due_on=None)
+
+    def overdue(self) -> Self:
+        """Return the unpaid fees whose last day to pay has passed."""
+        return self.unpaid().filter(due_on__lt=timezone.localdate())
+
+
+class _OfRealMembers(models.Manager["Fee"]):
+    """A manager that excludes the fees of records that were entered by mistake, as `Member.objects` does."""
+
+    def get_queryset(self) -> models.QuerySet["Fee"]:
+        """Return all fees except those of such records."""
+        return super().get_queryset().exclude(member__status=Member.Status.MISTAKE)
+
+
+FeeManager = _OfRealMembers.from_queryset(FeeQuerySet)
+
+
+@pghistory.track(
+    pghistory.InsertEvent(),
+    pghistory.UpdateEvent(),
+    exclude=["paid"],
+    obj_field=pghistory.ObjForeignKey(related_name="events"),
+)
+class Fee(models.Model):
+    """An amount that a member owes the cluster. A fee is never deleted: waiving it sets its amount to zero."""
+
+    class Reason(models.TextChoices):
+        YEARLY = "yearly", _("membership fee")
+        ENTRY = "entry", _("entry fee")
+        # A debt dates from before the portal kept the fees. Its `year` is the year in which it arose.
+        DEBT = "debt", _("earlier debt")
+
+    class Standing(models.TextChoices):
+        OVERDUE = "overdue"
+        UNSENT = "unsent"
+        DUE = "due"
+        PAID = "paid"
+        WAIVED = "waived"
+
+    member = models.ForeignKey(Member, models.PROTECT, related_name="fees", verbose_name=_("member"))
+    year = models.PositiveSmallIntegerField(_("year"))
+    kind = models.CharField(_("kind"), max_length=10, choices=Reason, default=Reason.YEARLY)
+    amount = EuroField(_("amount"))
+    # The part of the amount that the member's payments cover. `ledger.settle` computes it.
+    paid = EuroField(default=ZERO, editable=False)
+    # The last day to pay, as the latest notice states it. It is null until a notice has been sent.
+    due_on = models.DateField(_("last day to pay"), null=True, blank=True, validators=[day_or_moment_to_come])
+    reminded_at = models.DateTimeField(_("last reminder"), null=True, blank=True)
+    invoice_number = LineField(_("number of the accountant’s invoice"), max_length=40, blank=True)
+    created_at = models.DateTimeField(default=timezone.now, editable=False)
+
+    objects = FeeManager()
+    # pghistory adds this manager of the fee's history rows.
+    events: "ReverseManyToOneDescriptor[FeeEvent]"
+
+    class Meta:
+        verbose_name = _("fee")
+        verbose_name_plural = _("fees")
+        # This is also the order in which an overpayment covers a member's other fees.
+        ordering = ["year", "pk"]
+        constraints = [
+            CheckConstraint(condition=Q(kind__in=["yearly", "entry", "debt"]), name="fee_kind_known"),
+            CheckConstraint(condition=Q(paid__gte=0, paid__lte=F("amount")), name="fee_paid_within_amount"),
+            # Waived fees are exempt, so that a merged duplicate can bring its own along with its notices and payments.
+            UniqueConstraint(
+                fields=["member", "year"], condition=Q(kind="yearly", amount__gt=0), name="one_yearly_fee_a_year"
+            ),
+        ]
+
+    def __str__(self) -> str:
+        """Return the member's name and what the fee is for."""
+        return f"{self.member} – {self.title}"
+
+    @property
+    def title(self) -> str:
+        """Return what the fee is for, such as "Membership fee for 2027"."""
+        if self.kind == Fee.Reason.ENTRY:
+            return gettext("Entry fee")
+        if self.kind == Fee.Reason.DEBT:
+            return gettext("Debt for %(year)s") % {"year": self.year}
+        return gettext("Membership fee for %(year)s") % {"year": self.year}
+
+    @property
+    def left(self) -> Decimal:
+        """Return what is left to pay."""
+        return self.amount - self.paid
+
+    @property
+    def state(self) -> "Fee.Standing":
+        """Return how the fee stands today. A fee that is paid in part has the state of the rest."""
+        if not self.amount:
+            return Fee.Standing.WAIVED
+        if not self.left:
+            return Fee.Standing.PAID
+        if self.due_on is None:
+            return Fee.Standing.UNSENT
+        if self.due_on < timezone.localdate():
+            return Fee.Standing.OVERDUE
+        return Fee.Standing.DUE
+
+    @property
+    def notice(self) -> "PaymentNotice | None":
+        """Return the latest notice, which replaces the earlier ones. For many fees, prefetch `notices`."""
+        return max(self.notices.all(), key=lambda notice: notice.pk, default=None)
+
+
+class PaymentNotice(models.Model):
+    """A request to pay a fee, with everything that its PDF states. It never changes, and a new one replaces it.
+
+    The number of a replaced notice still identifies the fee in a payment's purpose.
+    """
+
+    fee = models.ForeignKey(Fee, models.PROTECT, related_name="notices", verbose_name=_("fee"))
+    year = models.PositiveSmallIntegerField(_("year"))
+    sequence = models.PositiveIntegerField(_("number in the year"))
+    amount = EuroField(_("amount"))
+    # This is the amount less what had been paid when the notice was issued.
+    to_pay = EuroField(_("to pay"))
+    due_on = models.DateField(_("last day to pay"), validators=[day_or_moment_to_come])
+    payee = LineField(_("payee’s legal name"), max_length=140)
+    iban = models.CharField(_("account (IBAN)"), max_length=34)
+    member_name = LineField(_("name"), max_length=200)
+    company_code = models.CharField(_("company code"), max_length=20, blank=True)
+    issued_at = models.DateTimeField(_("issued"), default=timezone.now)
+    issued_by = models.ForeignKey(
+        settings.AUTH_USER_MODEL, models.PROTECT, related_name="+", verbose_name=_("issued by")
+    )
+
+    class Meta:
+        verbose_name = _("payment notice")
+        verbose_name_plural = _("payment notices")
+        ordering = ["pk"]
+        constraints = [
+            UniqueConstraint(fields=["year", "sequence"], name="notice_number_once"),
+            CheckConstraint(condition=Q(to_pay__gt=0, to_pay__lte=F("amount")), name="notice_asks_for_something"),
+        ]
+        triggers = [pgtrigger.Protect(name="never_changed", operation=pgtrigger.Update | pgtrigger.Delete)]
+
+    def __str__(self) -> str:
+        """Return the notice's number."""
+        return self.number
+
+    @property
+    def number(self) -> str:
+        """Return the number that the payer writes in the payment's purpose, such as "MP-2027-010"."""
+        return f"{NOTICE_PREFIX}-{self.year}-{self.sequence:03}"
+
+    @property
+    def iban_in_groups(self) -> str:
+        """Return the IBAN as it is printed, in groups of four characters."""
+        return in_groups_of_four(self.iban)
