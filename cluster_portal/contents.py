@@ -52,6 +52,7 @@ import members.desk.tags
 import members.directory.member_page
 import members.fees.desk.admin
 import members.fees.desk.urls
+import members.fees.permissions
 import members.files.admin
 import members.mail_kinds
 import members.mailings
@@ -167,7 +168,7 @@ def register_desk_navigation() -> None:
     """Register the entries of the admin's menu, and the help template for each section of the menu."""
     navigation.MENU |= {
         "applications": [Application],
-        "members": [Member, User],
+        "members": [Member, Page(_("Fees"), "admin:fees", members.fees.permissions.may_open_fees), User],
         "events": [
             Page(_("Events"), "admin:news_post_events", news.permissions.may_manage_posts),
             Page(_("Calls"), "admin:news_post_calls", news.permissions.may_manage_posts),
