@@ -2,7 +2,7 @@
 
 A member's balance is the sum of its fees less the sum of its payments. A payment first covers the fee for which it was
 recorded. Whatever exceeds that fee covers the member's other fees, the oldest first, and the rest stays an overpayment
-until there is another fee. `settle` works this out anew after every change, and stores the result in `Fee.paid`.
+until there is another fee. `settle` works this out again after every change, and stores the result in `Fee.paid`.
 
 A caller takes `lock_ledger` before it reads the rows on which it bases a change.
 """
