@@ -154,6 +154,18 @@ class Migration(migrations.Migration):
                 'verbose_name_plural': 'yearly figures',
             },
         ),
+        migrations.CreateModel(
+            name='YearlyFiguresEvent',
+            fields=[
+                ('pgh_id', models.AutoField(primary_key=True, serialize=False)),
+                ('pgh_created_at', models.DateTimeField(auto_now_add=True)),
+                ('pgh_label', models.TextField(help_text='The event label.')),
+                ('year', models.PositiveSmallIntegerField(verbose_name='year')),
+            ],
+            options={
+                'abstract': False,
+            },
+        ),
         migrations.AlterField(
             model_name='user',
             name='desk_areas',
@@ -310,6 +322,16 @@ class Migration(migrations.Migration):
             name='member',
             field=models.ForeignKey(on_delete=django.db.models.deletion.PROTECT, related_name='yearly_figures', to='members.member', verbose_name='member'),
         ),
+        migrations.AddField(
+            model_name='yearlyfiguresevent',
+            name='member',
+            field=models.ForeignKey(db_constraint=False, on_delete=django.db.models.deletion.DO_NOTHING, related_name='+', related_query_name='+', to='members.member', verbose_name='member'),
+        ),
+        migrations.AddField(
+            model_name='yearlyfiguresevent',
+            name='pgh_context',
+            field=models.ForeignKey(db_constraint=False, null=True, on_delete=django.db.models.deletion.DO_NOTHING, related_name='+', to='pghistory.context'),
+        ),
         migrations.AddConstraint(
             model_name='fee',
             constraint=models.CheckConstraint(condition=models.Q(('kind__in', ['yearly', 'entry', 'debt'])), name='fee_kind_known'),
@@ -365,5 +387,25 @@ class Migration(migrations.Migration):
         migrations.AddConstraint(
             model_name='yearlyfigures',
             constraint=models.UniqueConstraint(fields=('member', 'year'), name='figures_once_a_year'),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='yearlyfigures',
+            trigger=pgtrigger.compiler.Trigger(name='asked_insert', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (NEW."asked_at" IS NOT NULL)', func='INSERT INTO "members_yearlyfiguresevent" ("member_id", "pgh_context_id", "pgh_created_at", "pgh_label", "year") VALUES (NEW."member_id", _pgh_attach_context(), NOW(), \'asked\', NEW."year"); RETURN NULL;', hash='68358be49ad3d7553c60cee4b97f7c2028911f17', operation='INSERT', pgid='pgtrigger_asked_insert_19776', table='members_yearlyfigures', when='AFTER')),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='yearlyfigures',
+            trigger=pgtrigger.compiler.Trigger(name='asked_update', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (OLD."asked_at" IS DISTINCT FROM (NEW."asked_at"))', func='INSERT INTO "members_yearlyfiguresevent" ("member_id", "pgh_context_id", "pgh_created_at", "pgh_label", "year") VALUES (NEW."member_id", _pgh_attach_context(), NOW(), \'asked\', NEW."year"); RETURN NULL;', hash='6c4bb7f2e6f1e0029cba8bd53e4a0b519d30b83e', operation='UPDATE', pgid='pgtrigger_asked_update_63773', table='members_yearlyfigures', when='AFTER')),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='yearlyfigures',
+            trigger=pgtrigger.compiler.Trigger(name='saved_insert', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (NEW."answered_at" IS NOT NULL)', func='INSERT INTO "members_yearlyfiguresevent" ("member_id", "pgh_context_id", "pgh_created_at", "pgh_label", "year") VALUES (NEW."member_id", _pgh_attach_context(), NOW(), \'saved\', NEW."year"); RETURN NULL;', hash='9c85bb500bc6ce0c90e49e4b51868dabb9eed55c', operation='INSERT', pgid='pgtrigger_saved_insert_e37b4', table='members_yearlyfigures', when='AFTER')),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='yearlyfigures',
+            trigger=pgtrigger.compiler.Trigger(name='saved_update', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (OLD."answered_at" IS DISTINCT FROM (NEW."answered_at") OR OLD."employees" IS DISTINCT FROM (NEW."employees") OR OLD."exports" IS DISTINCT FROM (NEW."exports") OR OLD."research" IS DISTINCT FROM (NEW."research") OR OLD."turnover" IS DISTINCT FROM (NEW."turnover"))', func='INSERT INTO "members_yearlyfiguresevent" ("member_id", "pgh_context_id", "pgh_created_at", "pgh_label", "year") VALUES (NEW."member_id", _pgh_attach_context(), NOW(), \'saved\', NEW."year"); RETURN NULL;', hash='f66a5cee434329cec542fb8c58b13892327a8be7', operation='UPDATE', pgid='pgtrigger_saved_update_7d1f1', table='members_yearlyfigures', when='AFTER')),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='yearlyfiguresevent',
+            trigger=pgtrigger.compiler.Trigger(name='append_only', sql=pgtrigger.compiler.UpsertTriggerSql(func="RAISE EXCEPTION 'pgtrigger: Cannot update or delete rows from % table', TG_TABLE_NAME;", hash='aebeeb54ff78522299124790e2b0ec5a76ef4ae1', operation='UPDATE OR DELETE', pgid='pgtrigger_append_only_26315', table='members_yearlyfiguresevent', when='BEFORE')),
         ),
     ]

@@ -1,5 +1,9 @@
 """The figures that members give about themselves for each year."""
 
+from decimal import Decimal
+
+import pghistory
+import pgtrigger
 from django.db import models
 from django.db.models import UniqueConstraint
 from django.utils.translation import gettext_lazy as _
@@ -7,11 +11,27 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.money import EuroField
 from members.models.member import Member
 
+# One figure: a number of people or an amount in euros. None is unknown, which differs from zero.
+Figure = int | Decimal | None
 
+
+# The history says who asked for figures or saved them, and when. It leaves out the values, because it is sealed and a
+# member must be able to take back a confidential figure.
+@pghistory.track(
+    pghistory.InsertEvent("asked", condition=pgtrigger.Q(new__asked_at__isnull=False)),
+    pghistory.UpdateEvent("asked", condition=pgtrigger.AnyChange("asked_at")),
+    pghistory.InsertEvent("saved", condition=pgtrigger.Q(new__answered_at__isnull=False)),
+    pghistory.UpdateEvent(
+        "saved", condition=pgtrigger.AnyChange("employees", "turnover", "exports", "research", "answered_at")
+    ),
+    fields=["member", "year"],
+    obj_field=None,
+    model_name="YearlyFiguresEvent",
+)
 class YearlyFigures(models.Model):
     """A member's figures for one year. Only that member and the desk may see them.
 
-    A null value is unknown, which differs from zero.
+    A row that has not been answered is an open request.
     """
 
     FIELDS = ("employees", "turnover", "exports", "research")
@@ -22,8 +42,9 @@ class YearlyFigures(models.Model):
     turnover = EuroField(_("turnover"), max_digits=14, null=True, blank=True)
     exports = EuroField(_("exports"), max_digits=14, null=True, blank=True)
     research = EuroField(_("R&D spending"), max_digits=14, null=True, blank=True)
-    # The time at which the coordinator last asked the member for them.
+    # The time of the last email that asked the member for them.
     asked_at = models.DateTimeField(null=True, editable=False)
+    # The time at which the member or the desk last saved them. A member may answer without giving any figure.
     answered_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:
@@ -34,3 +55,9 @@ class YearlyFigures(models.Model):
     def __str__(self) -> str:
         """Return the member's name and the year."""
         return f"{self.member}, {self.year}"
+
+    @property
+    def known(self) -> dict[str, int | Decimal]:
+        """Return the figures that were given, by field name."""
+        values = {name: getattr(self, name) for name in self.FIELDS}
+        return {name: value for name, value in values.items() if value is not None}

@@ -45,3 +45,8 @@ class VoterEvent(HistoryRow):
     member: Member
     user: User
     votes_from: datetime | None
+
+class YearlyFiguresEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
+    member: Member
+    year: int
