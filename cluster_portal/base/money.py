@@ -73,12 +73,14 @@ class AmountField(forms.Field):
     widget = forms.TextInput(attrs={"inputmode": "decimal", "class": "amount", "autocomplete": "off"})
     default_error_messages = {
         "invalid": _("Enter an amount in euros, such as 600 or 1,200.50."),
+        "too_small": _("The amount must be at least %(least)s."),
         "too_large": _("The amount cannot be more than %(most)s."),
     }
 
-    def __init__(self, *, max_digits: int = 9, decimal_places: int = 2, **kwargs: Any) -> None:
+    def __init__(self, *, least: Decimal = ZERO, max_digits: int = 9, decimal_places: int = 2, **kwargs: Any) -> None:
         """Create the field. By default it accepts the amounts that a `EuroField` can store."""
         super().__init__(**kwargs)
+        self.least = least
         self.most = Decimal(10) ** (max_digits - decimal_places) - CENT
 
     def prepare_value(self, value: object) -> object:
@@ -96,6 +98,8 @@ class AmountField(forms.Field):
         amount = read_amount(str(value))
         if amount is None:
             raise ValidationError(self.error_messages["invalid"], "invalid")
+        if amount < self.least:
+            raise ValidationError(self.error_messages["too_small"], "too_small", {"least": euros(self.least)})
         if amount > self.most:
             raise ValidationError(self.error_messages["too_large"], "too_large", {"most": euros(self.most)})
         return amount

@@ -1,0 +1,56 @@
+"""The step that notes the number of the accountant's invoice on a fee."""
+
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.desk.navigation import Subject
+from cluster_portal.desk.steps import Preview
+from members.fees.desk.base import FeeStep
+from members.models import Fee, User
+
+
+class NoteInvoice(FeeStep):
+    """Note the number of the invoice that the accountant has issued for a fee. An empty number removes it."""
+
+    title = gettext_lazy("The accountant’s invoice")
+    button = gettext_lazy("Save")
+
+    invoice_number = forms.CharField(label=gettext_lazy("Number of the invoice"), max_length=40, required=False)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Show the number that the fee has."""
+        super().__init__(*args, **kwargs)
+        self.initial["invoice_number"] = self.record.invoice_number
+
+    def state(self) -> str:
+        """Return the number that the page has shown."""
+        return self.record.invoice_number
+
+    def preview(self) -> Preview:
+        """Say what the number is used for."""
+        return Preview(
+            [
+                _("The portal issues no tax invoices. If your accountant has issued one, note its number here."),
+                _(
+                    "The number appears in the accountant’s workbook, and helps to recognise the payment in a statement."
+                ),
+            ]
+        )
+
+    def take(self, by: User) -> str:
+        """Save the number."""
+        self.record.invoice_number = clean_line(self.cleaned_data["invoice_number"])
+        self.record.save(update_fields=["invoice_number"])
+        return _("The number of the invoice is saved.")
+
+    def back_url(self) -> str:
+        """Return to the fee's overview, which shows the number."""
+        return Subject(Fee, self.record.pk).address
+
+    def success_url(self) -> str:
+        """Return to the fee's overview."""
+        return self.back_url()

@@ -1,0 +1,142 @@
+"""The steps that record payments by hand."""
+
+from hashlib import sha256
+from typing import TYPE_CHECKING, Any, cast
+
+from django import forms
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, ngettext
+
+from cluster_portal.base.dates import day_until_now, short_date
+from cluster_portal.base.money import CENT, ZERO, AmountField, euros
+from cluster_portal.desk.steps import Preview
+from members.fees import ledger
+from members.fees.desk.base import FeeStep, YearStep
+from members.fees.desk.choices import UnpaidFeesField, unpaid_fees
+from members.models import Payment, User
+from members.models.fees import FeeQuerySet
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+
+def day_field(label: "StrOrPromise", help_text: "StrOrPromise" = "") -> forms.DateField:
+    """Return a field for a day until today, which is prefilled with today."""
+    return forms.DateField(
+        label=label,
+        help_text=help_text,
+        initial=timezone.localdate,
+        validators=[day_until_now],
+        widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
+    )
+
+
+class RecordPayment(FeeStep):
+    """Record a payment for one fee. The form proposes all that is left, so the usual case needs no typing."""
+
+    title = gettext_lazy("Record a payment")
+    button = gettext_lazy("Record the payment")
+    stale = gettext_lazy("The fee has just been paid or changed, so nothing was recorded. Check what is left to pay.")
+    prompts = {
+        "amount": gettext_lazy("Enter the amount that was received."),
+        "day": gettext_lazy("Enter the day on which the money was received."),
+    }
+
+    amount = AmountField(
+        label=gettext_lazy("Amount received, €"),
+        help_text=gettext_lazy("If it is less, the rest stays owed. If it is more, it covers the member’s next fee."),
+        least=CENT,
+    )
+    day = day_field(gettext_lazy("Received on"))
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Propose the amount that is left to pay."""
+        super().__init__(*args, **kwargs)
+        self.initial["amount"] = self.record.left or None
+
+    def preview(self) -> Preview:
+        """Say what is left to pay and what has been recorded, so that no payment is typed in a second time."""
+        fee = self.record
+        if fee.left:
+            sentences = [_("%(amount)s is left to pay.") % {"amount": euros(fee.left)}]
+        else:
+            sentences = [_("Nothing is left to pay, so this payment will be an overpayment.")]
+        for payment in fee.payments.filter(reverses=None).prefetch_related("reversals"):
+            if payment.remaining:
+                facts = {"amount": euros(payment.remaining), "when": short_date(payment.day)}
+                sentences.append(_("Already recorded: %(amount)s, received on %(when)s.") % facts)
+        sentences.append(_("No email is sent. If a bank statement shows this payment later, it is not counted twice."))
+        return Preview(sentences)
+
+    def take(self, by: User) -> str:
+        """Record the payment, and say what is left."""
+        fee = self.record
+        amount = self.cleaned_data["amount"]
+        ledger.record([Payment(fee=fee, amount=amount, day=self.cleaned_data["day"], recorded_by=by)])
+        fee.refresh_from_db()
+        sentences = [_("A payment of %(amount)s is recorded: %(fee)s.") % {"amount": euros(amount), "fee": fee}]
+        if fee.left:
+            sentences.append(_("%(amount)s is left to pay.") % {"amount": euros(fee.left)})
+        elif (owed := ledger.balance(fee.member)) < 0:
+            sentences.append(_("The member has overpaid %(amount)s.") % {"amount": euros(-owed)})
+        return " ".join(sentences)
+
+
+class MarkSeveralPaid(YearStep):
+    """Record that several fees were paid in full, as a cluster does that starts to keep its fees here in mid-year."""
+
+    title = gettext_lazy("Mark several fees as paid")
+    button = gettext_lazy("Mark as paid")
+    stale = gettext_lazy("Some fees have just been paid or changed, so nothing was recorded. Check the list again.")
+    prompts = {
+        "fees": gettext_lazy("Tick the fees that have been paid."),
+        "day": gettext_lazy("Enter the day on which the money was received."),
+    }
+
+    fees = UnpaidFeesField(queryset=None, label=gettext_lazy("Paid in full"))
+    day = day_field(gettext_lazy("Received by"), gettext_lazy("This day is recorded for all the ticked fees."))
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Offer the year's unpaid fees."""
+        super().__init__(*args, **kwargs)
+        field = cast(UnpaidFeesField, self.fields["fees"])
+        field.queryset = self.offered()
+        # A ticked fee that somebody else has just settled is no longer a choice.
+        field.error_messages["invalid_choice"] = self.stale
+
+    def offered(self) -> FeeQuerySet:
+        """Return the year's unpaid fees."""
+        return unpaid_fees().filter(year=self.year)
+
+    def state(self) -> str:
+        """Return a checksum of the amounts that the page shows."""
+        return sha256(repr(list(self.offered().values_list("pk", "amount", "paid"))).encode()).hexdigest()
+
+    def obstacles(self) -> list[str]:
+        """Refuse if nothing is unpaid."""
+        if self.offered().exists():
+            return []
+        return [_("No fee of this year is unpaid.")]
+
+    def preview(self) -> Preview:
+        """Say what the step is for."""
+        return Preview(
+            [
+                _("For each ticked fee, a payment of all that is left is recorded. No notice or other email is sent."),
+                _("If a bank statement shows these payments later, they are not counted twice."),
+            ]
+        )
+
+    def take(self, by: User) -> str:
+        """Record one payment for each ticked fee."""
+        day = self.cleaned_data["day"]
+        payments = [Payment(fee=fee, amount=fee.left, day=day, recorded_by=by) for fee in self.cleaned_data["fees"]]
+        ledger.record(payments)
+        total = sum((payment.amount for payment in payments), ZERO)
+        message = ngettext(
+            "%(count)d fee is marked as paid: %(total)s in all.",
+            "%(count)d fees are marked as paid: %(total)s in all.",
+            len(payments),
+        )
+        return message % {"count": len(payments), "total": euros(total)}
