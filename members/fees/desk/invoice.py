@@ -35,9 +35,7 @@ class NoteInvoice(FeeStep):
         return Preview(
             [
                 _("The portal issues no tax invoices. If your accountant has issued one, note its number here."),
-                _(
-                    "The number appears in the accountant’s workbook, and helps to recognise the payment in a statement."
-                ),
+                _("The number appears in the workbook, and helps to recognise the payment in a bank statement."),
             ]
         )
 
