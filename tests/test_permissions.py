@@ -44,9 +44,11 @@ from news.events.registering import register
 from news.models import Post
 from news.respondents import Respondent
 from tests import factories
+from tests.members.fees import factories as fee_factories
 
 pytestmark = pytest.mark.django_db
 PICTURE = "news/0123456789abcdef-10x10.webp"
+YEAR = 2025
 
 # The users are named after their relation to the objects in the URLs: a draft, a member and a ballot. "applicant" has
 # the draft, "other applicant" the application on the ballot, and "former applicant" a withdrawn one. "colleague" may
@@ -283,7 +285,10 @@ EXAMPLES = {
     "slug": "narys",
     "key": "a",
     "uidb36": "1",
+    "year": str(YEAR),
 }
+# The model of the record in a URL below /admin/fees/, by the word that follows. Without such a word it is a fee.
+FEE_RECORDS = {"notices": "paymentnotice", "payments": "payment", "members": "member"}
 
 
 def addresses(resolver: URLResolver, names: tuple[str, ...] = (), before: str = "/") -> Iterator[Address]:
@@ -303,6 +308,8 @@ def example(argument: re.Match[str]) -> str:
     if name not in ("pk", "object_id"):
         return EXAMPLES.get(name, "1")
     _empty, _admin, app, model, *_rest = argument.string.split("/")
+    if app == "fees":
+        app, model = "members", FEE_RECORDS.get(model, "fee")
     record = apps.get_model(app, model)._default_manager.order_by("pk").last() if _admin == "admin" else None
     return str(record.pk) if record else "1"
 
@@ -430,6 +437,10 @@ def create_records() -> World:
     default_storage.save("logos/narys.png", ContentFile(b"\x89PNG\r\n\x1a\n"))
     owner = person["owner"]
     certificate = issue(member, person["coordinator"])
+    fee_factories.fee_settings()
+    fee = fee_factories.fee(member, year=YEAR)
+    fee_factories.notice(fee)
+    fee_factories.payment(fee, "100")
     Authenticator.objects.create(user=owner, type="totp", data={})
     change = AccountChange.objects.create(user=owner, what="email_changed", old_address=owner.email)
     arguments: dict[str, list[Any]] = {

@@ -42,7 +42,7 @@ class Migration(migrations.Migration):
                 ('pgh_created_at', models.DateTimeField(auto_now_add=True)),
                 ('pgh_label', models.TextField(help_text='The event label.')),
                 ('id', models.BigIntegerField()),
-                ('name_lt', models.CharField(max_length=100, verbose_name='name (Lithuanian)')),
+                ('name_lt', models.CharField(blank=True, max_length=100, verbose_name='name (Lithuanian)')),
                 ('name_en', models.CharField(blank=True, max_length=100, verbose_name='name (English)')),
                 ('amount', models.DecimalField(decimal_places=2, max_digits=9, verbose_name='yearly fee')),
                 ('from_employees', models.PositiveIntegerField(blank=True, null=True, verbose_name='from this many employees')),
@@ -200,7 +200,7 @@ class Migration(migrations.Migration):
             name='FeeClass',
             fields=[
                 ('id', models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name='ID')),
-                ('name_lt', models.CharField(max_length=100, verbose_name='name (Lithuanian)')),
+                ('name_lt', models.CharField(blank=True, max_length=100, verbose_name='name (Lithuanian)')),
                 ('name_en', models.CharField(blank=True, max_length=100, verbose_name='name (English)')),
                 ('amount', models.DecimalField(decimal_places=2, max_digits=9, verbose_name='yearly fee')),
                 ('from_employees', models.PositiveIntegerField(blank=True, null=True, verbose_name='from this many employees')),

@@ -78,7 +78,8 @@ def in_groups_of_four(iban: str) -> str:
 class FeeClass(models.Model):
     """A yearly amount for some of the members. It only feeds proposals, so changing it changes no existing fee."""
 
-    name_lt = LineField(_("name (Lithuanian)"), max_length=100)
+    # The only class of a cluster needs no name.
+    name_lt = LineField(_("name (Lithuanian)"), max_length=100, blank=True)
     name_en = LineField(_("name (English)"), max_length=100, blank=True)
     amount = EuroField(_("yearly fee"))
     # The class applies from this number of employees up to the next class's. Without it, the class is chosen by hand.
@@ -101,8 +102,8 @@ class FeeClass(models.Model):
         ]
 
     def __str__(self) -> str:
-        """Return the name of the class."""
-        return str(self.name)
+        """Return the name of the class, or "All members" for a class without one."""
+        return str(self.name) or gettext("All members")
 
 
 class Billing(models.Model):

@@ -538,6 +538,13 @@ OF_MEMBER = [
         of="member",
     ),
     Excerpt(
+        key="yearly_figures",
+        model="members.YearlyFigures",
+        title=_("Yearly figures"),
+        fields="year employees turnover exports research answered_at",
+        of="member",
+    ),
+    Excerpt(
         key="addresses",
         model="members.MemberAddress",
         title=_("Addresses in the directory"),

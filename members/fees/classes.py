@@ -1,0 +1,76 @@
+"""The classes of fee: which one applies to a member, and how they are described to people."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+
+from django.utils.translation import gettext as _
+
+from members.models import FeeClass
+
+
+@dataclass(frozen=True)
+class DescribedClass:
+    """A class as people read it. `employees` is its range in words, or empty if the class does not depend on size."""
+
+    fee_class: FeeClass
+    employees: str
+
+    @property
+    def name(self) -> str:
+        """Return the name of the class."""
+        return str(self.fee_class)
+
+    @property
+    def amount(self) -> Decimal:
+        """Return the yearly fee."""
+        return self.fee_class.amount
+
+    def __str__(self) -> str:
+        """Return the name with the range, as in "Small (employees: 10–49)"."""
+        if self.employees:
+            return f"{self.name} ({self.employees})"
+        return self.name
+
+
+def described_classes() -> list[DescribedClass]:
+    """Return all classes: first those by size, from the smallest, and then those that are chosen by hand."""
+    classes = list(FeeClass.objects.all())
+    limits = [fee_class.from_employees for fee_class in classes if fee_class.from_employees is not None]
+    return [DescribedClass(fee_class, _range_in_words(fee_class.from_employees, limits)) for fee_class in classes]
+
+
+def _range_in_words(first: int | None, limits: Sequence[int]) -> str:
+    """Describe the numbers of employees from `first` up to the next of the `limits`.
+
+    The noun comes before the numbers, because in Lithuanian it would otherwise have to agree with them.
+    """
+    if first is None:
+        return ""
+    last = min((limit - 1 for limit in limits if limit > first), default=None)
+    if last is None and first <= 1:
+        return ""
+    if last is None:
+        return _("employees: %(first)d or more") % {"first": first}
+    if first == last:
+        return _("employees: %(number)d") % {"number": first}
+    return _("employees: %(first)d–%(last)d") % {"first": first, "last": last}
+
+
+def class_for(employees: int | None, classes: Sequence[FeeClass]) -> FeeClass | None:
+    """Return the class of a member with this many employees, or None if the coordinator must choose it.
+
+    The only class of a cluster applies to every member, even if its number of employees is unknown.
+    """
+    if len(classes) == 1:
+        return classes[0]
+    if employees is None:
+        return None
+    reached = {
+        fee_class.from_employees: fee_class
+        for fee_class in classes
+        if fee_class.from_employees is not None and fee_class.from_employees <= employees
+    }
+    if not reached:
+        return None
+    return reached[max(reached)]
