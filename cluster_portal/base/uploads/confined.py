@@ -20,7 +20,7 @@ SECONDS = 60
 READERS = ConcurrencyLimit(at_once=1, waiting=1)
 
 
-def read_by(program: str, content: bytes, *arguments: int) -> subprocess.CompletedProcess[bytes]:
+def read_by(program: str, content: bytes, *arguments: int | str) -> subprocess.CompletedProcess[bytes]:
     """Run the Python file `program` in a restricted subprocess with `content` as its input, and return the result.
 
     The subprocess has no environment variables. Raises ValidationError if too many files are being parsed already, or

@@ -1,0 +1,1 @@
+"""Bank statements: reading them, matching their credits with fees, and saving the payments."""

@@ -1,0 +1,87 @@
+"""Dividing an entry of a bank statement into its payments. They always add up to what the bank has booked."""
+
+from collections import Counter
+from dataclasses import dataclass, replace
+from decimal import Decimal
+
+from cluster_portal.base.money import ZERO
+from members.fees.statements.camt import CamtEntry, CamtPart
+from members.fees.statements.values import amount_in, reference_in
+
+
+@dataclass(frozen=True)
+class Transfer:
+    """One payment of an entry. A lump stands for any number of payments that the file does not tell apart."""
+
+    amount: Decimal
+    reference: str
+    position: int = 0
+    payer_name: str = ""
+    payer_iban: str = ""
+    payer_code: str = ""
+    purpose: str = ""
+    is_lump: bool = False
+
+
+def transfers_of(entry: CamtEntry, total: Decimal) -> list[Transfer]:
+    """Return the payments of an entry whose amount is `total`.
+
+    What the parts of a batch leave over becomes one more payment. If they exceed the total, none of their amounts can
+    be trusted, and the entry stays whole.
+    """
+    parts = entry["parts"]
+    if not parts:
+        return [_lump(entry, parts, total)]
+    if len(parts) == 1:
+        only = _transfer(entry, parts[0], total)
+        is_lump = entry["is_batch"] and amount_in(parts[0]["amount"]) != total
+        return [replace(only, purpose=only.purpose or entry["remark"], is_lump=is_lump)]
+
+    amounts = [amount_in(part["amount"]) for part in parts]
+    without_amount = [part for part, amount in zip(parts, amounts, strict=True) if amount is None]
+    rest = total - sum(amount for amount in amounts if amount)
+    if rest < 0:
+        return [_lump(entry, parts, total)]
+    if len(without_amount) == 1:
+        amounts[amounts.index(None)] = rest
+        rest = ZERO
+
+    references = Counter(_reference(entry, part) for part in parts)
+    transfers = []
+    for position, (part, amount) in enumerate(zip(parts, amounts, strict=True), 1):
+        if amount:
+            transfer = _transfer(entry, part, amount)
+            if references[transfer.reference] > 1:
+                transfer = replace(transfer, position=position)
+            transfers.append(transfer)
+    if rest:
+        transfers.append(_lump(entry, without_amount, rest))
+    return transfers
+
+
+def _reference(entry: CamtEntry, part: CamtPart) -> str:
+    """Return the payment's own reference, or else the entry's, which may belong to a whole batch."""
+    return reference_in(part["reference"]) or reference_in(entry["reference"])
+
+
+def _transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> Transfer:
+    """Return the payment that one part describes."""
+    return Transfer(
+        amount=amount,
+        reference=_reference(entry, part),
+        payer_name=part["payer_name"],
+        payer_iban=part["payer_iban"],
+        payer_code=part["payer_code"],
+        purpose=part["purpose"],
+    )
+
+
+def _lump(entry: CamtEntry, parts: list[CamtPart], amount: Decimal) -> Transfer:
+    """Return one payment for these parts together, with all their payers and purposes."""
+    return Transfer(
+        amount=amount,
+        reference=reference_in(entry["reference"]),
+        payer_name="; ".join(dict.fromkeys(part["payer_name"] for part in parts if part["payer_name"])),
+        purpose="; ".join(part["purpose"] for part in parts if part["purpose"]) or entry["remark"],
+        is_lump=entry["is_batch"],
+    )

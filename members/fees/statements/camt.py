@@ -1,0 +1,269 @@
+"""A script that copies the credits out of an ISO 20022 statement (camt.052, .053 or .054), and prints them as JSON.
+
+Usage: `camt.py IBAN… < statement.xml`
+
+`confined.py` runs it in a subprocess that imports nothing of the portal. Ordinary debits, such as wages, and the
+entries of other accounts never leave that process. The values are copied as texts, and `reading.py` interprets them.
+"""
+
+import json
+import re
+import sys
+from collections.abc import Collection
+from contextlib import suppress
+from typing import TypedDict
+from xml.etree.ElementTree import Element, TreeBuilder
+from xml.parsers import expat
+
+EXIT_NOT_CAMT = 3
+EXIT_DOCTYPE = 4
+EXIT_TOO_MANY = 5
+EXIT_DAMAGED = 6
+
+SECTIONS = {"BkToCstmrAcctRpt": "Rpt", "BkToCstmrStmt": "Stmt", "BkToCstmrDbtCdtNtfctn": "Ntfctn"}
+# The standard nests its elements about 15 deep.
+DEPTH_MAX = 100
+# No real file of the accepted size has as many statements, entries or parts of batches.
+COUNT_MAX = 100_000
+# Banks cut a long purpose into lines of one of these lengths, even in the middle of a word.
+FULL_LINES = (35, 140)
+# XML forbids these characters, but a bank may pass them on from a payer's text.
+FORBIDDEN = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]|&#(?:0*(?:[12]?[0-9]|3[01])|x0*1?[0-9A-Fa-f]);")
+DECLARED_ENCODING = re.compile(rb"""encoding\s*=\s*["']((?:windows|iso)-[0-9-]+)["']""", re.IGNORECASE)
+
+
+class CamtPart(TypedDict):
+    """The details of one payment (`TxDtls`). Its amount is empty unless the file states it in euros."""
+
+    reference: str
+    amount: str
+    payer_name: str
+    payer_iban: str
+    payer_code: str
+    purpose: str
+
+
+class CamtEntry(TypedDict):
+    """A booked credit in euros or the reversal of one (`Ntry`). `number` counts all entries of the file from 1."""
+
+    number: int
+    reference: str
+    booked: str
+    amount: str
+    is_reversal: bool
+    is_batch: bool
+    remark: str
+    parts: list[CamtPart]
+
+
+class CamtSection(TypedDict):
+    """One statement, report or notification for our account. `days` has the days of its debits too."""
+
+    account: str
+    name: str
+    is_notification: bool
+    page: str
+    start: str
+    end: str
+    days: list[str]
+    entries: list[CamtEntry]
+
+
+class CamtFile(TypedDict):
+    """The sections for our account, one other account that the file names, and the numbers of skipped entries."""
+
+    sections: list[CamtSection]
+    other_account: str
+    other_accounts: int
+    other_currencies: int
+    not_booked: int
+
+
+def extract(content: bytes, ibans: Collection[str]) -> CamtFile:
+    """Return what the file says about these accounts. Exit the process with a status above if it is refused."""
+    root = _parse(_decode(content))
+    sections = [
+        (message, section)
+        for tag, section_tag in SECTIONS.items()
+        for message in root.iter(tag)
+        for section in message.findall(section_tag)
+    ]
+    if not sections:
+        sys.exit(EXIT_NOT_CAMT)
+    if max(len(sections), len(list(root.iter("Ntry"))), len(list(root.iter("TxDtls")))) > COUNT_MAX:
+        sys.exit(EXIT_TOO_MANY)
+
+    found = CamtFile(sections=[], other_account="", other_accounts=0, other_currencies=0, not_booked=0)
+    pages = {message: _text(message, "GrpHdr/MsgPgntn/PgNb") for message in dict(sections)}
+    entries_before = 0
+    for message, section in sections:
+        entries = section.findall("Ntry")
+        named = _account(section, "Acct")
+        # An account without an IBAN is named by its national number, which is the IBAN less four characters.
+        account = next((iban for iban in ibans if named in (iban, iban[4:])), None)
+        if account:
+            found["sections"].append(
+                CamtSection(
+                    account=account,
+                    name=_text(section, "Id"),
+                    is_notification=section.tag == "Ntfctn",
+                    page=(_text(section, "StmtPgntn/PgNb", "RptPgntn/PgNb") or pages[message])[:5],
+                    start=_text(section, "FrToDt/FrDtTm"),
+                    end=_text(section, "FrToDt/ToDtTm"),
+                    days=sorted({_booked(entry)[:10] for entry in entries if _is_booked(entry)}),
+                    entries=_credits(entries, entries_before + 1, account, found),
+                )
+            )
+        else:
+            found["other_account"] = named
+            found["other_accounts"] += len(entries)
+        entries_before += len(entries)
+    return found
+
+
+def _decode(content: bytes) -> str:
+    """Return the file's text. The declared encoding comes second, because editors save in another without saying so."""
+    for encoding in ("utf-32-le", "utf-32-be", "utf-16-le", "utf-16-be"):
+        if content.startswith(("\ufeff".encode(encoding), "<".encode(encoding))):
+            return content.decode(encoding, "replace")
+    with suppress(UnicodeDecodeError):
+        return content.decode("utf-8")
+    if declared := DECLARED_ENCODING.search(content[:200]):
+        with suppress(LookupError):
+            return content.decode(declared[1].decode(), "replace")
+    return content.removeprefix("\ufeff".encode()).decode("windows-1257", "replace")
+
+
+def _parse(text: str) -> Element:
+    """Return the root of the XML text. Its tags have no namespace, since that only names the version."""
+    builder = TreeBuilder()
+    depth = 0
+
+    def start(tag: str, attributes: dict[str, str]) -> None:
+        """Open an element without its prefix."""
+        nonlocal depth
+        depth += 1
+        if depth > DEPTH_MAX:
+            sys.exit(EXIT_NOT_CAMT)
+        builder.start(tag.rpartition(":")[2], attributes)
+
+    def end(tag: str) -> None:
+        """Close the element that was opened last."""
+        nonlocal depth
+        depth -= 1
+        builder.end(tag.rpartition(":")[2])
+
+    parser = expat.ParserCreate()
+    parser.buffer_text = True
+    parser.StartElementHandler = start
+    parser.EndElementHandler = end
+    parser.CharacterDataHandler = builder.data
+    # The parser stops here before it has read any definition of an entity.
+    parser.StartDoctypeDeclHandler = lambda *declaration: sys.exit(EXIT_DOCTYPE)
+    try:
+        parser.Parse(FORBIDDEN.sub(" ", text).lstrip("\ufeff \t\r\n"), True)
+    except expat.ExpatError:
+        sys.exit(EXIT_DAMAGED if "BkToCstmr" in text else EXIT_NOT_CAMT)
+    return builder.close()
+
+
+def _credits(entries: list[Element], first_number: int, account: str, found: CamtFile) -> list[CamtEntry]:
+    """Return the booked credits in euros and their reversals, and count in `found` what is skipped."""
+    credits = []
+    for number, entry in enumerate(entries, first_number):
+        amount = entry.find("Amt")
+        direction = _text(entry, "CdtDbtInd").upper()
+        is_reversal = _text(entry, "RvslInd").lower() in ("true", "1")
+        if amount is None or not amount.get("Ccy") or direction not in ("CRDT", "DBIT"):
+            sys.exit(EXIT_DAMAGED)
+        if not _is_in_euros(amount):
+            found["other_currencies"] += 1
+            continue
+        # A credit that is a reversal brings back the cluster's own payment, so it is no fee.
+        if direction != ("DBIT" if is_reversal else "CRDT"):
+            continue
+        if not _is_booked(entry):
+            found["not_booked"] += 1
+            continue
+        parts = entry.findall("NtryDtls/TxDtls")
+        is_batch = len(parts) > 1 or _text(entry, "NtryDtls/Btch/NbOfTxs").lstrip("0") not in ("", "1")
+        if len(parts) > 1:
+            # A batch of credits can hold debits too, such as the bank's charge.
+            parts = [part for part in parts if _text(part, "CdtDbtInd").upper() in ("", direction)]
+        credits.append(
+            CamtEntry(
+                number=number,
+                reference=_text(entry, "AcctSvcrRef"),
+                booked=_booked(entry),
+                amount=_text(entry, "Amt"),
+                is_reversal=is_reversal,
+                is_batch=is_batch,
+                remark=_text(entry, "AddtlNtryInf"),
+                parts=[_part(part, account, is_reversal) for part in parts],
+            )
+        )
+    return credits
+
+
+def _part(details: Element, account: str, is_reversal: bool) -> CamtPart:
+    """Return the details of one payment."""
+    payer = "RltdPties/Dbtr"
+    # In a reversal, some banks keep the parties of the original payment, and others name the payer as the creditor.
+    names_another_debtor = _account(details, "RltdPties/DbtrAcct") not in ("", account)
+    if is_reversal and not names_another_debtor and _account(details, "RltdPties/CdtrAcct") not in ("", account):
+        payer = "RltdPties/Cdtr"
+    amounts = [*details.findall("Amt"), *details.findall("AmtDtls/TxAmt/Amt")]
+    codes = details.findall(f"{payer}//OrgId/Othr")
+    return CamtPart(
+        reference=_text(details, "Refs/AcctSvcrRef"),
+        amount=next((_text(amount, ".") for amount in amounts if _is_in_euros(amount)), ""),
+        payer_name=_text(details, f"{payer}/Nm", f"{payer}/Pty/Nm"),
+        payer_iban=_account(details, f"{payer}Acct"),
+        payer_code=next((_text(code, "Id") for code in codes if _text(code, "SchmeNm/Cd") in ("COID", "")), ""),
+        purpose=_purpose(details),
+    )
+
+
+def _purpose(details: Element) -> str:
+    """Return all that the payer wrote about a payment, or else the bank's remark."""
+    purpose = ""
+    for line in details.findall("RmtInf/Ustrd"):
+        text = line.text or ""
+        purpose += text if len(text) in FULL_LINES else f"{text} "
+    for path in ("CdtrRefInf/Ref", "RfrdDocInf/Nb", "AddtlRmtInf"):
+        for structured in details.findall(f"RmtInf/Strd/{path}"):
+            purpose += f" {_text(structured, '.')}"
+    return purpose.strip() or _text(details, "AddtlTxInf")
+
+
+def _text(element: Element, *paths: str) -> str:
+    """Return the text at the first of these paths that has one, or "" if none has."""
+    for path in paths:
+        if text := element.findtext(path, "").strip():
+            return text
+    return ""
+
+
+def _account(element: Element, path: str) -> str:
+    """Return the number of the account at this path, in capitals and without spaces."""
+    number = _text(element, f"{path}/Id/IBAN", f"{path}/Id/Othr/Id")
+    return re.sub("[^A-Z0-9]", "", number.upper())[:34]
+
+
+def _is_in_euros(amount: Element) -> bool:
+    """Return whether the amount's currency is the euro."""
+    return amount.get("Ccy", "").strip().upper() == "EUR"
+
+
+def _is_booked(entry: Element) -> bool:
+    """Return whether the entry is final. Version 02 states that directly, and version 08 as a code."""
+    return _text(entry, "Sts", "Sts/Cd").upper() == "BOOK"
+
+
+def _booked(entry: Element) -> str:
+    """Return the date or time at which the entry was booked. A notification may state only the value date."""
+    return _text(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm")
+
+
+if __name__ == "__main__":
+    print(json.dumps(extract(sys.stdin.buffer.read(), sys.argv[1:])))

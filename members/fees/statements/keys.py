@@ -1,0 +1,76 @@
+"""The key by which a payment is recognised in every statement that shows it.
+
+Keys are stored, so nothing here may ever change: with other keys, every saved payment would count a second time.
+"""
+
+import hashlib
+import json
+from dataclasses import dataclass
+from datetime import date, datetime, time
+from decimal import Decimal
+
+# Some banks start a whole day at 00:00:01.
+START_OF_DAY = time(0, 1)
+
+
+def first_key(account: str, reference: str, day: date, amount: Decimal, payer_iban: str, position: int) -> str:
+    """Return the key of the day's first payment with these facts.
+
+    `position` counts from 1 in a batch whose parts share a reference. It is 0 for any other payment, so that a part
+    with a reference of its own keeps its key in a file that lists it alone.
+    """
+    facts = [account, reference, day.isoformat(), f"{amount:.2f}", payer_iban, position]
+    return hashlib.sha256(json.dumps(facts).encode()).hexdigest()
+
+
+def next_key(key: str) -> str:
+    """Return the key of the next payment of that day that has all the same facts."""
+    return hashlib.sha256(key.encode()).hexdigest()
+
+
+@dataclass(frozen=True, eq=False)
+class Coverage:
+    """What one statement in a file covers. A file can hold several, which may overlap or follow each other."""
+
+    name: str
+    is_notification: bool
+    page: int
+    start: datetime | None
+    end: datetime | None
+
+    def starts_during(self, day: date) -> bool:
+        """Return whether the statement's period starts after the beginning of this day."""
+        return self.start is not None and self.start.date() == day and self.start.time() > START_OF_DAY
+
+    def may_omit_payments_of(self, day: date) -> bool:
+        """Return whether earlier payments of this day may be missing, so that equal ones cannot be counted."""
+        return self.is_notification or self.page > 1 or self.starts_during(day)
+
+    def follows(self, earlier: "Coverage", day: date) -> bool:
+        """Return whether the statement goes on with this day where the earlier one stopped, and repeats nothing."""
+        if self.page > earlier.page:
+            return True
+        if self.is_notification:
+            return self.name != earlier.name
+        if self.start is None or earlier.end is None:
+            return False
+        return self.starts_during(day) and earlier.end <= self.start
+
+
+class EqualPayments:
+    """A counter that gives each of a file's equal payments its own key, and a repeated payment the same key again."""
+
+    def __init__(self) -> None:
+        """Start with no payment seen."""
+        self.latest: dict[str, tuple[Coverage, str]] = {}
+
+    def key_for(self, first: str, coverage: Coverage, day: date, *, has_reference: bool) -> str:
+        """Return the key of the file's next payment, given its `first_key` and the statement that lists it."""
+        key = first
+        if first in self.latest:
+            earlier, earlier_key = self.latest[first]
+            # A reference that comes again in another statement names the same payment.
+            if coverage is earlier or (not has_reference and coverage.follows(earlier, day)):
+                key = next_key(earlier_key)
+        self.latest[first] = (coverage, key)
+        return key

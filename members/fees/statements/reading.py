@@ -1,0 +1,174 @@
+"""Reading the credits of an uploaded bank statement. The XML is parsed by `camt.py` in the restricted subprocess."""
+
+import json
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from datetime import date, timedelta
+from decimal import Decimal
+
+from django.core.exceptions import ValidationError
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.uploads.confined import read_by
+from members.fees.statements import camt
+from members.fees.statements.batches import transfers_of
+from members.fees.statements.keys import Coverage, EqualPayments, first_key
+from members.fees.statements.values import amount_in, day_in, line_of, moment_in, shortened_purpose
+from members.models.tariff import in_groups_of_four
+
+MEGABYTES_MAX = 10
+BYTES_MAX = MEGABYTES_MAX * 1024**2
+# These are the lengths of the columns of `BankEntry`, and the standard's length of a company code.
+NAME_LENGTH = 140
+PURPOSE_LENGTH = 500
+CODE_LENGTH = 35
+# A bank may book a weekend's payments on the next working day, but no bank books this far ahead.
+FAR_AHEAD = timedelta(days=366)
+
+TOO_LARGE = gettext_lazy(
+    "The file is larger than %(max)d MB. Download statements for shorter periods, and upload them one by one."
+)
+NOT_CAMT = gettext_lazy(
+    "This file is not a bank statement that the portal can read. In your internet bank, download the statement as"
+    " ISO 20022 XML (camt.053), and choose that file."
+)
+REFUSALS = {
+    camt.EXIT_DOCTYPE: gettext_lazy(
+        "The file has a DOCTYPE declaration, which no bank statement has. In your internet bank, download the"
+        " statement as ISO 20022 XML (camt.053), and choose that file."
+    ),
+    camt.EXIT_TOO_MANY: gettext_lazy(
+        "The file has too many entries. Download statements for shorter periods, and upload them one by one."
+    ),
+    camt.EXIT_DAMAGED: gettext_lazy("The statement is damaged or incomplete. Download it from the bank again."),
+}
+
+
+@dataclass(frozen=True)
+class StatementEntry:
+    """A payment that the bank has booked. The amount is negative if the bank has reversed a credit."""
+
+    key: str
+    day: date
+    amount: Decimal
+    payer_name: str
+    payer_iban: str
+    payer_code: str
+    purpose: str
+    # The payment has no reference, and the file may omit others of its day. If its key has been saved, it is either
+    # that payment or an equal one. Only the coordinator can tell, and an equal one takes `keys.next_key`.
+    is_ambiguous: bool = False
+    # The amount may be the sum of several payments, so a notice's number in the purpose does not say whose it is.
+    is_lump: bool = False
+
+
+@dataclass(frozen=True)
+class Statement:
+    """The payments in a file, the numbers of entries that were skipped, and the days that the file covers."""
+
+    entries: list[StatementEntry]
+    other_accounts: int
+    other_currencies: int
+    not_booked: int
+    first_day: date | None
+    last_day: date | None
+
+
+def read_statement(content: bytes, ibans: Collection[str]) -> Statement:
+    """Return the booked credits in euros on these accounts and their reversals, in the file's order and each once.
+
+    Raise ValidationError with the reason if the file is refused.
+    """
+    if len(content) > BYTES_MAX:
+        raise ValidationError(TOO_LARGE % {"max": MEGABYTES_MAX})
+    process = read_by(camt.__file__, content, *ibans)
+    if process.returncode:
+        raise ValidationError(REFUSALS.get(process.returncode, NOT_CAMT))
+    return statement_from(json.loads(process.stdout), ibans)
+
+
+def statement_from(found: camt.CamtFile, ibans: Collection[str]) -> Statement:
+    """Interpret what `camt.extract` has found. Raise ValidationError if it is for another account or is absurd."""
+    if not found["sections"]:
+        raise ValidationError(_for_another_account(found["other_account"], ibans))
+    today = timezone.localdate()
+    equal_payments = EqualPayments()
+    entries: dict[str, StatementEntry] = {}
+    days = []
+    for section in found["sections"]:
+        for entry in _entries_of(section, equal_payments, today):
+            entries.setdefault(entry.key, entry)
+        days += [
+            min(day, today) for text in (section["start"], section["end"], *section["days"]) if (day := day_in(text))
+        ]
+    # A payment that is booked for a day to come will be in that day's statement too.
+    booked = [entry for entry in entries.values() if entry.day <= today]
+    return Statement(
+        entries=booked,
+        other_accounts=found["other_accounts"],
+        other_currencies=found["other_currencies"],
+        not_booked=found["not_booked"] + len(entries) - len(booked),
+        first_day=min(days, default=None),
+        last_day=max(days, default=None),
+    )
+
+
+def _entries_of(section: camt.CamtSection, equal_payments: EqualPayments, today: date) -> Iterator[StatementEntry]:
+    """Yield the payments of one of the file's statements."""
+    coverage = Coverage(
+        name=section["name"],
+        is_notification=section["is_notification"],
+        page=int(section["page"]) if section["page"].isdecimal() else 1,
+        start=moment_in(section["start"]),
+        end=moment_in(section["end"]),
+    )
+    for entry in section["entries"]:
+        day, total = _day_and_amount(entry, today)
+        if not total:
+            continue
+        for transfer in transfers_of(entry, total):
+            amount = -transfer.amount if entry["is_reversal"] else transfer.amount
+            first = first_key(
+                section["account"], transfer.reference, day, amount, transfer.payer_iban, transfer.position
+            )
+            yield StatementEntry(
+                key=equal_payments.key_for(first, coverage, day, has_reference=bool(transfer.reference)),
+                day=day,
+                amount=amount,
+                payer_name=line_of(transfer.payer_name, NAME_LENGTH),
+                payer_iban=transfer.payer_iban,
+                payer_code=line_of(transfer.payer_code, CODE_LENGTH),
+                purpose=shortened_purpose(transfer.purpose, PURPOSE_LENGTH),
+                is_ambiguous=not transfer.reference and coverage.may_omit_payments_of(day),
+                is_lump=transfer.is_lump,
+            )
+
+
+def _day_and_amount(entry: camt.CamtEntry, today: date) -> tuple[date, Decimal]:
+    """Return the entry's day and amount. Raise ValidationError if one is absurd, since a guess could lose money."""
+    day = day_in(entry["booked"])
+    amount = amount_in(entry["amount"])
+    if day is None or day > today + FAR_AHEAD or amount is None:
+        message = _(
+            "Entry %(number)d of the statement has a date or an amount that the portal cannot accept: “%(day)s”,"
+            " “%(amount)s”. Download the statement again, or choose a period without that entry."
+        )
+        written = {"day": line_of(entry["booked"], 35), "amount": line_of(entry["amount"], 35)}
+        raise ValidationError(message % {"number": entry["number"], **written})
+    return day, amount
+
+
+def _for_another_account(other: str, ibans: Collection[str]) -> str:
+    """Return the refusal of a file that has no statement for our accounts."""
+    accounts = {"ours": ", ".join(in_groups_of_four(iban) for iban in sorted(ibans)), "other": in_groups_of_four(other)}
+    if not other:
+        return _("The statement names no account. Download the statement of the account %(ours)s.") % accounts
+    return (
+        _(
+            "This statement is for the account %(other)s, but fees are paid into %(ours)s. Download the statement of"
+            " that account, or correct the account in the settings of fees."
+        )
+        % accounts
+    )
