@@ -52,6 +52,7 @@ import members.desk.tags
 import members.directory.member_page
 import members.fees.desk.admin
 import members.fees.desk.urls
+import members.fees.mail_kinds
 import members.fees.permissions
 import members.files.admin
 import members.mail_kinds
@@ -297,6 +298,7 @@ def register_emails() -> None:
         kind.template: kind
         for kind in [
             *members.mail_kinds.KINDS,
+            *members.fees.mail_kinds.KINDS,
             *applications.mail_kinds.KINDS,
             *news.mail_kinds.KINDS,
             *news.events.mail_kinds.KINDS,

@@ -4,6 +4,8 @@ A member's balance is the sum of its fees less the sum of its payments. A paymen
 recorded. Whatever exceeds that fee covers the member's other fees, the oldest first, and the rest stays an overpayment
 until there is another fee. `settle` works this out again after every change, and stores the result in `Fee.paid`.
 
+A reminder states a balance, so a change recalls the member's reminders that still wait in the outbox.
+
 A caller takes `lock_ledger` before it reads the rows on which it bases a change.
 """
 
@@ -19,6 +21,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.steps import StepRefused
+from members.fees.recalling import recall_reminders
 from members.models import BankEntry, Fee, Member, Payment, User
 
 
@@ -55,6 +58,7 @@ def change_amount(fee: Fee, amount: Decimal) -> None:
     Fee.objects.filter(pk=fee.pk).update(amount=amount, paid=ZERO)
     fee.amount = amount
     fee.paid = settle([fee.member_id])[fee.pk]
+    recall_reminders([fee.member_id])
 
 
 @transaction.atomic
@@ -113,24 +117,46 @@ def settle(member_pks: Collection[int]) -> dict[int, Decimal]:
 
     The caller must hold the ledger's lock.
     """
-    fees_by_member = defaultdict(list)
-    fees = Fee._base_manager.filter(member__in=member_pks).order_by("year", "pk")
-    for fee in fees.annotate(received=Sum("payments__amount", default=ZERO)):
-        fees_by_member[fee.member_id].append(fee)
-
     covered = {}
     changed = []
-    for own_fees in fees_by_member.values():
-        surplus = sum((max(fee.received - fee.amount, ZERO) for fee in own_fees), ZERO)
+    for own_fees in _with_receipts(member_pks).values():
+        covered |= _cover(own_fees)
         for fee in own_fees:
-            paid_directly = min(fee.received, fee.amount)
-            paid_from_surplus = min(surplus, fee.amount - paid_directly)
-            surplus -= paid_from_surplus
-            covered[fee.pk] = paid_directly + paid_from_surplus
             if fee.paid != covered[fee.pk]:
                 fee.paid = covered[fee.pk]
                 changed.append(fee)
     Fee._base_manager.bulk_update(changed, ["paid"], batch_size=500)
+    recall_reminders({fee.member_id for fee in changed})
+    return covered
+
+
+def paid_if_changed(fee: Fee, amount: Decimal) -> Decimal:
+    """Return how much of the fee would be paid if it had this amount. Nothing is changed."""
+    own_fees = _with_receipts([fee.member_id])[fee.member_id]
+    for own_fee in own_fees:
+        if own_fee == fee:
+            own_fee.amount = amount
+    return _cover(own_fees)[fee.pk]
+
+
+def _with_receipts(member_pks: Collection[int]) -> dict[int, dict[Fee, Decimal]]:
+    """Return each member's fees, the oldest first, with the sum of the payments that were recorded for each."""
+    fees_by_member: dict[int, dict[Fee, Decimal]] = defaultdict(dict)
+    fees = Fee._base_manager.filter(member__in=member_pks).order_by("year", "pk")
+    for fee in fees.annotate(received=Sum("payments__amount", default=ZERO)):
+        fees_by_member[fee.member_id][fee] = fee.received
+    return fees_by_member
+
+
+def _cover(receipts: dict[Fee, Decimal]) -> dict[int, Decimal]:
+    """Return how much of each fee of one member its payments cover, by the fee's primary key."""
+    surplus = sum((max(received - fee.amount, ZERO) for fee, received in receipts.items()), ZERO)
+    covered = {}
+    for fee, received in receipts.items():
+        paid_directly = min(received, fee.amount)
+        paid_from_surplus = min(surplus, fee.amount - paid_directly)
+        surplus -= paid_from_surplus
+        covered[fee.pk] = paid_directly + paid_from_surplus
     return covered
 
 

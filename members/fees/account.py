@@ -1,0 +1,71 @@
+"""A member's fees and payments as the member sees them.
+
+A proposal is the desk's business. The member sees a fee once it has a notice, has a payment or is wholly paid.
+"""
+
+from dataclasses import dataclass
+from datetime import date
+from decimal import Decimal
+
+from django.db.models import F, Q, QuerySet, Sum
+
+from cluster_portal.base.money import ZERO
+from members.models import Fee, Member, Payment
+
+
+@dataclass(frozen=True)
+class Movement:
+    """Money that the member has paid for a fee. The amount is negative if it went back to the payer."""
+
+    day: date
+    amount: Decimal
+    fee: Fee
+
+
+@dataclass(frozen=True)
+class MemberAccount:
+    """The fees that a member sees and its payments, each with the latest first."""
+
+    fees: list[Fee]
+    movements: list[Movement]
+
+    @property
+    def unpaid(self) -> list[Fee]:
+        """Return the fees of which something is left to pay, the oldest first."""
+        return [fee for fee in reversed(self.fees) if fee.left]
+
+    @property
+    def to_pay(self) -> Decimal:
+        """Return what is left to pay of all the fees."""
+        return sum((fee.left for fee in self.fees), ZERO)
+
+    @property
+    def overpaid(self) -> Decimal:
+        """Return the money that covers none of these fees. It may already be set against a proposal."""
+        received = sum((movement.amount for movement in self.movements), ZERO)
+        return received - sum((fee.paid for fee in self.fees), ZERO)
+
+    @property
+    def purpose(self) -> str:
+        """Return what to write as the purpose of one payment for all the unpaid fees."""
+        return ", ".join(fee.notice.number if fee.notice else fee.title for fee in self.unpaid)
+
+
+def visible_fees(member: Member) -> QuerySet[Fee]:
+    """Return the fees that the member may see."""
+    fees = Fee.objects.filter(member=member).alias(received=Sum("payments__amount", default=ZERO))
+    return fees.filter(Q(due_on__isnull=False) | Q(received__gt=0) | Q(amount__gt=0, paid=F("amount")))
+
+
+def account_of(member: Member) -> MemberAccount:
+    """Return the member's account. Payments that the desk recorded by mistake or replaced are left out."""
+    fees = visible_fees(member).prefetch_related("notices").order_by("-year", "-pk")
+    corrections = Q(reversals__cause__in=[Payment.Cause.MISTAKE, Payment.Cause.REPLACED])
+    payments = (
+        Payment.objects.filter(fee__member=member, cause__in=["", Payment.Cause.RETURNED])
+        .annotate(corrected=F("amount") + Sum("reversals__amount", filter=corrections, default=ZERO))
+        .select_related("fee")
+        .order_by("-day", "-pk")
+    )
+    movements = [Movement(payment.day, payment.corrected, payment.fee) for payment in payments if payment.corrected]
+    return MemberAccount(list(fees), movements)

@@ -1,0 +1,98 @@
+"""The emails about fees. Each function queues one for a member, or only renders it if `put` is a `MailPreview`."""
+
+from collections.abc import Callable, Sequence
+from datetime import date
+from decimal import Decimal
+from functools import partial
+from uuid import uuid4
+
+from django.utils.formats import date_format
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.money import euros
+from cluster_portal.base.required import required
+from cluster_portal.mail.models import REMINDER
+from cluster_portal.mail.outbox import queue_mails
+from members.fees.notice_pdf import pdf_file, replacement_note
+from members.fees.recalling import NOTHING_LEFT, NOTICE, fee_topic
+from members.fees.recipients import Payer
+from members.models import Fee, FeeSettings, PaymentNotice
+
+Put = Callable[..., None]
+
+
+def email_notices(payer: Payer, notices: Sequence[PaymentNotice], put: Put = queue_mails) -> None:
+    """Email a member these notices, with their PDF. They must all name the same account."""
+    first_day = min(notice.due_on for notice in notices)
+    context = {
+        "numbers": ", ".join(notice.number for notice in notices),
+        # The text is written later, in each recipient's language.
+        "fees": lambda: "\n\n".join(_describe_notice(notice, first_day) for notice in notices),
+        "amount": sum(notice.to_pay for notice in notices),
+        "account": notices[0],
+        "day": first_day,
+    }
+    _queue("fee_notice", payer, notices[0].fee, context, kind=NOTICE, put=put, attach=partial(pdf_file, notices))
+
+
+def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
+    """Email a member what is left to pay of these overdue fees."""
+    context = {
+        "numbers": ", ".join(fee.notice.number for fee in fees if fee.notice),
+        "fees": lambda: "\n\n".join(_describe_overdue(fee) for fee in fees),
+        "amount": sum(fee.left for fee in fees),
+        "account": account,
+    }
+    _queue("fee_reminder", payer, fees[0], context, kind=REMINDER, put=put)
+
+
+def email_nothing_left(payer: Payer, fee: Fee, balance: Decimal, put: Put = queue_mails) -> None:
+    """Email a member that a fee's notice need not be paid, because the fee was waived or lowered to what is paid."""
+    context = {"number": required(fee.notice).number, "fee": partial(_describe_settled, fee), "balance": balance}
+    _queue("fee_nothing_left", payer, fee, context, kind=NOTHING_LEFT, put=put)
+
+
+def _queue(name: str, payer: Payer, fee: Fee, context: dict[str, object], *, put: Put, **options: object) -> None:
+    """Queue the email `members/emails/<name>` about the fee."""
+    context = {"member": payer.member, "may_open_page": payer.may_open_page, **context}
+    put(
+        key=f"{fee_topic(fee.pk)}:{name}:{uuid4()}",
+        recipients=payer.recipients,
+        template=f"members/emails/{name}",
+        context=context,
+        topic=fee_topic(fee.pk),
+        **options,
+    )
+
+
+def _sums(title: str, amount: Decimal, left: Decimal) -> list[str]:
+    """Return the lines that state a fee's amount, and what is paid if anything is."""
+    lines = [f"{title}: {euros(amount)}"]
+    if left < amount:
+        lines.append(f"{_('Already paid or covered by an overpayment')}: {euros(amount - left)}")
+    return lines
+
+
+def _describe_notice(notice: PaymentNotice, first_day: date) -> str:
+    """Return the lines on one notice. They state its last day only if that is later than the email's `first_day`."""
+    lines = _sums(notice.fee.title, notice.amount, notice.to_pay)
+    if notice.due_on != first_day:
+        lines.append(_("This fee may be paid by %(day)s") % {"day": date_format(notice.due_on, "DATE_FORMAT")})
+    if note := replacement_note(notice):
+        lines.append(note)
+    return "\n".join(lines)
+
+
+def _describe_overdue(fee: Fee) -> str:
+    """Return the lines on one overdue fee."""
+    lines = _sums(fee.title, fee.amount, fee.left)
+    lines.append(_("The last day to pay was %(day)s") % {"day": date_format(required(fee.due_on), "DATE_FORMAT")})
+    return "\n".join(lines)
+
+
+def _describe_settled(fee: Fee) -> str:
+    """Return the line that says why nothing is left to pay of a fee."""
+    if not fee.amount:
+        return _("%(fee)s: waived.") % {"fee": fee.title}
+    message = _("%(fee)s: the amount is now %(amount)s, and it is paid.")
+    return message % {"fee": fee.title, "amount": euros(fee.amount)}

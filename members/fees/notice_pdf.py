@@ -1,0 +1,77 @@
+"""The PDF of payment notices. It is drawn from the stored notices whenever it is needed."""
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from csp.decorators import csp_exempt
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse, HttpResponseBase
+from django.utils import timezone, translation
+from django.utils.formats import date_format
+from django.utils.text import capfirst
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.money import euros
+from cluster_portal.identity.current import identity
+from cluster_portal.mail.outbox import AttachedFile
+from cluster_portal.reports.documents import typeset
+from members.models import PaymentNotice
+
+LAYOUT = Path(settings.BASE_DIR, "templates", "members", "fees", "notice.typ")
+
+
+def pdf_file(notices: Sequence[PaymentNotice], language: str) -> AttachedFile:
+    """Return a PDF with a page for each of these notices of one member."""
+    with translation.override(language):
+        cluster = identity()
+        words = {"language": language, "cluster": cluster.name, "pages": [_page(notice) for notice in notices]}
+        content = typeset(LAYOUT, words, notices[-1].issued_at)
+    return AttachedFile(f"{notices[0].number}.pdf", content)
+
+
+def pdf_response(request: HttpRequest, notice: PaymentNotice, language: str) -> HttpResponseBase:
+    """Return the response that shows a notice's PDF in the browser."""
+    file = pdf_file([notice], language)
+    response = HttpResponse(file.content, content_type="application/pdf")
+    response["Content-Disposition"] = f'inline; filename="{file.name}"'
+    # Browsers cannot show a PDF under the Content Security Policy, which must still apply to the views' error pages.
+    return csp_exempt()(lambda _request: response)(request)
+
+
+def replacement_note(notice: PaymentNotice) -> str:
+    """Return the sentence that names the notice which this one replaces, or "" if it is the fee's first."""
+    earlier = [other for other in notice.fee.notices.all() if other.sequence < notice.sequence]
+    if not earlier:
+        return ""
+    return _("This notice replaces notice %(number)s.") % {"number": earlier[-1].number}
+
+
+def _page(notice: PaymentNotice) -> dict[str, object]:
+    """Return the texts of one notice, under the keys that the layout uses."""
+    member = [notice.member_name]
+    if notice.company_code:
+        member.append(_("Company code %(code)s") % {"code": notice.company_code})
+    sums = [[notice.fee.title, euros(notice.amount)]]
+    if notice.to_pay < notice.amount:
+        sums.append([_("Already paid or covered by an overpayment"), euros(notice.to_pay - notice.amount)])
+    issued_on = date_format(timezone.localdate(notice.issued_at), "DATE_FORMAT")
+    return {
+        "title": _("Payment notice %(number)s") % {"number": notice.number},
+        "issued": _("Issued on %(day)s") % {"day": issued_on},
+        "replaces": replacement_note(notice),
+        "member_label": _("Member"),
+        "member": member,
+        "columns": [_("What it is for"), capfirst(_("amount"))],
+        "sums": sums,
+        "total": [capfirst(_("to pay")), euros(notice.to_pay)],
+        "how": _("How to pay"),
+        "transfer": [
+            [_("Payee"), notice.payee],
+            [capfirst(_("account (IBAN)")), notice.iban_in_groups],
+            [capfirst(_("amount")), euros(notice.to_pay)],
+            [capfirst(_("purpose of the payment")), notice.number],
+            [capfirst(_("last day to pay")), date_format(notice.due_on, "DATE_FORMAT")],
+        ],
+        "hint": _("Write the notice’s number as the purpose, so that we recognise your payment."),
+        "no_invoice": _("This payment notice is not a tax invoice."),
+    }

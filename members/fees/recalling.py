@@ -1,0 +1,51 @@
+"""Takes back the emails about fees that have gone out of date while they wait in the outbox.
+
+A recalled email is never sent, and the desk cannot resend it.
+"""
+
+from collections.abc import Collection
+
+from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
+from members.models import Fee
+
+# This is the `OutgoingMail.kind` of an email that has notices.
+NOTICE = "notice"
+# This is the kind of the email which says that a notice need not be paid.
+NOTHING_LEFT = "nothing_left"
+GONE = [OutgoingMail.Status.SENDING, OutgoingMail.Status.SENT, OutgoingMail.Status.UNCERTAIN]
+
+
+def fee_topic(fee_pk: int) -> str:
+    """Return the topic of the emails about a fee. An email about several fees of a member has that of the first."""
+    return f"fee:{fee_pk}"
+
+
+def emails_about(member_pks: Collection[int]) -> OutgoingMailQuerySet:
+    """Return the emails about any fee of these members."""
+    fee_pks = Fee._base_manager.filter(member__in=member_pks).values_list("pk", flat=True)
+    return OutgoingMail.objects.filter(topic__in=[fee_topic(pk) for pk in fee_pks])
+
+
+def recall_notices(member_pk: int) -> bool:
+    """Recall the member's emails with notices that have not been sent, and return whether there were any."""
+    return bool(emails_about([member_pk]).filter(kind=NOTICE, recalled=False).recall())
+
+
+def recall_reminders(member_pks: Collection[int]) -> None:
+    """Recall the reminders of these members that have not been sent, because the balance in them has changed.
+
+    A reminder that reached nobody no longer counts as the fee's last one.
+    """
+    waiting = emails_about(member_pks).filter(kind=REMINDER, recalled=False)
+    topics = set(waiting.exclude(status=OutgoingMail.Status.SENT).values_list("topic", flat=True))
+    if not topics:
+        return
+    waiting.recall()
+    fees = Fee._base_manager.filter(member__in=member_pks).values_list("pk", "member")
+    for member_pk in {member_pk for fee_pk, member_pk in fees if fee_topic(fee_pk) in topics}:
+        reminded = Fee._base_manager.filter(member=member_pk, reminded_at__isnull=False)
+        last_gone = emails_about([member_pk]).filter(kind=REMINDER, status__in=GONE).order_by("pk").last()
+        if last_gone:
+            reminded.filter(reminded_at__gt=last_gone.created_at).update(reminded_at=last_gone.created_at)
+        else:
+            reminded.update(reminded_at=None)
