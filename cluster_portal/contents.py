@@ -50,6 +50,7 @@ import members.desk.reports
 import members.desk.start_page
 import members.desk.tags
 import members.directory.member_page
+import members.fees.billing
 import members.fees.desk.admin
 import members.fees.desk.urls
 import members.fees.mail_kinds
@@ -347,6 +348,7 @@ def register_account_hooks() -> None:
     }
     members.people.addresses.MOVED_ALONG += [
         Subscription.objects.move,
+        members.fees.billing.change_address,
         news.events.registering.change_address,
         news.calls.upkeep.change_address,
     ]
@@ -354,6 +356,7 @@ def register_account_hooks() -> None:
     members.people.shutting_out.CONSEQUENCES += [
         news.events.freeing.free_places,
         news.recalling.recall_mails_for_members,
+        members.fees.billing.forget_removed_person,
     ]
 
 

@@ -31,6 +31,7 @@ from members.accounts.second_factor import put_off
 from members.accounts.views import confirm_address, log_in_again, log_ins, my_details
 from members.certificates import certificate, certificate_pdf
 from members.directory.picture import picture
+from members.fees.views import organisation_fees, organisation_notice
 from members.organisation import people
 from members.organisation.confirming import confirm_organisation
 from members.organisation.views import (
@@ -55,6 +56,8 @@ organisation_urls = [
     path(pgettext_lazy("url", "people/<int:pk>/"), people.person, name="organisation-person"),
     path(pgettext_lazy("url", "people/<int:pk>/remove/"), people.remove_person, name="organisation-person-remove"),
     path(pgettext_lazy("url", "invitations/<int:pk>/revoke/"), people.revoke_invitation, name="invitation-revoke"),
+    path(pgettext_lazy("url", "fees/"), organisation_fees, name="organisation-fees"),
+    path(pgettext_lazy("url", "fees/<int:pk>.pdf"), organisation_notice, name="organisation-notice"),
     path(pgettext_lazy("url", "leave/"), leave_cluster, name="leave-cluster"),
     path(pgettext_lazy("url", "stay/"), stay_in_cluster, name="stay-in-cluster"),
 ]

@@ -172,6 +172,8 @@ TABLE = {
     "organisation-record": only("owner", "editor"),
     "take-change-back": only(others=405),  # It accepts only POST.
     "organisation-history": only("owner", "editor"),
+    "organisation-fees": only("owner"),
+    "organisation-notice": only("owner"),
     "leave-cluster": only("owner"),
     "stay-in-cluster": only(others=405),
     "confirm-organisation": OWNERS_LINK,
@@ -229,6 +231,7 @@ OWN_PAGES = (
     "organisation-record",
     "take-change-back",
     "organisation-history",
+    "organisation-fees",
     "leave-cluster",
     "stay-in-cluster",
 )
@@ -439,7 +442,7 @@ def create_records() -> World:
     certificate = issue(member, person["coordinator"])
     fee_factories.fee_settings()
     fee = fee_factories.fee(member, year=YEAR)
-    fee_factories.notice(fee)
+    notice = fee_factories.notice(fee)
     fee_factories.payment(fee, "100")
     Authenticator.objects.create(user=owner, type="totp", data={})
     change = AccountChange.objects.create(user=owner, what="email_changed", old_address=owner.email)
@@ -463,6 +466,7 @@ def create_records() -> World:
         "confirm-organisation": [
             confirming.link(YearlyConfirmation.objects.create(member=member), owner).split("/")[-2]
         ],
+        "organisation-notice": [member.slug, notice.pk],
         "certificate": [certificate.token],
         "certificate-pdf": [certificate.token],
         "news:detail": ["naujiena"],

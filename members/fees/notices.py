@@ -63,13 +63,17 @@ def some_names(members: Sequence[Member]) -> str:
     return _("%(names)s and %(count)s more") % {"names": names, "count": len(members) - NAMED}
 
 
-def to_send(year: int) -> FeeQuerySet:
-    """Return the year's fees that wait for their first notice."""
+def to_send(year: int | None = None) -> FeeQuerySet:
+    """Return the fees that wait for their first notice, in this year or in any."""
+    if year is None:
+        return Fee.objects.unsent()
     return Fee.objects.unsent().filter(year=year)
 
 
-def to_remind(year: int) -> FeeQuerySet:
-    """Return all overdue fees of the members that have one for this year or an earlier one."""
+def to_remind(year: int | None = None) -> FeeQuerySet:
+    """Return the overdue fees of all years. With `year`, leave out the members that are only late with later ones."""
+    if year is None:
+        return Fee.objects.overdue()
     late_members = Fee.objects.overdue().filter(year__lte=year).values("member")
     return Fee.objects.overdue().filter(member__in=late_members)
 

@@ -3,7 +3,7 @@
 A recalled email is never sent, and the desk cannot resend it.
 """
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
 from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
 from members.models import Fee
@@ -24,6 +24,13 @@ def emails_about(member_pks: Collection[int]) -> OutgoingMailQuerySet:
     """Return the emails about any fee of these members."""
     fee_pks = Fee._base_manager.filter(member__in=member_pks).values_list("pk", flat=True)
     return OutgoingMail.objects.filter(topic__in=[fee_topic(pk) for pk in fee_pks])
+
+
+def recall_emails(fees: Iterable[Fee]) -> None:
+    """Recall every unsent email about the fees of these fees' members, without a replacement."""
+    member_pks = {fee.member_id for fee in fees}
+    recall_reminders(member_pks)
+    emails_about(member_pks).recall()
 
 
 def recall_notices(member_pk: int) -> bool:

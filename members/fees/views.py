@@ -1,0 +1,47 @@
+"""The page under "My organisation" on which a member's main representatives see its fees."""
+
+from django.contrib import messages
+from django.core.exceptions import PermissionDenied
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
+from django.shortcuts import get_object_or_404, redirect, render
+from django.utils.translation import get_language
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_safe
+
+from cluster_portal.desk.admin import submitted_data
+from members.fees.account import account_of
+from members.fees.billing import BillingEmailForm, billing_of
+from members.fees.notice_pdf import pdf_response
+from members.models import FeeSettings, Member, PaymentNotice
+from members.organisation.confirming import may_act_as_owner
+from members.organisation.views import for_its_people
+from members.permissions import is_owner, organisations_of, signed_in
+
+
+@for_its_people
+def organisation_fees(request: HttpRequest, member: Member) -> HttpResponse:
+    """Show a main representative what the member has to pay and has paid, and save its billing email."""
+    if not may_act_as_owner(request, signed_in(request), member):
+        raise PermissionDenied
+    fee_settings = FeeSettings.current()
+    if fee_settings is None:
+        raise Http404
+    form = BillingEmailForm(submitted_data(request), instance=billing_of(member))
+    if form.is_valid():
+        if email := form.save().email:
+            messages.success(request, _("Payment notices will go to %(email)s.") % {"email": email})
+        else:
+            messages.success(request, _("Payment notices will go to the main representatives."))
+        return redirect("organisation-fees", member.slug)
+    context = {"member": member, "account": account_of(member), "fee_settings": fee_settings, "form": form}
+    return render(request, "members/fees/own.html", context)
+
+
+@require_safe
+def organisation_notice(request: HttpRequest, slug: str, pk: int) -> HttpResponseBase:
+    """Serve the PDF of one of the member's notices to a main representative."""
+    member = organisations_of(request.user).filter(addresses=slug).first()
+    if member is None or not is_owner(signed_in(request), member):
+        raise PermissionDenied
+    notice = get_object_or_404(PaymentNotice.objects.select_related("fee"), fee__member=member, pk=pk)
+    return pdf_response(request, notice, get_language())

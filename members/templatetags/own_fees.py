@@ -1,0 +1,24 @@
+"""The filters with which the pages of "My organisation" mention fees to a member's main representatives."""
+
+from decimal import Decimal
+
+from django import template
+
+from cluster_portal.base.money import ZERO
+from members.fees.account import visible_fees
+from members.models import FeeSettings, Member, User
+from members.permissions import is_owner
+
+register = template.Library()
+
+
+@register.filter
+def sees_fees_of(user: User, member: Member) -> bool:
+    """Return whether the cluster charges fees, and the user may see those of this member."""
+    return FeeSettings.objects.exists() and is_owner(user, member)
+
+
+@register.filter
+def left_to_pay(member: Member) -> Decimal:
+    """Return what is left to pay of the fees that the member sees."""
+    return sum((fee.left for fee in visible_fees(member)), ZERO)

@@ -1,0 +1,203 @@
+"""Tests of issuing payment notices, their email and their PDF."""
+
+from datetime import timedelta
+from decimal import Decimal
+from io import BytesIO
+
+import pytest
+from django.utils import timezone, translation
+from pypdf import PdfReader
+
+from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
+from cluster_portal.mail.outbox import resend
+from members.fees import ledger, notices
+from members.fees.notice_pdf import pdf_file
+from members.fees.recipients import payer_of
+from members.models import Billing, Fee, FeeSettings, Member, PaymentNotice, Representative
+from tests import factories
+from tests.members.fees import factories as fees
+
+pytestmark = pytest.mark.django_db
+YEAR = 2031
+
+
+@pytest.fixture
+def staff():
+    fees.fee_settings(days_to_pay=14)
+    return fees.staff_member()
+
+
+def role(member, role="owner", **fields):
+    return Representative.objects.create(member=member, user=factories.person(**fields), role=role).user
+
+
+@pytest.fixture
+def member():
+    member = factories.member("Alfa", legal_name="UAB „Alfa“")
+    role(member, email="boss@example.org", language="en")
+    return member
+
+
+def waiting():
+    return list(OutgoingMail.objects.filter(topic__startswith="fee:", status="queued").order_by("pk"))
+
+
+def deliver():
+    OutgoingMail.objects.filter(status="queued").update(status="sent", sent_at=timezone.now())
+
+
+def pages(content):
+    return [" ".join(page.extract_text().split()) for page in PdfReader(BytesIO(content)).pages]
+
+
+def change(fee, amount, by):
+    ledger.change_amount(fee, Decimal(amount))
+    return notices.amount_changed(fee, by)
+
+
+def test_the_email_and_its_pdf_state_what_is_left_and_how_to_pay(staff, member):
+    fee = fees.fee(member, "1200.50", year=YEAR)
+    fees.payment(fee, "200")
+    Subscription.objects.choose("boss@example.org", Announcement.MAILINGS, False, "en")
+
+    sent = notices.send_notices([fee], staff)
+
+    assert fee.due_on == Fee.objects.get().due_on == timezone.localdate() + timedelta(days=14)
+    assert sent.unreached == []
+    [mail] = waiting()
+    assert (mail.to, mail.topic, mail.announcement) == ("boss@example.org", f"fee:{fee.pk}", "")
+    assert mail.content.file_name == "MP-2031-001.pdf"
+    [page] = pages(mail.content.file)
+    for fact in ("MP-2031-001", "€1,200.50", "€200", "€1,000.50", "LT12 1000 0111 0100 1000", "Asociacija „Slėnis“"):
+        assert fact in mail.text
+        assert fact in page
+    assert "UAB „Alfa“" in page
+    assert "not a tax invoice" in page
+    assert f"/en/my-organisation/{member.slug}/fees/" in mail.text
+
+
+def test_numbers_run_without_gaps_in_each_fees_year_and_skip_what_is_paid(staff):
+    paid = fees.fee(year=YEAR)
+    fees.payment(paid)
+    notices.send_notices([fees.fee(year=YEAR), paid, fees.fee(year=YEAR - 1), fees.fee(year=YEAR)], staff)
+    notices.send_notices([fees.fee(year=YEAR)], staff)
+    numbers = [notice.number for notice in PaymentNotice.objects.all()]
+    assert numbers == ["MP-2031-001", "MP-2030-001", "MP-2031-002", "MP-2031-003"]
+    assert Fee.objects.get(pk=paid.pk).due_on is None
+
+
+def test_a_new_member_gets_both_notices_in_one_email(staff, member):
+    notices.send_notices([fees.fee(member, "100", kind="entry", year=YEAR), fees.fee(member, year=YEAR)], staff)
+    [mail] = waiting()
+    assert "To pay: €700" in mail.text
+    assert "Purpose of the payment: MP-2031-001, MP-2031-002" in mail.text
+    assert len(pages(mail.content.file)) == 2
+
+
+def test_a_new_amount_replaces_the_notice_and_recalls_its_waiting_email(staff, member):
+    fee = fees.fee(member, year=YEAR)
+    notices.send_notices([fee], staff)
+    change(fee, "450", staff)
+    [mail] = waiting()
+    assert "To pay: €450" in mail.text
+    assert "replaces notice MP-2031-001" in mail.text
+    assert "replaces notice MP-2031-001" in pages(mail.content.file)[0]
+    assert resend(OutgoingMail.objects.exclude(pk=mail.pk)) == 0
+    assert "€600" in pages(pdf_file([PaymentNotice.objects.first()], "en").content)[0]
+
+
+def test_the_other_notice_of_a_recalled_email_is_still_sent(staff, member):
+    entry = fees.fee(member, "100", kind="entry", year=YEAR)
+    notices.send_notices([entry, fees.fee(member, year=YEAR)], staff)
+    change(entry, "0", staff)
+    notice, word = waiting()
+    assert "To pay: €600" in notice.text
+    assert "MP-2031-001" not in notice.text
+    assert "Entry fee: waived." in word.text
+    assert "Left to pay for other fees: €600." in word.text
+    assert PaymentNotice.objects.count() == 2
+
+
+def test_a_fee_lowered_below_its_payment_tells_of_the_overpayment_until_it_is_raised_again(staff, member):
+    fee = fees.fee(member, year=YEAR)
+    fees.notice(fee)
+    fees.payment(fee, "500")
+    change(fee, "400", staff)
+    [word] = waiting()
+    assert "Overpaid: €100." in word.text
+    change(fee, "700", staff)
+    [notice] = waiting()
+    assert "To pay: €200" in notice.text
+
+
+def test_a_changed_proposal_is_not_sent(staff, member):
+    change(fees.fee(member), "450", staff)
+    assert waiting() == []
+    assert not PaymentNotice.objects.exists()
+
+
+def test_the_preview_of_a_change_counts_the_overpayment_of_another_fee(staff, member):
+    fees.payment(fees.fee(member, year=YEAR - 1), "900")
+    fee = fees.fee(member, "200", year=YEAR)
+    ledger.change_amount(fee, Decimal(400))
+    fees.notice(fee)
+    with translation.override("en"):
+        assert notices.preview_of_change(fee, Decimal(350)).lines == ["A new notice for €50 replaces notice MP-2031-001."]
+        assert "nothing is left" in notices.preview_of_change(fee, Decimal(300)).lines[0]
+    assert Fee.objects.get(pk=fee.pk).amount == 400
+
+
+def test_a_notice_is_sent_again_only_while_it_is_true(staff, member):
+    fee = fees.fee(member, year=YEAR)
+    first = fees.notice(fee, due_in=3)
+    Member.objects.update(legal_name="", company_code="")
+    assert notices.send_again(fee, staff).notices == [first]
+    deliver()
+
+    fees.payment(fee, "100")
+    [second] = notices.send_again(fee, staff).notices
+    assert (second.sequence, second.to_pay, second.due_on) == (2, 500, first.due_on)
+    deliver()
+
+    FeeSettings.objects.update(iban="LT601010012345678901")
+    notices.send_again(fee, staff)
+    assert "LT60 1010 0123 4567 8901" in waiting()[0].text
+
+
+def test_a_member_without_an_address_gets_a_notice_and_is_named(staff):
+    lonely = factories.member("Vienišas", email="", contact_email="")
+    sent = notices.send_notices([fees.fee(lonely)], staff)
+    assert (len(sent.notices), sent.unreached, waiting()) == (1, [lonely], [])
+    assert "Vienišas" in sent.message
+
+
+@pytest.mark.parametrize("status", ["active", "suspended", "former"])
+def test_emails_go_to_the_billing_email_or_main_representatives_or_the_contact(status):
+    member = factories.member(contact_email="contact@example.org")
+    role(member, "editor")
+    Member.objects.update(status=status, left_on=timezone.localdate() if status == "former" else None)
+
+    def addressed():
+        payer = payer_of(member.pk)
+        return [recipient.email for recipient in payer.recipients], payer.may_open_page
+
+    assert addressed() == (["contact@example.org"], False)
+    role(member, email="boss@example.org")
+    role(member, email="closed@example.org", is_active=False)
+    assert addressed() == (["boss@example.org"], status != "former")
+    Billing.objects.create(member=member, email="books@example.org")
+    assert addressed() == (["books@example.org"], False)
+    Billing.objects.update(email="Closed@example.org")
+    assert addressed()[0] == ["boss@example.org"]
+
+
+def test_the_longest_names_fit_on_one_page_and_stay_text(staff):
+    FeeSettings.objects.update(payee="Asociacija " * 12)
+    name = "#panic() *ŽŪB* 漢 " + "Ilgas pavadinimas " * 10
+    fee = fees.fee(factories.member(legal_name=name), "9999999.99")
+    fees.notice(fee)
+    fees.payment(fee, "1")
+    file = pdf_file(notices.send_notices([fee], staff).notices, "lt")
+    [page] = pages(file.content)
+    assert "#panic() *ŽŪB*" in page
+    assert b"pdfuaid" in file.content
