@@ -35,9 +35,7 @@ TRANSFER = (
     text_placeholder("fees", _("what is to be paid for"), _("Membership fee for 2027: €600"), "fees", required=True),
     Placeholder("amount", _("the amount to pay"), _("€600"), lambda context: euros(context["amount"]), required=True),
     text_placeholder("payee", _("payee’s legal name"), _("Example"), "account.payee", required=True),
-    text_placeholder(
-        "iban", _("account (IBAN)"), "LT12 1000 0111 0100 1000", "account.iban_in_groups", required=True
-    ),
+    text_placeholder("iban", _("account (IBAN)"), "LT12 1000 0111 0100 1000", "account.iban_in_groups", required=True),
     text_placeholder("purpose", _("purpose of the payment"), EXAMPLE_NUMBER, "numbers", required=True),
 )
 

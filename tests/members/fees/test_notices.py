@@ -142,7 +142,9 @@ def test_the_preview_of_a_change_counts_the_overpayment_of_another_fee(staff, me
     ledger.change_amount(fee, Decimal(400))
     fees.notice(fee)
     with translation.override("en"):
-        assert notices.preview_of_change(fee, Decimal(350)).lines == ["A new notice for €50 replaces notice MP-2031-001."]
+        assert notices.preview_of_change(fee, Decimal(350)).lines == [
+            "A new notice for €50 replaces notice MP-2031-001."
+        ]
         assert "nothing is left" in notices.preview_of_change(fee, Decimal(300)).lines[0]
     assert Fee.objects.get(pk=fee.pk).amount == 400
 
@@ -175,7 +177,7 @@ def test_a_member_without_an_address_gets_a_notice_and_is_named(staff):
 def test_emails_go_to_the_billing_email_or_main_representatives_or_the_contact(status):
     member = factories.member(contact_email="contact@example.org")
     role(member, "editor")
-    Member.objects.update(status=status, left_on=timezone.localdate() if status == "former" else None)
+    Member.objects.update(status=status)
 
     def addressed():
         payer = payer_of(member.pk)
