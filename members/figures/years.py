@@ -1,10 +1,13 @@
-"""Which members and figures belong to a year."""
+"""Which members and figures belong to a year, and which year the desk shows."""
 
 from datetime import date
 
 from django.db.models import Q, QuerySet
+from django.http import Http404, HttpRequest
+from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.reports.pages import selectable_years
 from members.models import Member, YearlyFigures
 
 
@@ -22,3 +25,40 @@ def members_of(year: int) -> QuerySet[Member]:
 def figures_of_year(year: int) -> QuerySet[YearlyFigures]:
     """Return the stored figures and open requests of the year's members."""
     return YearlyFigures.objects.filter(year=year, member__in=members_of(year))
+
+
+def figures_by_member(year: int) -> list[YearlyFigures]:
+    """Return the figures of each of the year's members, in the directory's order. Missing ones are new and unsaved."""
+    stored = {figures.member_id: figures for figures in YearlyFigures.objects.filter(year=year)}
+    rows = []
+    for member in members_of(year):
+        figures = stored.get(member.pk) or YearlyFigures(year=year)
+        figures.member = member
+        rows.append(figures)
+    return rows
+
+
+def usual_year() -> int:
+    """Return last year, whose accounts are closed, unless the cluster is younger or has asked for this year's."""
+    this_year = timezone.localdate().year
+    last_year = this_year - 1
+    if last_year not in selectable_years() or not members_of(last_year).exists():
+        return this_year
+    if YearlyFigures.objects.filter(year=this_year).exclude(asked_at=None).exists():
+        return this_year
+    return last_year
+
+
+def chosen_year(request: HttpRequest) -> int:
+    """Return the year in the query parameter `year`, or else the usual one. Raise Http404 for one not on offer."""
+    text = request.GET.get("year")
+    if not text:
+        return usual_year()
+    if text not in [str(year) for year in selectable_years()]:
+        raise Http404
+    return int(text)
+
+
+def table_url(year: int) -> str:
+    """Return the URL of the desk's table of the year's figures."""
+    return f"{reverse('admin:figures')}?year={year}"

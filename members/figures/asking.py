@@ -1,0 +1,170 @@
+"""The step that asks members for a year's figures, and later reminds those who have not answered."""
+
+from collections import defaultdict
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+
+from django.db.models import Max
+from django.db.models.functions import Lower
+from django.http import QueryDict
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, ngettext
+
+from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.identity.current import identity
+from cluster_portal.identity.models import Identity
+from cluster_portal.mail.models import BadAddress
+from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, queue_mails
+from members.emails import to_people, topic_of
+from members.figures.years import figures_by_member, table_url
+from members.models import Member, Representative, User, YearlyFigures
+
+
+@dataclass
+class Unanswered:
+    """The figures that a year's members have not given yet, sorted by whether the member can be emailed now."""
+
+    to_email: list[tuple[YearlyFigures, list[Recipient]]] = field(default_factory=list)
+    emailed_today: list[YearlyFigures] = field(default_factory=list)
+    without_representative: list[YearlyFigures] = field(default_factory=list)
+    refusing_emails: list[YearlyFigures] = field(default_factory=list)
+    not_active: list[YearlyFigures] = field(default_factory=list)
+
+
+def unanswered(rows: list[YearlyFigures]) -> Unanswered:
+    """Sort the figures that have no answer. A member gets at most one email a day about them."""
+    owners: dict[int, list[User]] = defaultdict(list)
+    roles = Representative.objects.filter(role=Representative.Role.OWNER, user__is_active=True)
+    for role in roles.select_related("user").order_by("pk"):
+        owners[role.member_id].append(role.user)
+    bad_addresses = set(BadAddress.objects.values_list(Lower("address"), flat=True))
+
+    found = Unanswered()
+    for figures in rows:
+        if figures.answered_at:
+            continue
+        reachable = [owner for owner in owners[figures.member_id] if owner.email.lower() not in bad_addresses]
+        if figures.member.status != Member.Status.ACTIVE:
+            found.not_active.append(figures)
+        elif not owners[figures.member_id]:
+            found.without_representative.append(figures)
+        elif not reachable:
+            found.refusing_emails.append(figures)
+        elif figures.asked_at and timezone.localdate(figures.asked_at) == timezone.localdate():
+            found.emailed_today.append(figures)
+        else:
+            found.to_email.append((figures, to_people(reachable)))
+    return found
+
+
+def _template(figures: YearlyFigures) -> str:
+    """Return the kind of email that the member gets next."""
+    if figures.asked_at:
+        return "members/emails/figures_reminder"
+    return "members/emails/figures_asked"
+
+
+def _send(figures: YearlyFigures, recipients: list[Recipient], put: Callable[..., None] = queue_mails) -> None:
+    """Queue the request or the reminder. Pass a `MailPreview` as `put` to render it without queuing it."""
+    put(
+        key=f"{topic_of(figures.member)}:figures:{figures.year}:{timezone.localdate()}",
+        recipients=recipients,
+        template=_template(figures),
+        context={"member": figures.member, "year": figures.year},
+        topic=topic_of(figures.member),
+    )
+
+
+class AskForFigures(Step[Identity]):
+    """The step that emails the main representatives of each member that has not given the year's figures.
+
+    For a submitted form, the caller must lock the members table first.
+    """
+
+    title = gettext_lazy("Ask for yearly figures")
+    button = gettext_lazy("Send the emails")
+    template = "admin/members/figures/ask.html"
+
+    def __init__(self, data: QueryDict | None, year: int) -> None:
+        """Create the step for this year's figures."""
+        self.year = year
+        super().__init__(data, record=identity())
+
+    @cached_property
+    def waiting(self) -> Unanswered:
+        """Return the figures that have no answer."""
+        return unanswered(figures_by_member(self.year))
+
+    def state(self) -> str:
+        """Return the year and the time of its last emails. An answer that arrives meanwhile only spares an email."""
+        last = YearlyFigures.objects.filter(year=self.year).aggregate(at=Max("asked_at"))["at"]
+        return f"{self.year} {last}"
+
+    def obstacles(self) -> list[str]:
+        """Return why no email would be sent, if that is so."""
+        if self.waiting.to_email:
+            return []
+        if self.waiting.emailed_today:
+            return [_("The emails have been sent today. You can send a reminder from tomorrow.")]
+        if self.waiting == Unanswered():
+            return [_("No member’s answer is missing.")]
+        return [_("None of the members that have not answered can be emailed.")]
+
+    def preview(self) -> Preview:
+        """Say how many members are asked and how many are reminded, and show the emails."""
+        reminded = len([figures for figures, _recipients in self.waiting.to_email if figures.asked_at])
+        asked = len(self.waiting.to_email) - reminded
+        sentences = []
+        if asked:
+            message = ngettext(
+                "%(count)d member is asked for its figures.", "%(count)d members are asked for their figures.", asked
+            )
+            sentences.append(message % {"count": asked})
+        if reminded:
+            message = ngettext(
+                "%(count)d member that has not answered is reminded.",
+                "%(count)d members that have not answered are reminded.",
+                reminded,
+            )
+            sentences.append(message % {"count": reminded})
+        sentences.append(_("The email goes to main representatives, who answer after logging in."))
+        if len(self.waiting.to_email) > 1:
+            sentences.append(_("Each member’s email has its own name and link. An example is shown below."))
+        return Preview(sentences, letters=self._example_letters())
+
+    def _example_letters(self) -> list[Letter]:
+        """Return one example of each kind of email in each language, addressed to everybody who gets one like it."""
+        groups: dict[tuple[str, str], list[tuple[YearlyFigures, Recipient]]] = defaultdict(list)
+        for figures, recipients in self.waiting.to_email:
+            for recipient in recipients:
+                groups[_template(figures), recipient.language].append((figures, recipient))
+        letters = []
+        for group in groups.values():
+            figures, first = group[0]
+            example = MailPreview()
+            _send(figures, [first], put=example)
+            everybody = [recipient for _figures, recipient in group]
+            letters += [replace(letter, recipients=everybody) for letter in example.letters]
+        return letters
+
+    def take(self, by: User) -> str:
+        """Queue the emails, and open the form to the members that could not be emailed as well."""
+        now = timezone.now()
+        for figures, recipients in self.waiting.to_email:
+            _send(figures, recipients)
+            figures.asked_at = now
+            figures.save()
+        # The coordinator may reach these members in another way, and they must then find the request.
+        unreached = [*self.waiting.without_representative, *self.waiting.refusing_emails]
+        YearlyFigures.objects.bulk_create(figures for figures in unreached if figures.pk is None)
+        count = len(self.waiting.to_email)
+        message = ngettext(
+            "The email is on its way to %(count)d member.", "The email is on its way to %(count)d members.", count
+        )
+        return message % {"count": count}
+
+    def back_url(self) -> str:
+        """Return to the year's table."""
+        return table_url(self.year)

@@ -1,0 +1,166 @@
+"""The form for one member's figures of a year. It is a row of the desk's table, and the member's own form."""
+
+from collections.abc import Mapping
+from decimal import Decimal
+from typing import TYPE_CHECKING
+
+from django import forms
+from django.core.exceptions import ValidationError
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.forms.editing import SeenField
+from cluster_portal.base.money import AmountField, read_amount, write_amount
+from members.figures.totals import write_figure
+from members.models import YearlyFigures
+from members.models.figures import Figure
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+MOST_EMPLOYEES = 999_999
+# This separates the figures in a hidden field.
+SEPARATOR = "|"
+
+
+class EmployeesField(forms.Field):
+    """A form field for a number of people, whose thousands may be separated as those of an amount are."""
+
+    widget = forms.TextInput(attrs={"inputmode": "numeric", "class": "amount", "autocomplete": "off"})
+    default_error_messages = {"invalid": gettext_lazy("Enter the number of people as a whole number, such as 25.")}
+
+    def prepare_value(self, value: object) -> object:
+        """Write a stored number as the user would type it. What the user has typed stays as it is."""
+        if isinstance(value, int):
+            return write_amount(value)
+        return value
+
+    def to_python(self, value: object) -> int | None:
+        """Return the typed number, or None for an empty field."""
+        if value is None or not str(value).strip():
+            return None
+        number = read_amount(str(value))
+        if number is None or number > MOST_EMPLOYEES or number % 1:
+            raise ValidationError(self.error_messages["invalid"], "invalid")
+        return int(number)
+
+
+def _amount_field(label: "StrOrPromise") -> AmountField:
+    """Return an optional field for an amount as large as a company's turnover."""
+    invalid = gettext_lazy("Enter the whole amount in euros, such as 1,200,000.")
+    return AmountField(label=label, max_digits=14, required=False, error_messages={"invalid": invalid})
+
+
+def _fingerprint(*figures: Figure) -> str:
+    """Return the figures as one text for a hidden field, which is the same in every language."""
+    return SEPARATOR.join("" if figure is None else f"{Decimal(figure):.2f}" for figure in figures)
+
+
+class FiguresForm(forms.Form):
+    """A form that changes only the figures which its user has edited.
+
+    A figure that somebody else has saved since the page was opened is kept. If the user has edited that same figure,
+    the form is refused once. For a submitted form, the caller must lock the members table before loading `figures`.
+    """
+
+    employees = EmployeesField(label=gettext_lazy("Employees"), required=False)
+    turnover = _amount_field(gettext_lazy("Turnover, €"))
+    exports = _amount_field(gettext_lazy("Exports, €"))
+    research = _amount_field(gettext_lazy("R&D spending, €"))
+    # These are the stored figures at the time when the page was opened.
+    seen = SeenField(required=False)
+    # These are the turnover and the exports that the user has already been asked about.
+    questioned = SeenField(required=False)
+
+    def __init__(self, data: Mapping[str, object] | None, figures: YearlyFigures, prefix: str | None = None) -> None:
+        """Create the form for `figures`, which need not have been stored yet."""
+        self.figures = figures
+        self.stored: dict[str, Figure] = {name: getattr(figures, name) for name in YearlyFigures.FIELDS}
+        super().__init__(data, prefix=prefix, initial={**self.stored, "seen": _fingerprint(*self.stored.values())})
+        self.edited: list[str] = []
+        self.changed_meanwhile: list[str] = []
+        self.entered: dict[str, object] = {}
+        if self.is_bound:
+            self._lay_edits_over_stored()
+
+    def _lay_edits_over_stored(self) -> None:
+        """Replace the submitted data with the figures that are stored now, and the user's edits on top of them."""
+        seen = self["seen"].data or self.initial["seen"]
+        shown = dict(zip(YearlyFigures.FIELDS, seen.split(SEPARATOR), strict=False))
+        values = {**self.initial, "questioned": self["questioned"].data}
+        for name, stored in self.stored.items():
+            values[name] = self.fields[name].prepare_value(stored)
+            if self._is_edited(name, shown.get(name, "")):
+                values[name] = self[name].data
+                self.edited.append(name)
+            if shown.get(name, "") != _fingerprint(stored):
+                self.changed_meanwhile.append(name)
+        self.entered = {self.add_prefix(name): value for name, value in values.items()}
+        self.data = self.entered
+
+    def _is_edited(self, name: str, shown: str) -> bool:
+        """Return whether the user has typed something else into the field than the page showed."""
+        typed = self[name].data
+        if typed is None:
+            return False
+        try:
+            return _fingerprint(self.fields[name].clean(typed)) != shown
+        except ValidationError:
+            return True
+
+    @property
+    def cells(self) -> list[forms.BoundField]:
+        """Return the fields of the four figures."""
+        return [self[name] for name in YearlyFigures.FIELDS]
+
+    @property
+    def changes(self) -> dict[str, Figure]:
+        """Return the valid edits that differ from the stored figures, by field name."""
+        typed = {name: self.cleaned_data[name] for name in self.edited if name in self.cleaned_data}
+        return {name: value for name, value in typed.items() if value != self.stored[name]}
+
+    def clean(self) -> None:
+        """Refuse once a figure that would replace an unseen one, and exports that are higher than the turnover."""
+        for name in self.changes:
+            if name in self.changed_meanwhile:
+                self.add_error(name, self._about_newer_figure(name))
+        turnover = self.cleaned_data.get("turnover")
+        exports = self.cleaned_data.get("exports")
+        is_doubtful = turnover is not None and exports is not None and exports > turnover
+        is_new = "turnover" in self.changes or "exports" in self.changes
+        if is_doubtful and is_new and self.cleaned_data["questioned"] != _fingerprint(turnover, exports):
+            self.entered[self.add_prefix("questioned")] = _fingerprint(turnover, exports)
+            self.add_error("exports", _("Exports are higher than turnover. Correct them, or save again to keep them."))
+
+    def _about_newer_figure(self, name: str) -> str:
+        """Return the error that says what somebody else has saved in the field."""
+        stored = self.stored[name]
+        if stored is None:
+            return _("Somebody has just cleared this figure. Save again to enter yours.")
+        message = _("Somebody has just saved %(figure)s here. Type that to keep it, or save again to replace it.")
+        return message % {"figure": write_figure(stored)}
+
+    def save_answer(self) -> None:
+        """Store the valid form as the member's own answer, which counts even if it gives no figure."""
+        if self.changes or self.figures.answered_at is None:
+            self._apply_changes()
+            self.figures.save()
+
+    def save_at_desk(self) -> None:
+        """Store the valid form's changes. Clearing every figure takes the answer back, as after using a wrong row."""
+        if not self.changes:
+            return
+        self._apply_changes()
+        if not self.figures.known:
+            self.figures.answered_at = None
+        self.figures.save()
+        if self.figures.answered_at is None and self.figures.asked_at is None:
+            # The empty row would show the member a request that nobody has made.
+            self.figures.delete()
+
+    def _apply_changes(self) -> None:
+        """Put the changes and the time of the answer into the unsaved record."""
+        for name, value in self.changes.items():
+            setattr(self.figures, name, value)
+        self.figures.answered_at = timezone.now()

@@ -1,0 +1,24 @@
+"""What becomes of yearly figures when two records of one member are merged."""
+
+from members.models import Member, YearlyFigures
+
+
+def keep_one_row_a_year(kept: Member, other: Member) -> None:
+    """Combine the figures of each year that both members have. Where both know a figure, that of `kept` stays."""
+    others = {figures.year: figures for figures in other.yearly_figures.all()}
+    for figures in kept.yearly_figures.filter(year__in=others):
+        _combine(figures, others[figures.year])
+
+
+def _combine(preferred: YearlyFigures, duplicate: YearlyFigures) -> None:
+    """Put all known figures into one of the two rows, and delete the other."""
+    known = duplicate.known | preferred.known
+    answered_at = preferred.answered_at or duplicate.answered_at
+    # Copying `asked_at` would be logged as a new request, so the row that has it is the one to stay.
+    staying = preferred
+    leaving = duplicate
+    if duplicate.asked_at and not preferred.asked_at:
+        staying = duplicate
+        leaving = preferred
+    leaving.delete()
+    YearlyFigures.objects.filter(pk=staying.pk).update(answered_at=answered_at, **known)

@@ -1,0 +1,81 @@
+"""Tests of which figures count towards a year's totals, of which totals may leave the desk, and of merging."""
+
+from datetime import date
+from decimal import Decimal
+
+import pytest
+from django.utils import timezone
+
+from members.desk.merging import merge
+from members.figures.totals import publishable_totals, totals
+from members.figures.years import members_of, usual_year
+from members.models import Member, MembershipStep, YearlyFigures, YearlyFiguresEvent
+from tests.members.figures.factories import YEAR, answer, known, member
+
+pytestmark = pytest.mark.django_db
+
+
+def former(name, left_on):
+    left = member(name, status="former")
+    MembershipStep.objects.create(member=left, kind="end", day=left_on, joined_on=left.joined_on, reason="Išstojo")
+    return left
+
+
+def test_each_total_counts_its_own_answers_and_zero_is_an_answer():
+    answer(employees=10, turnover=Decimal("1200000.50"), exports=0)
+    answer(employees=5)
+    answer(year=YEAR - 1, employees=1000)
+    found = [(total.name, total.value, total.answers, total.is_money) for total in totals(YEAR)]
+    assert found == [("employees", 15, 2, False), ("turnover", Decimal("1200000.50"), 1, True), ("exports", 0, 1, True)]
+
+
+def test_a_total_leaves_the_desk_only_with_four_answers_above_zero():
+    answer(employees=1, exports=500)
+    for _ in range(3):
+        answer(employees=2, turnover=100, exports=0)
+    assert [(total.name, total.value) for total in publishable_totals(YEAR)] == [("employees", 7)]
+
+
+def test_a_year_has_those_who_were_members_on_its_last_day():
+    counted = [
+        member("Senas"),
+        member("Paskutinę dieną", joined_on=date(YEAR, 12, 31)),
+        member("Be datos", joined_on=None),
+        member("Sustabdytas", status="suspended"),
+        former("Išstojo vėliau", date(YEAR + 1, 1, 1)),
+    ]
+    others = [
+        member("Naujas", joined_on=date(YEAR + 1, 1, 1)),
+        member("Klaida", status="mistake"),
+        former("Išstojo", date(YEAR, 6, 1)),
+    ]
+    for one in [*counted, *others]:
+        answer(one, employees=1)
+    assert set(members_of(YEAR)) == set(counted)
+    assert totals(YEAR)[0].value == len(counted)
+
+
+def test_the_desk_opens_last_year_unless_it_had_no_members_or_this_year_was_asked_for():
+    member(joined_on=date(YEAR + 1, 1, 1))
+    assert usual_year() == YEAR + 1
+    old = member()
+    assert usual_year() == YEAR
+    YearlyFigures.objects.create(member=old, year=YEAR + 1, asked_at=timezone.now())
+    assert usual_year() == YEAR + 1
+
+
+@pytest.mark.parametrize("asked", ["Alfa", "Beta"])
+def test_merging_keeps_every_known_figure_and_logs_no_new_request(asked, coordinator):
+    kept = member("Alfa")
+    other = member("Beta")
+    answer(kept, employees=10, exports=0)
+    answer(other, employees=99, turnover=500, exports=7)
+    answer(other, year=YEAR - 1, research=3)
+    YearlyFigures.objects.filter(member__name=asked, year=YEAR).update(asked_at=timezone.now())
+
+    merge(Member.objects.get(pk=kept.pk), Member.objects.get(pk=other.pk), {}, coordinator)
+
+    assert known(kept) == {"employees": 10, "turnover": 500, "exports": 0}
+    assert known(kept, YEAR - 1) == {"research": 3}
+    assert kept.yearly_figures.get(year=YEAR).asked_at
+    assert YearlyFiguresEvent.objects.filter(pgh_label="asked").count() == 1
