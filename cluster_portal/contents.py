@@ -55,6 +55,10 @@ import members.fees.desk.admin
 import members.fees.desk.urls
 import members.fees.mail_kinds
 import members.fees.permissions
+import members.figures.desk
+import members.figures.log
+import members.figures.mail_kinds
+import members.figures.merging
 import members.files.admin
 import members.mail_kinds
 import members.mailings
@@ -179,6 +183,7 @@ def register_desk_navigation() -> None:
         "mail": [Mailing, OutgoingMail],
         "reports": [
             Page(_("Yearly report"), "admin:report-year", cluster_portal.reports.pages.may_see),
+            Page(members.figures.desk.TITLE, "admin:figures", members.figures.desk.may_see),
             Page(_("Log"), "admin:log"),
         ],
         "settings": [
@@ -225,6 +230,7 @@ def register_desk_urls() -> None:
     site.PAGES += [
         members.desk.colleagues.urls,
         members.fees.desk.urls.urls,
+        members.figures.desk.urls,
         cluster_portal.operations.retention_page.urls,
         cluster_portal.reports.pages.urls,
         news.writing.urls,
@@ -255,6 +261,7 @@ def register_desk_search_and_log() -> None:
         *applications.desk.dossier.TRAILS,
         log.history_of(Post),
         *members.desk.log.TRAILS,
+        *members.figures.log.TRAILS,
         log.history_of(Wording),
         log.history_of(Identity),
     ]
@@ -269,6 +276,7 @@ def register_member_hooks() -> None:
     members.desk.renaming.TITLED += news.start_page.SEARCHED
     members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
     members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer, news.calls.upkeep.keep_one_partnership]
+    members.desk.merging.PREPARATIONS += [members.figures.merging.keep_one_row_a_year]
     members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
     members.desk.mistakes.EFFECTS += [news.mistakes.effects]
     members.desk.mistakes.DETACHERS += [news.mistakes.detach]
@@ -300,6 +308,7 @@ def register_emails() -> None:
         for kind in [
             *members.mail_kinds.KINDS,
             *members.fees.mail_kinds.KINDS,
+            *members.figures.mail_kinds.KINDS,
             *applications.mail_kinds.KINDS,
             *news.mail_kinds.KINDS,
             *news.events.mail_kinds.KINDS,

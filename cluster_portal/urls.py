@@ -32,6 +32,7 @@ from members.accounts.views import confirm_address, log_in_again, log_ins, my_de
 from members.certificates import certificate, certificate_pdf
 from members.directory.picture import picture
 from members.fees.views import organisation_fees, organisation_notice
+from members.figures.answering import organisation_figures
 from members.organisation import people
 from members.organisation.confirming import confirm_organisation
 from members.organisation.views import (
@@ -51,6 +52,7 @@ from members.privacy.erasure import ask_erasure
 organisation_urls = [
     path(pgettext_lazy("url", "record/"), organisation_record, name="organisation-record"),
     path(pgettext_lazy("url", "record/take-back/"), withdraw_change, name="take-change-back"),
+    path(pgettext_lazy("url", "figures/"), organisation_figures, name="organisation-figures"),
     path(pgettext_lazy("url", "history/"), organisation_history, name="organisation-history"),
     path(pgettext_lazy("url", "people/"), people.people, name="organisation-people"),
     path(pgettext_lazy("url", "people/<int:pk>/"), people.person, name="organisation-person"),

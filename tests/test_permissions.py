@@ -174,6 +174,7 @@ TABLE = {
     "organisation-history": only("owner", "editor"),
     "organisation-fees": only("owner"),
     "organisation-notice": only("owner"),
+    "organisation-figures": only("owner"),
     "leave-cluster": only("owner"),
     "stay-in-cluster": only(others=405),
     "confirm-organisation": OWNERS_LINK,
@@ -231,6 +232,7 @@ OWN_PAGES = (
     "organisation-record",
     "take-change-back",
     "organisation-history",
+    "organisation-figures",
     "organisation-fees",
     "leave-cluster",
     "stay-in-cluster",
@@ -439,6 +441,7 @@ def create_records() -> World:
     default_storage.save(PICTURE, ContentFile(b"RIFF"))
     default_storage.save("logos/narys.png", ContentFile(b"\x89PNG\r\n\x1a\n"))
     owner = person["owner"]
+    member.yearly_figures.create(year=2025)
     certificate = issue(member, person["coordinator"])
     fee_factories.fee_settings()
     fee = fee_factories.fee(member, year=YEAR)

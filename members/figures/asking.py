@@ -16,7 +16,7 @@ from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import BadAddress
-from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, queue_mails
+from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, queue_mails, without_repeats
 from members.emails import to_people, topic_of
 from members.figures.years import figures_by_member, table_url
 from members.models import Member, Representative, User, YearlyFigures
@@ -145,7 +145,7 @@ class AskForFigures(Step[Identity]):
             figures, first = group[0]
             example = MailPreview()
             _send(figures, [first], put=example)
-            everybody = [recipient for _figures, recipient in group]
+            everybody = without_repeats(recipient for _figures, recipient in group)
             letters += [replace(letter, recipients=everybody) for letter in example.letters]
         return letters
 

@@ -73,7 +73,7 @@ def test_saving_writes_only_the_edited_rows_and_logs_who_did_it_without_the_valu
     log = markup(desk.get("/admin/log/"))
     assert f"Išsaugoti {YEAR} m. rodikliai" in log
     assert "987\xa0654" not in log
-    overview = markup(desk.get(f"/admin/members/member/{alfa.pk}/overview/"))
+    overview = markup(desk.get(f"/admin/members/member/{alfa.pk}/"))
     assert f"Išsaugoti {YEAR} m. rodikliai" in overview
     assert "987\xa0654\xa0€" in overview
 
