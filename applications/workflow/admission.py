@@ -14,6 +14,7 @@ from applications.workflow.transitions import Actor, HistoryLine, required_text,
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.mail.words import Words
+from members.fees.joining import FirstFees
 from members.models import Member, Representative, User
 from news.announcement import announce
 
@@ -33,8 +34,8 @@ def admit(
     """Admit the applying organisation as a member of the cluster.
 
     In one transaction, this creates the member or restores a former one, replaces its representatives with the
-    applicant and the editing colleagues, issues a second edition of the minutes, publishes a news post and queues the
-    emails.
+    applicant and the editing colleagues, proposes its first fees, issues a second edition of the minutes, publishes a
+    news post and queues the emails.
 
     `outside_decision` names the decision, taken outside the portal, that admits the organisation. It is required if all
     founders recused themselves, and ignored otherwise. `words` maps language codes to a custom subject and text for the
@@ -55,6 +56,7 @@ def admit(
     Representative.objects.create(member=member, user=application.applicant, role=Representative.Role.OWNER)
     for editor in User.objects.filter(pk__in=Colleague.objects.editors_of(application).values("accepted_by")):
         Representative.objects.create(member=member, user=editor, role=Representative.Role.EDITOR)
+    FirstFees(member).charge()
     set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
     issue_admission(application)
     emails.member_admitted(application, member, announce(member), words)

@@ -428,6 +428,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         The action is performed if the form is submitted and valid, nothing blocks it and no preview was requested. A
         view calls this instead of `step_view` if it loads the record and builds the form itself.
         """
+        step.adapt_to(request.user)
         obstacles = step.obstacles()
         wants_preview = any(button in request.POST for button in step.preview_buttons)
         preview = None

@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.editing import SeenForm
 from cluster_portal.base.text.cleaning import single_marks
 from cluster_portal.desk.navigation import Subject
+from cluster_portal.desk.permissions import Account
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -84,6 +85,12 @@ class Step(SeenForm, Generic[RecordT]):
         """Create the form for an action on `record`, and note the record's state to detect concurrent changes."""
         self.record = record
         super().__init__(*args, state=self.state(), **kwargs)
+
+    def adapt_to(self, user: Account) -> None:
+        """Adapt the form to the user who has opened it, before it is validated or shown. By default nothing changes.
+
+        Override this to add fields or sentences that only the staff of another area may see.
+        """
 
     @classmethod
     def title_for(cls, record: RecordT) -> "StrOrPromise":

@@ -25,6 +25,7 @@ from members.desk.record_changes import ChangeAnswer
 from members.desk.renaming import Rename
 from members.desk.representatives import RepresentativeInline, show_consequences
 from members.desk.steps import STEPS
+from members.fees.permissions import sees_fees
 from members.models import Member, MemberInvitation, Representative
 from members.organisation.forms import MemberForm
 from members.organisation.logo import scale_logo
@@ -121,6 +122,8 @@ class MemberAdmin(MemberList, CertificateSteps):
         if form.is_valid() and form.check_for_duplicates():
             member = form.enter(signed_in(request))
             messages.success(request, gettext("Entered: %(member)s.") % {"member": member})
+            if sees_fees(request.user) and member.fees.exists():
+                messages.info(request, gettext("Its first fees are proposed. Check them before you send the notice."))
             return redirect("admin:members_member_overview", member.pk)
         return self.show(request, "admin/members/member/add.html", self.add_title, form=form)
 

@@ -13,6 +13,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.country.lt.search import key_words
 from members.desk.duplicates import resembling
+from members.fees.joining import FirstFees
 from members.models import Member, MembershipStep, User
 from members.people.contact_persons import invite_contacts
 
@@ -76,7 +77,10 @@ class EntryForm(Prompts, forms.ModelForm):
         return False
 
     def enter(self, by: User) -> Member:
-        """Create and return the member, record the decision that admitted it, and invite its contact person."""
+        """Create and return the member, record the decision that admitted it, and invite its contact person.
+
+        A member that has joined recently also gets its first fees, as proposals.
+        """
         member: Member = self.save(commit=False)
         decided_on = self.cleaned_data["decided_on"]
         member.joined_on = member.joined_on or decided_on
@@ -86,5 +90,6 @@ class EntryForm(Prompts, forms.ModelForm):
         MembershipStep.objects.create(
             member=member, kind=MembershipStep.Kind.ADMIT, day=decided_on, reason=self.cleaned_data["decision"], by=by
         )
+        FirstFees(member).charge()
         invite_contacts(Member.objects.filter(pk=member.pk), by)
         return member

@@ -23,12 +23,15 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.changes import in_words, own_field, values
 from cluster_portal.base.forms.editing import digests
 from cluster_portal.desk.models import Note, Task
-from cluster_portal.desk.steps import Preview, Step, StepRefused
+from cluster_portal.desk.steps import Preview, StepRefused
 from members.certificates import revoke
 from members.directory.export import PRIVATE_COLUMNS
+from members.fees import corrections, notices
+from members.fees.desk.membership import TouchesFees
 from members.models import (
     Certificate,
     Departure,
+    Fee,
     Mailing,
     Member,
     MemberAccessRequest,
@@ -121,9 +124,14 @@ def related_rows(relation: ForeignObjectRel, member: Member) -> models.QuerySet:
 
 
 def describe_moved_rows(other: Member) -> list[str]:
-    """Return a text such as "Representatives: 2" for each kind of row that a merge moves away from `other`."""
+    """Return a text such as "Representatives: 2" for each kind of row that a merge moves away from `other`.
+
+    Fees are left out, because not all staff may know of them.
+    """
     counts = {}
     for relation in relations_to_move():
+        if relation.related_model is Fee:
+            continue
         name = str(capfirst(relation.related_model._meta.verbose_name_plural))
         counts[name] = related_rows(relation, other).count()
     return [f"{name}: {count}" for name, count in counts.items() if count]
@@ -140,7 +148,7 @@ def certificates_to_revoke(kept: Member, other: Member) -> models.QuerySet[Certi
     return valid.none()
 
 
-class Merge(Step):
+class Merge(TouchesFees):
     """The step that merges the member in the query parameter `other` into this one.
 
     For each field in which the records differ, the user chooses "kept" or "other". List fields may also offer "both".
@@ -258,6 +266,8 @@ class Merge(Step):
         counts = describe_moved_rows(other)
         if counts:
             sentences.append(_("These will move to the remaining member:") + " " + "; ".join(counts))
+        if self.shows_fees:
+            sentences += corrections.describe_merge(kept, other)
         return Preview(sentences)
 
     def take(self, by: User) -> str:
@@ -285,6 +295,7 @@ def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list
         now = timezone.now()
         _mark_as_merged(kept, other, now, gives_up_logo="logo" in chosen)
         _remove_conflicting_rows(kept, other, by, now)
+        corrections.merge_fees(kept, other)
         _move_related_rows(kept, other)
 
         areas = chosen.pop("areas", None)
@@ -293,6 +304,7 @@ def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list
         kept.save()
         if areas is not None:
             kept.areas.set(areas)
+        notices.renew_unsent(kept, by)
 
         consequences = []
         for email, name in previous_contacts:

@@ -12,8 +12,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.desk.steps import Preview
 from members.certificates import revoke as revoke_certificate
+from members.fees import corrections
+from members.fees.desk.membership import TouchesFees
 from members.models import Departure, Member, MembershipStep, RecordChange, User
 from members.people import shutting_out
 from members.people.invitations import revoke as revoke_invitation
@@ -27,7 +29,7 @@ EFFECTS: list[Callable[[Member], list[str]]] = []
 DETACHERS: list[Callable[[Member], None]] = []
 
 
-class EnteredByMistake(Step):
+class EnteredByMistake(TouchesFees):
     """The step that removes a wrongly entered member from the register.
 
     The caller must lock the tables of members and roles before loading the record.
@@ -51,7 +53,7 @@ class EnteredByMistake(Step):
             reason = obstacle(member)
             if reason:
                 return reason
-        return ""
+        return corrections.why_no_mistake(member)
 
     def preview(self) -> Preview:
         """Describe the effects of removing the wrongly entered member, for the confirmation page."""
@@ -73,6 +75,8 @@ class EnteredByMistake(Step):
         sentences += shutting_out.preview(shutting_out.loss_of_membership(member))
         for effects in EFFECTS:
             sentences += effects(member)
+        if self.shows_fees:
+            sentences += corrections.describe_waiving(member)
         sentences.append(_("Its history is kept, with your name and the reason. This cannot be undone."))
         return Preview(sentences)
 
@@ -80,8 +84,8 @@ class EnteredByMistake(Step):
     def take(self, by: User) -> str:
         """Remove a wrongly entered member from the register, and return the success message.
 
-        Its row stays, with the status "mistake". Its open requests are closed, its certificates are revoked and its
-        people lose access.
+        Its row stays, with the status "mistake". Its open requests are closed, its certificates are revoked, its fees
+        are waived and its people lose access.
         """
         member = self.record
         reason = self.cleaned_data["reason"]
@@ -93,6 +97,7 @@ class EnteredByMistake(Step):
             revoke_certificate(certificate, by)
         shutting_out.shut_out(shutting_out.loss_of_membership(member))
         member.representatives.all().delete()
+        corrections.waive_all(member)
         _mark_as_mistake(member)
         for detach in DETACHERS:
             detach(member)

@@ -13,9 +13,12 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.required import required
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from cluster_portal.mail.outbox import Letter, MailPreview
 from members import emails
+from members.fees.desk.membership import AsksAboutFees, ProposesFirstFees
+from members.fees.leaving import carry_out_decision
 from members.models import Departure, Member, MembershipStep, Representative, User
 from members.people import shutting_out
 
@@ -422,7 +425,7 @@ class EndOfSuspension(StatusStep):
     done = gettext_lazy("The membership is active again.")
 
 
-class EndOfMembership(StatusStep):
+class EndOfMembership(AsksAboutFees, StatusStep):
     kind = Kind.END
     sources = (Status.ACTIVE, Status.SUSPENDED)
     status = Status.FORMER
@@ -430,7 +433,7 @@ class EndOfMembership(StatusStep):
     done = gettext_lazy("The membership has ended.")
 
 
-class Readmission(StatusStep):
+class Readmission(ProposesFirstFees, StatusStep):
     kind = Kind.READMIT
     sources = (Status.FORMER,)
     status = Status.ACTIVE
@@ -526,6 +529,7 @@ def end_confirmed() -> int:
                     day=departure.confirmed_day,
                     reason=departure.confirmed_reason,
                 )
+                carry_out_decision(departure, required(departure.confirmed_day), departure.confirmed_by)
                 ended += 1
     return ended
 

@@ -12,12 +12,15 @@ from applications import emails
 from applications.desk.steps.base import ApplicationStep
 from applications.models import Colleague, Status
 from applications.workflow import admission
+from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.editor import WordingField
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.outbox import Letter, MailPreview
 from cluster_portal.mail.words import Words, current, faults
+from members.fees.joining import FirstFees
+from members.fees.permissions import sees_fees
 from members.mailings import people_by_member
 from members.models import Member
 from members.reach import Reach, reach_among
@@ -40,6 +43,7 @@ class Admit(ApplicationStep):
     button = _("Admit as a member")
     done = _("Admitted: the member’s page and the news post are public, the emails are on their way.")
     template = "admin/applications/application/admit.html"
+    shows_fees = False
 
     prompts = {"outside_decision": _("Name the decision that admits the organisation.")}
 
@@ -66,6 +70,10 @@ class Admit(ApplicationStep):
         self.add_announcement_fields("lt", gettext("in Lithuanian"))
         self.add_announcement_fields("en", gettext("in English"))
         self.prompt_fields()
+
+    def adapt_to(self, user: Account) -> None:
+        """Note whether the user may see the fees that the admission proposes."""
+        self.shows_fees = sees_fees(user)
 
     def add_announcement_fields(self, language: str, label_suffix: str) -> None:
         """Add the subject and text fields of the announcement email in one language, prefilled with the usual text."""
@@ -124,6 +132,8 @@ class Admit(ApplicationStep):
             gettext("A news post will be published in Lithuanian: “%(title)s”.") % {"title": post.title_lt},
             gettext("A news post will be published in English: “%(title)s”.") % {"title": post.title_en},
         ]
+        if self.shows_fees:
+            sentences += FirstFees(member).sentences()
         return Preview(sentences, letters=self.letters())
 
     def reaches(self) -> list[tuple[str, Reach]]:

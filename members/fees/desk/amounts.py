@@ -1,0 +1,107 @@
+"""The steps that change the amount of a fee and waive it."""
+
+from decimal import Decimal
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.money import AmountField, euros
+from cluster_portal.desk.steps import Preview
+from members.fees import ledger, notices
+from members.fees.desk.base import FeeStep
+from members.fees.recipients import payer_of
+from members.models import Fee, User
+
+CHANGED_MEANWHILE = gettext_lazy("The fee has just been paid, sent or changed, so nothing was done. Check it again.")
+
+
+def _change(fee: Fee, amount: Decimal, by: User) -> str:
+    """Give the fee a new amount, tell the member if it had a notice, and return the message for the coordinator."""
+    ledger.change_amount(fee, amount)
+    sent = notices.amount_changed(fee, by)
+    if amount:
+        message = _("%(fee)s: the amount is now %(amount)s.") % {"fee": fee, "amount": euros(amount)}
+    else:
+        message = _("%(fee)s: waived.") % {"fee": fee}
+    return f"{message} {sent.message}".strip()
+
+
+class ChangeAmount(FeeStep):
+    """The step that gives a fee another amount. It also revives a waived fee."""
+
+    title = gettext_lazy("Change the amount")
+    stale = CHANGED_MEANWHILE
+    prompts = {"amount": gettext_lazy("Enter the amount.")}
+
+    amount = AmountField(label=gettext_lazy("New amount, €"), help_text=gettext_lazy("Enter 0 to waive the fee."))
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Start from the current amount."""
+        super().__init__(*args, **kwargs)
+        self.initial["amount"] = self.record.amount or None
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse the amount that the fee has already, which would only send the member a needless notice."""
+        cleaned = super().clean()
+        if cleaned.get("amount") == self.record.amount:
+            raise forms.ValidationError({"amount": _("The fee has this amount already. Enter another one.")})
+        return cleaned
+
+    def preview(self) -> Preview:
+        """Describe the fee and what follows from a change. The new amount has not been typed yet."""
+        fee = self.record
+        if fee.amount:
+            sentences = [_("The amount is now %(amount)s.") % {"amount": euros(fee.amount)}]
+        else:
+            sentences = [_("The fee is waived. With a new amount it is owed again.")]
+        if fee.paid:
+            message = _("%(paid)s has been paid. If the new amount is less, the difference becomes an overpayment.")
+            sentences.append(message % {"paid": euros(fee.paid)})
+        if fee.notice is None:
+            return Preview([*sentences, *notices.preview_of_change(fee, fee.amount).sentences])
+        message = _("A new notice replaces notice %(number)s. If nothing is left to pay, the member is told so instead.")
+        sentences.append(message % {"number": fee.notice.number})
+        recipients = payer_of(fee.member_id).recipients
+        if not recipients:
+            sentences.append(_("No email address is known for this member, so you have to tell it yourself."))
+        return Preview(sentences, recipients=recipients)
+
+    def take(self, by: User) -> str:
+        """Change the amount."""
+        return _change(self.record, self.cleaned_data["amount"], by)
+
+
+class WaiveFee(FeeStep):
+    """The step that waives what is left of a fee. What has been paid stays paid."""
+
+    title = gettext_lazy("Waive the fee")
+    stale = CHANGED_MEANWHILE
+
+    @classmethod
+    def obstacle(cls, record: Fee) -> str:
+        """Refuse a fee of which nothing is left to waive."""
+        if not record.amount:
+            return _("The fee has been waived already.")
+        if not record.left:
+            return _("The fee is paid, so nothing is left to waive.")
+        return ""
+
+    def preview(self) -> Preview:
+        """Say how much is waived, and whether the member is told."""
+        fee = self.record
+        message = _("The member no longer owes %(left)s.")
+        if fee.paid:
+            message = _("The member no longer owes the remaining %(left)s. The fee becomes the %(paid)s that is paid.")
+        emailed = notices.preview_of_change(fee, fee.paid)
+        sentences = [
+            message % {"left": euros(fee.left), "paid": euros(fee.paid)},
+            *emailed.sentences,
+            _("To undo this, change the fee’s amount."),
+        ]
+        return Preview(sentences, recipients=emailed.recipients)
+
+    def take(self, by: User) -> str:
+        """Lower the amount to what has been paid."""
+        return _change(self.record, self.record.paid, by)

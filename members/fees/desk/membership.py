@@ -1,0 +1,188 @@
+"""What fees add to the steps on a member, such as ending its membership. The steps in `members/desk/` mix these in."""
+
+from copy import copy
+from dataclasses import replace
+from datetime import date
+from decimal import Decimal
+from typing import TYPE_CHECKING, Any
+
+from django import forms
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.dates import short_date
+from cluster_portal.base.forms.editing import SeenField
+from cluster_portal.base.money import ZERO, euros
+from cluster_portal.desk.permissions import Account
+from cluster_portal.desk.steps import Preview, Step
+from members.fees import leaving, ledger
+from members.fees.desk.base import YEARS
+from members.fees.joining import FirstFees
+from members.fees.leaving import OnLeaving
+from members.fees.permissions import sees_fees
+from members.models import Departure, Fee, Member, MembershipStep, User
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+
+class TouchesFees(Step[Member]):
+    """A step on a member that changes its fees. Only the staff who see fees are told so."""
+
+    shows_fees = False
+
+    def adapt_to(self, user: Account) -> None:
+        """Note whether the user sees fees."""
+        self.shows_fees = sees_fees(user)
+
+
+class DatedStep(TouchesFees):
+    """A membership step whose field `day` decides amounts."""
+
+    @property
+    def typed_day(self) -> date:
+        """Return the day in the form, or today if that cannot be used. The form need not be valid."""
+        try:
+            day: date | None = self.fields["day"].clean(self["day"].value())
+        except forms.ValidationError:
+            day = None
+        if day is None or day.year not in YEARS:
+            return timezone.localdate()
+        return day
+
+
+class AsksAboutFees(DatedStep):
+    """The question about open fees at the end of a membership. Without an answer they stay owed."""
+
+    announced: Departure | None
+    open_fees: tuple[Fee, ...] = ()
+
+    def adapt_to(self, user: Account) -> None:
+        """Add the question, if the user sees fees and the member has an open one."""
+        super().adapt_to(user)
+        if self.shows_fees:
+            self.open_fees = tuple(leaving.open_fees(self.record, self.typed_day))
+        if not self.open_fees:
+            return
+        initial = OnLeaving.KEEP
+        if self.announced and self.announced.about_fees:
+            initial = self.announced.about_fees["choice"]
+        self.fields["open_fees"] = forms.ChoiceField(
+            label=_("What happens to its open fees"),
+            help_text=self._hint(),
+            choices=self._choices(),
+            initial=initial,
+            required=False,
+            widget=forms.RadioSelect,
+            error_messages={"invalid_choice": _("Choose what happens to the open fees.")},
+        )
+        self.fields["seen_fees"] = SeenField(label="", required=False)
+        self.initial["seen_fees"] = " ".join(f"{fee.pk}:{fee.amount}:{fee.paid}" for fee in self.open_fees)
+        self.order_fields(["day", "reason", "open_fees"])
+
+    def _choices(self) -> list[tuple[str, str]]:
+        """Return the three answers, each with what the member would then owe or have overpaid."""
+        labels = {
+            OnLeaving.KEEP: _("Keep them owed"),
+            OnLeaving.MONTHS: _("Charge only the months of membership"),
+            OnLeaving.WAIVE: _("Waive what is unpaid"),
+        }
+        balance = ledger.balance(self.record)
+        choices = []
+        for choice, label in labels.items():
+            relief = sum(
+                (fee.amount - leaving.amount_on_leaving(fee, choice, self.typed_day) for fee in self.open_fees), ZERO
+            )
+            choices.append((choice.value, f"{label} ({_balance_in_words(balance - relief)})"))
+        return choices
+
+    def _hint(self) -> str:
+        """Return the day for which the amounts hold, and whether a change is emailed."""
+        message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
+        sentences = [message % {"day": short_date(self.typed_day)}]
+        if any(fee.due_on for fee in self.open_fees):
+            sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
+        return " ".join(sentences)
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse once to lower the fees if they are no longer those that the page has shown."""
+        cleaned = super().clean()
+        if not self.open_fees:
+            return cleaned
+        current = self.initial["seen_fees"]
+        seen = self.data.get("seen_fees", current)
+        self.data = {**dict(self.data.items()), "seen_fees": current}
+        if cleaned.get("open_fees") in (OnLeaving.MONTHS, OnLeaving.WAIVE) and seen != current:
+            self.add_error("open_fees", _("The open fees are not those that you saw. Check them and confirm again."))
+        return cleaned
+
+    def preview(self) -> Preview:
+        """Add the open fees to the description."""
+        preview = super().preview()
+        sentences = list(preview.sentences)
+        for fee in self.open_fees:
+            message = _("Open: %(fee)s, %(amount)s.")
+            if fee.paid:
+                message = _("Open: %(fee)s, %(amount)s, of which %(paid)s is paid.")
+            sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount), "paid": euros(fee.paid)})
+        return replace(preview, sentences=sentences)
+
+    def take(self, by: User) -> "StrOrPromise":
+        """End the membership and apply the answer, or store the answer with a departure that lies ahead.
+
+        Without an answer, the one that was stored earlier holds.
+        """
+        message = super().take(by)
+        day = self.cleaned_data["day"]
+        choice = self.cleaned_data.get("open_fees")
+        if self.announced and day > timezone.localdate():
+            if choice:
+                leaving.decide_ahead(self.announced, self.open_fees, choice)
+            return message
+        if choice:
+            leaving.close_fees(self.open_fees, choice, day, by)
+        elif self.announced:
+            leaving.carry_out_decision(self.announced, day, by)
+        if not self.open_fees:
+            return message
+        return f"{message} " + _("Fees: %(balance)s.") % {"balance": _balance_in_words(ledger.balance(self.record))}
+
+
+def _balance_in_words(balance: Decimal) -> str:
+    """Return a phrase that says what the member owes or has overpaid."""
+    if balance > 0:
+        return _("left to pay: %(amount)s") % {"amount": euros(balance)}
+    if balance < 0:
+        return _("overpaid: %(amount)s") % {"amount": euros(-balance)}
+    return _("nothing left to pay")
+
+
+class ProposesFirstFees(DatedStep):
+    """The fees of a readmitted member. Undoing an ending on its own day begins no new membership, and proposes none."""
+
+    def _first_fees(self, day: date) -> FirstFees | None:
+        """Return the fees of a membership that begins on this day, or None if the earlier one only continues."""
+        if self.record.steps.filter(kind=MembershipStep.Kind.END, day=day).exists():
+            return None
+        returning = copy(self.record)
+        returning.joined_on = day
+        return FirstFees(returning)
+
+    def preview(self) -> Preview:
+        """Add the proposed fees to the description."""
+        preview = super().preview()
+        if not self.shows_fees:
+            return preview
+        sentences = list(preview.sentences)
+        if first_fees := self._first_fees(self.typed_day):
+            sentences += first_fees.sentences()
+        elif self.record.fees.exists():
+            sentences.append(_("Its fees stay as they are. If you lowered one when it left, change it under “Fees”."))
+        return replace(preview, sentences=sentences)
+
+    def take(self, by: User) -> "StrOrPromise":
+        """Readmit the member, and propose its fees."""
+        message = super().take(by)
+        if first_fees := self._first_fees(self.cleaned_data["day"]):
+            first_fees.charge()
+        return message

@@ -1,0 +1,86 @@
+"""The fees that are proposed when an organisation becomes a member: the entry fee and the months left of the year."""
+
+from datetime import date, timedelta
+
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.money import euros
+from members.fees import ledger
+from members.fees.proposals import FeeProposal, proposals_for
+from members.models import Fee, FeeSettings, Member
+
+# A member that is entered later than this after joining is an old one, whose entry fee was settled outside the portal.
+RECENTLY = timedelta(days=90)
+
+
+class FirstFees:
+    """The fees of a member whose membership begins on its `joined_on`. The member may still be unsaved.
+
+    There are none if the cluster charges no fees, or if that day is not recent.
+    """
+
+    def __init__(self, member: Member) -> None:
+        """Work out the fees, without saving them."""
+        self.member = member
+        self.entry_fee: Fee | None = None
+        self.proposals: list[FeeProposal] = []
+        # A returning member can already have yearly fees for these years. They stay as they are.
+        self.existing: list[Fee] = []
+        fee_settings = FeeSettings.current()
+        joined_on = member.joined_on
+        if fee_settings is None or joined_on is None or joined_on < timezone.localdate() - RECENTLY:
+            return
+
+        charged = Fee.objects.none()
+        if member.pk:
+            charged = Fee.objects.filter(member=member, amount__gt=0)
+        if fee_settings.entry_fee and not charged.filter(kind=Fee.Reason.ENTRY).exists():
+            self.entry_fee = Fee(
+                member=member, year=joined_on.year, kind=Fee.Reason.ENTRY, amount=fee_settings.entry_fee
+            )
+        for year in _years_to_charge(joined_on):
+            if existing := charged.filter(kind=Fee.Reason.YEARLY, year=year).first():
+                self.existing.append(existing)
+            else:
+                self.proposals += proposals_for([member], year)
+
+    @property
+    def fees(self) -> list[Fee]:
+        """Return the unsaved fees."""
+        yearly = [proposal.as_fee(proposal.amount) for proposal in self.proposals]
+        if self.entry_fee:
+            return [self.entry_fee, *yearly]
+        return yearly
+
+    def sentences(self) -> list[str]:
+        """Describe the fees and the reasons for their amounts. Show this only to staff who see fees."""
+        sentences = []
+        proposed = _("Proposed: %(fee)s, %(amount)s.")
+        if self.entry_fee:
+            sentences.append(proposed % {"fee": self.entry_fee.title, "amount": euros(self.entry_fee.amount)})
+        for proposal in self.proposals:
+            fee = proposal.as_fee(proposal.amount)
+            explained = f"{euros(fee.amount)} ({'; '.join(proposal.reasons)})"
+            sentences.append(proposed % {"fee": fee.title, "amount": explained})
+        if any(proposal.is_guess for proposal in self.proposals):
+            sentences.append(_("Its size or class is not known, so check the amount before you send the notice."))
+        elif sentences:
+            sentences.append(_("No payment notice is sent yet, and you can change the amounts under “Fees”."))
+        for fee in self.existing:
+            message = _("It has this fee already, which stays as it is: %(fee)s, %(amount)s.")
+            sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount)})
+        return sentences
+
+    def charge(self) -> None:
+        """Save the fees as proposals that have not been sent. The member must be saved, and the ledger locked."""
+        if fees := self.fees:
+            ledger.charge(fees)
+
+
+def _years_to_charge(joined_on: date) -> list[int]:
+    """Return the year of joining, and the later years up to the next one whose fees the others have already got."""
+    later = Fee.objects.filter(
+        kind=Fee.Reason.YEARLY, amount__gt=0, year__gt=joined_on.year, year__lte=timezone.localdate().year + 1
+    )
+    return [joined_on.year, *later.order_by("year").values_list("year", flat=True).distinct()]

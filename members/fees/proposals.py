@@ -1,0 +1,148 @@
+"""The yearly fee that the portal proposes for each member, and the reasons for its amount."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from decimal import ROUND_HALF_UP, Decimal
+
+from django.db.models import Exists, OuterRef, QuerySet
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from cluster_portal.base.dates import short_date
+from cluster_portal.base.money import CENT, euros
+from members.fees.classes import class_for
+from members.models import Billing, Departure, Fee, FeeClass, Member, YearlyFigures
+
+MONTHS = 12
+
+
+def months_left(joined_on: date | None, year: int) -> int:
+    """Return the number of months of the year from the month of joining, which counts in full, to December.
+
+    A member whose day of joining is unknown is taken to have joined in an earlier year.
+    """
+    if joined_on is None or joined_on.year < year:
+        return MONTHS
+    if joined_on.year > year:
+        return 0
+    return MONTHS - joined_on.month + 1
+
+
+def share(amount: Decimal, months: int, of: int = MONTHS) -> Decimal:
+    """Return the part of an amount that falls on some of its months, rounded to the nearest cent."""
+    return (amount * months / of).quantize(CENT, ROUND_HALF_UP)
+
+
+@dataclass(frozen=True)
+class FeeProposal:
+    """The yearly fee that is proposed for one member, with the facts behind it."""
+
+    member: Member
+    year: int
+    fee_class: FeeClass
+    # Whether no class fits the member, so that it got the first one.
+    is_guess: bool
+    # The number of employees. It is None if it is unknown or has no bearing on the class.
+    employees: int | None
+    # Whether the class depends on a number of employees that is unknown.
+    lacks_size: bool
+    last_year: Decimal | None
+    leaves_on: date | None
+
+    @property
+    def months(self) -> int:
+        """Return the number of months that are charged."""
+        return months_left(self.member.joined_on, self.year)
+
+    @property
+    def amount(self) -> Decimal:
+        """Return the class's yearly fee, or its share for a member that joined during the year."""
+        return share(self.fee_class.amount, self.months)
+
+    def as_fee(self, amount: Decimal) -> Fee:
+        """Return the unsaved fee with the proposed amount or another one."""
+        return Fee(member=self.member, year=self.year, kind=Fee.Reason.YEARLY, amount=amount)
+
+    @property
+    def reasons(self) -> list[str]:
+        """Return short phrases that explain the amount."""
+        reasons = [str(self.fee_class)]
+        if self.employees is not None:
+            message = ngettext("%(count)d employee", "%(count)d employees", self.employees)
+            reasons.append(message % {"count": self.employees})
+        if self.months < MONTHS:
+            message = _("joined on %(day)s: %(months)d/12 of %(amount)s")
+            facts = {"day": short_date(self.member.joined_on), "months": self.months}
+            reasons.append(message % {**facts, "amount": euros(self.fee_class.amount)})
+        if self.last_year:
+            reasons.append(_("previous year: %(amount)s") % {"amount": euros(self.last_year)})
+        elif self.last_year is not None:
+            reasons.append(_("previous year: waived"))
+        return reasons
+
+    @property
+    def doubts(self) -> list[str]:
+        """Return the reasons why the coordinator should check the amount."""
+        doubts = []
+        if self.lacks_size:
+            doubts.append(_("Number of employees unknown"))
+        elif self.is_guess:
+            doubts.append(_("No class has been chosen"))
+        if self.leaves_on:
+            doubts.append(_("Leaves from %(day)s") % {"day": short_date(self.leaves_on)})
+        return doubts
+
+
+def to_propose(year: int) -> QuerySet[Member]:
+    """Return the active members that have no yearly fee for the year. A waived fee counts as one.
+
+    Those that joined after the year, or whose confirmed departure comes before it, owe nothing and are left out.
+    """
+    has_fee = Fee.objects.filter(member=OuterRef("pk"), year=year, kind=Fee.Reason.YEARLY)
+    is_gone = Departure.objects.waiting().filter(member=OuterRef("pk"), confirmed_day__lte=date(year, 1, 1))
+    return Member.objects.public().exclude(joined_on__year__gt=year).filter(~Exists(has_fee), ~Exists(is_gone))
+
+
+def proposals_for(members: Sequence[Member], year: int) -> list[FeeProposal]:
+    """Return a proposal for each of these members, which may be unsaved. Nothing is written.
+
+    The class is the one that was chosen for the member, or else the one for its size, or else the first one. The list
+    is empty if the cluster has no classes.
+    """
+    classes = list(FeeClass.objects.all())
+    if not classes:
+        return []
+    size_matters = len(classes) > 1 and any(fee_class.from_employees is not None for fee_class in classes)
+    pks = [member.pk for member in members if member.pk]
+    billings = Billing.objects.filter(member__in=pks).select_related("fee_class")
+    chosen_classes = {billing.member_id: billing.fee_class for billing in billings}
+    # In these dictionaries a member's later row replaces its earlier one.
+    figures = YearlyFigures.objects.filter(member__in=pks).exclude(employees=None)
+    reported_sizes = dict(figures.order_by("year").values_list("member", "employees"))
+    earlier_fees = Fee.objects.filter(member__in=pks, year=year - 1, kind=Fee.Reason.YEARLY)
+    earlier_amounts = dict(earlier_fees.order_by("amount").values_list("member", "amount"))
+    departures = Departure.objects.waiting().filter(member__in=pks, confirmed_day__year=year)
+    leaving_days = dict(departures.values_list("member", "confirmed_day"))
+
+    proposals = []
+    for member in members:
+        fee_class = chosen_classes.get(member.pk)
+        goes_by_size = size_matters and fee_class is None
+        employees = None
+        if goes_by_size:
+            employees = reported_sizes.get(member.pk, member.employees)
+        fee_class = fee_class or class_for(employees, classes)
+        proposals.append(
+            FeeProposal(
+                member=member,
+                year=year,
+                fee_class=fee_class or classes[0],
+                is_guess=fee_class is None,
+                employees=employees,
+                lacks_size=goes_by_size and employees is None,
+                last_year=earlier_amounts.get(member.pk),
+                leaves_on=leaving_days.get(member.pk),
+            )
+        )
+    return proposals
