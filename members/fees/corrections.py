@@ -33,9 +33,10 @@ def describe_waiving(member: Member) -> list[str]:
 def waive_all(member: Member) -> None:
     """Waive the fees of a record that is about to be removed as a mistake, and recall the queued emails about them.
 
-    The caller must hold the ledger's lock.
+    Its billing details are deleted, like its contact person. The caller must hold the ledger's lock.
     """
     emails_about([member.pk]).recall()
+    Billing.objects.filter(member=member).delete()
     for fee in Fee.objects.filter(member=member, amount__gt=0):
         ledger.change_amount(fee, ZERO)
 
