@@ -7,7 +7,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import ZERO, euros
 from members.fees import ledger
-from members.fees.recalling import emails_about
+from members.fees.recalling import recall_emails
 from members.models import Billing, Fee, Member, MembershipStep, Payment
 
 
@@ -35,7 +35,7 @@ def waive_all(member: Member) -> None:
 
     Its billing details are deleted, like its contact person. The caller must hold the ledger's lock.
     """
-    emails_about([member.pk]).recall()
+    recall_emails(Fee.objects.filter(member=member))
     Billing.objects.filter(member=member).delete()
     for fee in Fee.objects.filter(member=member, amount__gt=0):
         ledger.change_amount(fee, ZERO)
@@ -56,20 +56,20 @@ def double_fees(kept: Member, other: Member) -> list[DoubleFee]:
 
     The fee that stays is the one with a payment, or else the one that was sent, or else that of the remaining record.
     """
-    own_fees = {_subject(fee): fee for fee in _chargeable_once(kept)}
+    fees_of_kept = {_subject(fee): fee for fee in _chargeable_once(kept)}
     doubles = []
     for theirs in _chargeable_once(other):
-        own = own_fees.pop(_subject(theirs), None)
-        if own is None:
+        ours = fees_of_kept.pop(_subject(theirs), None)
+        if ours is None:
             continue
         if _left_before(other, kept):
-            doubles.append(DoubleFee(own, theirs, is_owed_too=True))
+            doubles.append(DoubleFee(ours, theirs, is_owed_too=True))
         elif _left_before(kept, other):
-            doubles.append(DoubleFee(theirs, own, is_owed_too=True))
-        elif _progress(theirs) > _progress(own):
-            doubles.append(DoubleFee(theirs, own))
+            doubles.append(DoubleFee(theirs, ours, is_owed_too=True))
+        elif _progress(theirs) > _progress(ours):
+            doubles.append(DoubleFee(theirs, ours))
         else:
-            doubles.append(DoubleFee(own, theirs))
+            doubles.append(DoubleFee(ours, theirs))
     return doubles
 
 
@@ -139,8 +139,8 @@ def _merge_billing(kept: Member, other: Member) -> None:
     theirs = Billing.objects.filter(member=other).first()
     if theirs is None:
         return
-    own, _created = Billing.objects.get_or_create(member=kept)
-    own.email = own.email or theirs.email
-    own.fee_class = own.fee_class or theirs.fee_class
-    own.save()
+    ours, _created = Billing.objects.get_or_create(member=kept)
+    ours.email = ours.email or theirs.email
+    ours.fee_class = ours.fee_class or theirs.fee_class
+    ours.save()
     theirs.delete()

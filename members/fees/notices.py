@@ -136,6 +136,15 @@ def amount_changed(fee: Fee, by: User) -> SentNotices:
     return SentNotices([], [])
 
 
+def renew_unsent(member: Member, by: User) -> None:
+    """Replace the member's emails with notices that still wait in the outbox with one that is up to date.
+
+    The caller must hold the ledger's lock.
+    """
+    if emails_about([member.pk]).exists():
+        _email(payer_of(member.pk), [], by)
+
+
 def preview_of_change(fee: Fee, amount: Decimal) -> Preview:
     """Describe what `amount_changed` will do once the fee has this amount, and name the email's recipients."""
     if fee.notice is None:

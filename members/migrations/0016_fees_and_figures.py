@@ -166,6 +166,11 @@ class Migration(migrations.Migration):
                 'abstract': False,
             },
         ),
+        migrations.AddField(
+            model_name='departure',
+            name='about_fees',
+            field=models.JSONField(editable=False, null=True),
+        ),
         migrations.AlterField(
             model_name='user',
             name='desk_areas',

@@ -61,7 +61,9 @@ class ChangeAmount(FeeStep):
             sentences.append(message % {"paid": euros(fee.paid)})
         if fee.notice is None:
             return Preview([*sentences, *notices.preview_of_change(fee, fee.amount).sentences])
-        message = _("A new notice replaces notice %(number)s. If nothing is left to pay, the member is told so instead.")
+        message = _(
+            "A new notice replaces notice %(number)s. If nothing is left to pay, the member is told so instead."
+        )
         sentences.append(message % {"number": fee.notice.number})
         recipients = payer_of(fee.member_id).recipients
         if not recipients:

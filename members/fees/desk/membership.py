@@ -110,7 +110,7 @@ class AsksAboutFees(DatedStep):
         if not self.open_fees:
             return cleaned
         current = self.initial["seen_fees"]
-        seen = self.data.get("seen_fees", current)
+        seen = self.data.get("seen_fees") or current
         self.data = {**dict(self.data.items()), "seen_fees": current}
         if cleaned.get("open_fees") in (OnLeaving.MONTHS, OnLeaving.WAIVE) and seen != current:
             self.add_error("open_fees", _("The open fees are not those that you saw. Check them and confirm again."))

@@ -22,9 +22,11 @@ from members.models import Fee, FeeClass, Member, User
 class ProposeFees(YearStep):
     """The step that gives each active member its yearly fee. It has a field `amount_<pk>` for each member."""
 
-    title = gettext_lazy("Set the year’s fees")
+    title = gettext_lazy("Propose fees")
     button = gettext_lazy("Save the fees")
-    stale = gettext_lazy("The list of members without a fee has changed, so nothing was saved. Check it and save again.")
+    stale = gettext_lazy(
+        "The list of members without a fee has changed, so nothing was saved. Check it and save again."
+    )
     template = "members/fees/propose.html"
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

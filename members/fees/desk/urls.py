@@ -9,18 +9,22 @@ from django.urls import URLPattern, path
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.desk.steps import Step
-from members.fees.desk import invoice, payments, undoing, year
+from members.fees.desk import amounts, invoice, payments, proposing, undoing, year
 from members.models import Fee
 
 # Each page has its path, its URL name and its view. A view gets the admin of fees before the request.
 PAGES: list[tuple[str, str, Callable[..., HttpResponse]]] = [
     ("", "fees", year.year_page),
+    ("<int:year>/propose/", "fees-propose", proposing.ProposeFees.serve),
+    ("<int:year>/add/", "fees-add", proposing.AddFee.serve),
     ("<int:year>/mark-paid/", "fees-mark-paid", payments.MarkSeveralPaid.serve),
     ("payments/<int:pk>/undo/", "fees-undo", undoing.UndoPayment.serve),
 ]
 # These steps act on one fee. A step's URL name is "fee-" and its key.
 STEPS: dict[str, type[Step[Fee]]] = {
     "pay": payments.RecordPayment,
+    "amount": amounts.ChangeAmount,
+    "waive": amounts.WaiveFee,
     "invoice": invoice.NoteInvoice,
 }
 
