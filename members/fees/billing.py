@@ -9,6 +9,8 @@ from members.models import Billing, Member
 from members.people.represented import was_removed
 from members.people.shutting_out import Loss
 
+ENTER_EMAIL = _("Enter an email address, such as name@example.org.")
+
 
 def billing_of(member: Member) -> Billing:
     """Return the member's billing details, which are unsaved if it has none yet."""
@@ -18,7 +20,7 @@ def billing_of(member: Member) -> Billing:
 class BillingEmailForm(EditForm):
     """The form in which a main representative says where the member's notices go."""
 
-    prompts: ClassVar = {"email": _("Enter an email address, such as name@example.org.")}
+    prompts: ClassVar = {"email": ENTER_EMAIL}
 
     class Meta:
         model = Billing

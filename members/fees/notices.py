@@ -50,9 +50,14 @@ class SentNotices:
             message = ngettext("%(count)s notice is on its way.", "%(count)s notices are on their way.", len(emailed))
             sentences.append(message % {"count": len(emailed)})
         if self.unreached:
-            message = _("No email address is known for: %(members)s. Download the notice from the fee’s page.")
-            sentences.append(message % {"members": some_names(self.unreached)})
+            sentences.append(no_address_message(self.unreached))
         return " ".join(sentences)
+
+
+def no_address_message(members: Sequence[Member]) -> str:
+    """Return the sentences that ask the coordinator to pass on the notices of these members."""
+    message = _("No email address is known for: %(members)s. Download the notice from the fee’s page.")
+    return message % {"members": some_names(members)}
 
 
 def some_names(members: Sequence[Member]) -> str:

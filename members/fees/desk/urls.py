@@ -9,6 +9,7 @@ from django.urls import URLPattern, path
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.desk.steps import Step
+from members.fees.desk import billing, reminding, sending
 from members.fees.desk import amounts, invoice, payments, proposing, undoing, year
 from members.models import Fee
 
@@ -18,10 +19,15 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponse]]] = [
     ("<int:year>/propose/", "fees-propose", proposing.ProposeFees.serve),
     ("<int:year>/add/", "fees-add", proposing.AddFee.serve),
     ("<int:year>/mark-paid/", "fees-mark-paid", payments.MarkSeveralPaid.serve),
+    ("<int:year>/notices/", "fees-notices", sending.SendNotices.serve),
+    ("<int:year>/remind/", "fees-remind", reminding.RemindMembers.serve),
+    ("notices/<int:pk>/pdf/", "fees-notice-pdf", sending.notice_pdf),
+    ("members/<int:pk>/billing/", "fees-billing", billing.ChangeBilling.serve),
     ("payments/<int:pk>/undo/", "fees-undo", undoing.UndoPayment.serve),
 ]
 # These steps act on one fee. A step's URL name is "fee-" and its key.
 STEPS: dict[str, type[Step[Fee]]] = {
+    "notice": sending.SendOneNotice,
     "pay": payments.RecordPayment,
     "amount": amounts.ChangeAmount,
     "waive": amounts.WaiveFee,

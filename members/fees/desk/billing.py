@@ -1,0 +1,96 @@
+"""The step that changes how one member is billed."""
+
+from typing import Any, cast
+
+from django import forms
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404
+from django.urls import reverse
+from django.utils.text import capfirst
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.money import euros
+from cluster_portal.desk.admin import DeskAdmin, submitted_data
+from cluster_portal.desk.permissions import DeskArea, works_on
+from cluster_portal.desk.steps import Preview, Step
+from members.fees.billing import ENTER_EMAIL, billing_of
+from members.fees.classes import described_classes
+from members.fees.ledger import lock_ledger
+from members.models import Billing, Fee, FeeSettings, Member, User
+
+
+class ChangeBilling(Step[Member]):
+    """Set a member's billing email, and choose its class by hand."""
+
+    title = gettext_lazy("Billing details")
+    button = gettext_lazy("Save")
+    stale = gettext_lazy("Somebody has just changed these details. What you typed is kept: save again to replace them.")
+    prompts = {"email": ENTER_EMAIL, "fee_class": gettext_lazy("Choose one of the classes in the list.")}
+
+    email = Billing._meta.get_field("email").formfield(
+        help_text=gettext_lazy("If it is empty, emails go to the main representatives, or else to the contact person.")
+    )
+    fee_class = forms.TypedChoiceField(
+        label=capfirst(gettext_lazy("class of fee")),
+        help_text=gettext_lazy("The class is used for new fees. Existing ones keep their amounts."),
+        widget=forms.RadioSelect,
+        coerce=int,
+        empty_value=None,
+        required=False,
+    )
+
+    @classmethod
+    def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
+        """Show the step's page, or lock the ledger and take the step. Raise Http404 if the cluster charges no fees."""
+        if request.method == "POST":
+            lock_ledger()
+        if not FeeSettings.objects.exists():
+            raise Http404
+        member = get_object_or_404(Member.objects.unmerged(), pk=pk)
+        return fee_admin.run_step(request, cls(submitted_data(request), record=member, back=_origin(request, member)))
+
+    def __init__(self, *args: Any, record: Member, back: str, **kwargs: Any) -> None:
+        """Show the stored details. There is no class to choose in a cluster that has only one."""
+        self.billing = billing_of(record)
+        self.back = back
+        super().__init__(*args, record=record, **kwargs)
+        self.initial.update(email=self.billing.email, fee_class=self.billing.fee_class_id or "")
+        classes = described_classes()
+        if len(classes) < 2:
+            del self.fields["fee_class"]
+            return
+        cast(forms.ChoiceField, self.fields["fee_class"]).choices = [
+            ("", _("By the number of employees")),
+            *((one.fee_class.pk, f"{one} – {euros(one.amount)}") for one in classes),
+        ]
+
+    def state(self) -> str:
+        """Return the details that the page has shown."""
+        return f"{self.billing.email} {self.billing.fee_class_id}"
+
+    def preview(self) -> Preview:
+        """Say what the billing email is for."""
+        return Preview([_("The next notices and reminders go only to the billing email. Nothing is sent now.")])
+
+    def take(self, by: User) -> str:
+        """Save the details. The table's history records the change."""
+        self.billing.email = self.cleaned_data["email"]
+        if "fee_class" in self.fields:
+            self.billing.fee_class_id = self.cleaned_data["fee_class"]
+        self.billing.save()
+        return _("The billing details are saved: %(member)s.") % {"member": self.record}
+
+    def back_url(self) -> str:
+        """Return to the page that the coordinator came from."""
+        return self.back
+
+
+def _origin(request: HttpRequest, member: Member) -> str:
+    """Return the URL of the member's fee that the parameter `fee` names, or else of the member or of all fees."""
+    for fee_pk in Fee.objects.filter(member=member).values_list("pk", flat=True):
+        if str(fee_pk) == request.GET.get("fee"):
+            return reverse("admin:members_fee_overview", args=[fee_pk])
+    if works_on(request.user, DeskArea.MEMBERS):
+        return reverse("admin:members_member_overview", args=[member.pk])
+    return reverse("admin:fees")

@@ -1,0 +1,96 @@
+"""The step that reminds members of overdue fees."""
+
+from django import forms
+from django.contrib import messages
+from django.utils.formats import date_format
+from django.utils.functional import cached_property
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, ngettext
+
+from cluster_portal.desk.steps import Preview
+from cluster_portal.mail.outbox import MailPreview
+from members.fees.desk.base import YearStep
+from members.fees.emails import email_reminder
+from members.fees.notices import some_names, to_remind
+from members.fees.reminders import Debtor, debtors, send_reminders
+from members.models import Fee, Member, User
+
+
+class RemindMembers(YearStep):
+    """Email the ticked members what they owe.
+
+    The page is never refused as out of date. The balances are read again at the press, and whoever has paid is skipped.
+    """
+
+    title = gettext_lazy("Remind members of overdue fees")
+    button = gettext_lazy("Send the reminders")
+    template = "admin/fees/remind.html"
+    prompts = {"members": gettext_lazy("Tick the members to remind.")}
+
+    # Every member is a valid choice, because a ticked one may have paid while the page was open.
+    members = forms.ModelMultipleChoiceField(Member.with_mistakes.all(), label=gettext_lazy("Whom to remind"))
+
+    @cached_property
+    def late(self) -> list[Debtor]:
+        """The members with overdue fees."""
+        return debtors(to_remind(self.year))
+
+    def obstacles(self) -> list[str]:
+        """Refuse if nothing is overdue."""
+        if self.late:
+            return []
+        return [_("No fee is overdue, so nobody needs a reminder.")]
+
+    def preview(self) -> Preview:
+        """Say how fresh the balances are, and who is not offered."""
+        sentences = [
+            _("Each ticked member gets one email with what is overdue at that moment. Nobody is suspended."),
+            self._statement_sentence(),
+        ]
+        not_due = Fee.objects.unpaid().filter(year=self.year, due_on__isnull=False)
+        if not_due.exclude(member__in=[debtor.payer.member for debtor in self.late]).exists():
+            sentences.append(_("Members that still have time to pay are not listed."))
+        return Preview(sentences)
+
+    def _statement_sentence(self) -> str:
+        """Return the sentence that says up to which day bank statements were read."""
+        day = self.record.statement_until
+        if day is None:
+            return _("No bank statement has been read. Record the latest payments before you remind.")
+        message = _("Bank statements have been read up to %(day)s – record any later payments before you remind.")
+        return message % {"day": date_format(day, "DATE_FORMAT")}
+
+    def _is_ticked(self, debtor: Debtor) -> bool:
+        """Return whether the member's box is ticked: as it was submitted, or else as suggested."""
+        if self.is_bound:
+            return str(debtor.payer.member.pk) in self["members"].data
+        return debtor.is_suggested
+
+    def extra_context(self) -> dict[str, object]:
+        """Add the rows of members, and the email of the first one that can be reminded."""
+        reachable = [debtor for debtor in self.late if debtor.can_be_reminded]
+        preview = MailPreview()
+        if reachable:
+            email_reminder(reachable[0].payer, reachable[0].fees, self.record, put=preview)
+        return {
+            "rows": [(debtor, self._is_ticked(debtor)) for debtor in self.late],
+            "recipients": [recipient for debtor in reachable for recipient in debtor.payer.recipients],
+            "letters": preview.letters[:1],
+            "is_sample": len(reachable) > 1,
+        }
+
+    def take(self, by: User) -> str:
+        """Send the reminders, and name the ticked members that got none."""
+        ticked = list(self.cleaned_data["members"])
+        reminded = {debtor.payer.member for debtor in send_reminders([member.pk for member in ticked])}
+        sentences = []
+        if reminded:
+            count = len(reminded)
+            message = ngettext("%(count)d reminder is on its way.", "%(count)d reminders are on their way.", count)
+            sentences.append(message % {"count": count})
+        else:
+            self.message_level = messages.INFO
+        if skipped := [member for member in ticked if member not in reminded]:
+            message = _("Skipped, because they have paid, were reminded today or have no address: %(members)s.")
+            sentences.append(message % {"members": some_names(skipped)})
+        return " ".join(sentences)

@@ -1,0 +1,202 @@
+"""The steps that send payment notices, and a notice's PDF at the desk."""
+
+from dataclasses import dataclass
+from decimal import Decimal
+from hashlib import sha256
+
+from django.conf import settings
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404
+from django.utils.formats import date_format
+from django.utils.functional import cached_property
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, ngettext
+
+from cluster_portal.base.money import ZERO, euros
+from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.steps import Preview
+from members.fees import notices
+from members.fees.desk.base import FeeStep, YearStep
+from members.fees.notice_pdf import pdf_response
+from members.fees.recalling import emails_about
+from members.fees.recipients import Payer, payer_of, payers
+from members.models import Fee, FeeSettings, PaymentNotice, User
+
+# A longer list of members is folded, so that the button stays in sight.
+UNFOLDED = 8
+
+
+@dataclass(frozen=True)
+class Dispatch:
+    """The fees for which one member is about to get notices."""
+
+    payer: Payer
+    fees: list[Fee]
+
+    @property
+    def left(self) -> Decimal:
+        """Return what the notices ask for."""
+        return sum((fee.left for fee in self.fees), ZERO)
+
+
+def _last_day_sentence() -> str:
+    """Return the sentence that states the last day to pay a notice that is issued today."""
+    return _("Last day to pay: %(day)s") % {"day": date_format(notices.last_day_to_pay(), "DATE_FORMAT")}
+
+
+class SendNotices(YearStep):
+    """Send the first notice of every fee of the year that has none."""
+
+    title = gettext_lazy("Send the payment notices")
+    button = gettext_lazy("Send the notices")
+    stale = gettext_lazy("The fees or their settings have just changed, so nothing was sent. Check the page again.")
+    template = "admin/fees/send_notices.html"
+
+    @cached_property
+    def unsent(self) -> list[Fee]:
+        """The fees to send, in the order of their members' names."""
+        return list(notices.to_send(self.year).select_related("member").order_by("member__sort_key", "pk"))
+
+    @cached_property
+    def dispatches(self) -> list[Dispatch]:
+        """The fees to send, grouped by member."""
+        fees = notices.by_member(self.unsent)
+        payer_by_member = payers(fees.keys())
+        return [Dispatch(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
+
+    def state(self) -> str:
+        """Return a checksum of the amounts and the account that the page shows."""
+        amounts = [(fee.pk, fee.amount, fee.paid) for fee in self.unsent]
+        account = self.record
+        return sha256(repr([amounts, account.payee, account.iban, account.days_to_pay]).encode()).hexdigest()
+
+    def obstacles(self) -> list[str]:
+        """Refuse if there is nothing to send."""
+        if self.unsent:
+            return []
+        return [_("Every unpaid fee of this year already has a notice.")]
+
+    def preview(self) -> Preview:
+        """State the number of notices, their total and the account, and name the members without an address."""
+        count = len(self.unsent)
+        total = sum((fee.left for fee in self.unsent), ZERO)
+        issued = ngettext(
+            "%(count)d notice is issued, for %(total)s in all.",
+            "%(count)d notices are issued, for %(total)s in all.",
+            count,
+        )
+        sentences = [
+            issued % {"count": count, "total": euros(total)},
+            _("Each member gets one email with a PDF, even if it has opted out of other emails."),
+            _("Payee: %(payee)s, %(iban)s") % {"payee": self.record.payee, "iban": self.record.iban_in_groups},
+            _last_day_sentence(),
+        ]
+        unreached = [str(dispatch.payer.member) for dispatch in self.dispatches if not dispatch.payer.recipients]
+        if unreached:
+            message = _("No email address is known for: %(members)s. Their notices are issued for you to pass on.")
+            sentences.append(message % {"members": ", ".join(unreached)})
+        return Preview(sentences)
+
+    def extra_context(self) -> dict[str, object]:
+        """Add who gets what, and the email of the first member that gets one."""
+        reached = [dispatch for dispatch in self.dispatches if dispatch.payer.recipients]
+        letters = []
+        if reached:
+            letters = notices.sample_letters(reached[0].payer, reached[0].fees)
+        return {
+            "also": [self.year],
+            "dispatches": self.dispatches,
+            "is_unfolded": len(self.dispatches) <= UNFOLDED,
+            "recipients": [recipient for dispatch in reached for recipient in dispatch.payer.recipients],
+            "letters": letters[:1],
+            "is_sample": len(reached) > 1,
+        }
+
+    def take(self, by: User) -> str:
+        """Issue and email the notices."""
+        sent = notices.send_notices(self.unsent, by)
+        if sent.unreached:
+            self.message_level = messages.WARNING
+        return sent.message
+
+
+class SendOneNotice(FeeStep):
+    """Send a fee's first notice, or its current notice again."""
+
+    title = gettext_lazy("Send the payment notice")
+    stale = gettext_lazy("This fee has just been sent, paid or changed, so nothing more was sent. Check it again.")
+    template = "admin/fees/emailing.html"
+
+    @cached_property
+    def payer(self) -> Payer:
+        """The member with those who get the email."""
+        return payer_of(self.record.member_id)
+
+    @classmethod
+    def title_for(cls, fee: Fee) -> str:
+        """Say whether the notice is sent for the first time."""
+        if fee.due_on:
+            return _("Send the notice again")
+        if not payer_of(fee.member_id).recipients:
+            return _("Issue the payment notice")
+        return str(cls.title)
+
+    def state(self) -> str:
+        """Count the emails too, so that a double press does not send the notice again twice."""
+        return f"{super().state()} {emails_about([self.record.member_id]).count()}"
+
+    def obstacles(self) -> list[str]:
+        """Refuse if nothing is left to pay, or if sending again would neither email nor issue anything."""
+        fee = self.record
+        if not fee.left or not FeeSettings.objects.exists():
+            return [_("Nothing is left to pay, so no notice is needed.")]
+        if fee.due_on and not self.payer.recipients and notices.notice_as_of_today(fee) == fee.notice:
+            return [notices.no_address_message([fee.member])]
+        return []
+
+    def preview(self) -> Preview:
+        """Say which notice is sent, and to whom."""
+        fee = self.record
+        if fee.due_on is None:
+            sentences = [_("A notice for %(amount)s is issued.") % {"amount": euros(fee.left)}, _last_day_sentence()]
+        else:
+            sentences = [self._what_is_sent_again(), _("The last day to pay stays the same.")]
+        if not self.payer.recipients:
+            sentences.append(_("No email address is known for this member. Download the notice and pass it on."))
+        return Preview(sentences, recipients=self.payer.recipients)
+
+    def _what_is_sent_again(self) -> str:
+        """Return the sentence that says whether the notice is sent as it is, or replaced."""
+        notice = notices.notice_as_of_today(self.record)
+        if notice.pk:
+            return _("Notice %(number)s is sent again.") % {"number": notice.number}
+        message = _("The amount left or other details have changed, so a new notice for %(amount)s is issued.")
+        return message % {"amount": euros(notice.to_pay)}
+
+    def extra_context(self) -> dict[str, object]:
+        """Add the email."""
+        fee = self.record
+        if self.obstacles():
+            return {}
+        if fee.due_on is None:
+            return {"letters": notices.sample_letters(self.payer, [fee])}
+        return {"letters": notices.letters_with(self.payer, [notices.notice_as_of_today(fee)])}
+
+    def take(self, by: User) -> str:
+        """Send the notice."""
+        if self.record.due_on is None:
+            sent = notices.send_notices([self.record], by)
+        else:
+            sent = notices.send_again(self.record, by)
+        if sent.unreached:
+            self.message_level = messages.WARNING
+        return sent.message
+
+
+def notice_pdf(fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
+    """Serve a notice's PDF in the language of the member's first recipient, for whom the coordinator may fetch it."""
+    notice = get_object_or_404(PaymentNotice.objects.select_related("fee"), pk=pk, fee__in=Fee.objects.all())
+    recipients = payer_of(notice.fee.member_id).recipients
+    language = recipients[0].language if recipients else settings.LANGUAGE_CODE
+    return pdf_response(request, notice, language)

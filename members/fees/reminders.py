@@ -1,0 +1,88 @@
+"""Reminders of overdue fees. Only the coordinator's press sends them, and a member gets at most one a day.
+
+A reminder states the balance at the moment of that press. If the balance changes while the email waits in the outbox,
+the ledger recalls it (`recalling.py`).
+"""
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from decimal import Decimal
+
+from django.db import transaction
+from django.utils import timezone
+
+from cluster_portal.base.money import ZERO
+from cluster_portal.base.required import required
+from cluster_portal.identity.current import read_once
+from members.fees.emails import email_reminder
+from members.fees.ledger import lock_ledger
+from members.fees.notices import by_member
+from members.fees.recalling import recall_reminders
+from members.fees.recipients import Payer, payers
+from members.models import Fee, FeeSettings
+from members.models.fees import FeeQuerySet
+
+# After a reminder, a member has this long to pay before the desk suggests another.
+PAUSE_AFTER_REMINDER = timedelta(days=14)
+
+
+@dataclass(frozen=True)
+class Debtor:
+    """A member with its overdue fees."""
+
+    payer: Payer
+    fees: list[Fee]
+
+    @property
+    def left(self) -> Decimal:
+        """Return what is left to pay of the fees."""
+        return sum((fee.left for fee in self.fees), ZERO)
+
+    @property
+    def reminded_at(self) -> datetime | None:
+        """Return the time of the last reminder of any of the fees."""
+        return max((fee.reminded_at for fee in self.fees if fee.reminded_at), default=None)
+
+    @property
+    def is_reminded_today(self) -> bool:
+        """Return whether the member has had today's reminder."""
+        return self.reminded_at is not None and timezone.localdate(self.reminded_at) == timezone.localdate()
+
+    @property
+    def can_be_reminded(self) -> bool:
+        """Return whether the member can get a reminder now."""
+        return bool(self.payer.recipients) and not self.is_reminded_today
+
+    @property
+    def is_suggested(self) -> bool:
+        """Return whether the member can get a reminder, and has had time to pay since any earlier one."""
+        if self.reminded_at and self.reminded_at > timezone.now() - PAUSE_AFTER_REMINDER:
+            return False
+        return self.can_be_reminded
+
+
+def debtors(overdue: FeeQuerySet) -> list[Debtor]:
+    """Group these overdue fees by member, in the order of the members' names."""
+    fees = by_member(overdue.prefetch_related("notices").order_by("member__sort_key", "year", "pk"))
+    payer_by_member = payers(fees.keys())
+    return [Debtor(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
+
+
+@transaction.atomic
+def send_reminders(member_pks: Collection[int]) -> list[Debtor]:
+    """Email each of these members what is overdue now, and return those that were reminded.
+
+    A member is skipped if it has nothing overdue, has no email address or has been reminded today.
+    """
+    lock_ledger()
+    account = required(FeeSettings.current())
+    late = debtors(Fee.objects.overdue().filter(member__in=member_pks))
+    reminded = [debtor for debtor in late if debtor.can_be_reminded]
+    recall_reminders([debtor.payer.member.pk for debtor in reminded])
+    fee_pks = [fee.pk for debtor in reminded for fee in debtor.fees]
+    Fee.objects.filter(pk__in=fee_pks).update(reminded_at=timezone.now())
+    with read_once():
+        for debtor in reminded:
+            email_reminder(debtor.payer, debtor.fees, account)
+    return reminded
