@@ -9,8 +9,7 @@ from django.urls import URLPattern, path
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.desk.steps import Step
-from members.fees.desk import billing, reminding, sending
-from members.fees.desk import amounts, invoice, payments, proposing, undoing, year
+from members.fees.desk import amounts, billing, invoice, payments, proposing, reminding, sending, undoing, year
 from members.models import Fee
 
 # Each page has its path, its URL name and its view. A view gets the admin of fees before the request.
