@@ -1,4 +1,4 @@
-"""Creates the demo data: accounts, example members, their news and applications.
+"""Creates the demo data: accounts, example members, their news, fees and figures, and applications.
 
 The members, news, events and calls come from `seed_demo.toml`. The applications go through the real workflow. The data
 is created only once, so running the command again keeps what users have changed.
@@ -31,6 +31,8 @@ from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.identity.cluster_file import OWN_FILE, File, read_file, record_of
 from cluster_portal.mail.models import OutgoingMail
+from members.fees.demo import example_fees
+from members.figures.demo import example_figures
 from members.models import Area, Mailing, Member, Representative, Tag, User
 from members.organisation.logo import LOGO_SIDE
 from members.people.voters import create_voter
@@ -150,7 +152,7 @@ def demo_user(local_part: str, password_hash: str, first_name: str, **fields: An
 
 
 def example_members(owner: User, coordinator: User) -> None:
-    """Create the example members and a year of news about them, and the coordinator's emails and notes.
+    """Create the example members with their news, fees and figures, and the coordinator's emails and notes.
 
     `owner` becomes the main representative of the first member, with which `coordinator` has kept in touch.
     """
@@ -176,6 +178,8 @@ def example_members(owner: User, coordinator: User) -> None:
     example_news(examples, members)
     example_letter(examples["letter"], coordinator)
     example_dealings(examples["dealings"], first, coordinator)
+    example_fees(members, coordinator)
+    example_figures(list(members.values()))
 
 
 def example_dealings(dealings: dict[str, Any], member: Member, coordinator: User) -> None:
