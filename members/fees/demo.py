@@ -204,7 +204,6 @@ class ExampleBooks:
         """Record a payment by hand, and undo it on the next day."""
         payment = self.by_hand(notice.fee, timezone.localdate(notice.issued_at) + timedelta(days=2))
         ledger.record([payment])
-        next_day = payment.day + timedelta(days=1)
-        reversal = ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=next_day, by=self.coordinator)
-        reversal.recorded_at = _morning_of(next_day)
+        reversal = ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=self.coordinator)
+        reversal.recorded_at = payment.recorded_at + timedelta(days=1)
         self.payments.append(reversal)
