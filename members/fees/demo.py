@@ -185,7 +185,7 @@ class ExampleBooks:
         return Payment(fee=fee, amount=fee.amount, day=day, recorded_at=_morning_of(day), recorded_by=self.coordinator)
 
     def pay(self, notice: PaymentNotice, amount: Decimal | None = None) -> None:
-        """Add a payment from a bank statement, a week or two after the notice. By default it pays the notice in full."""
+        """Add a payment from a bank statement, a week or two after the notice. By default it pays in full."""
         day = timezone.localdate(notice.issued_at) + timedelta(days=7 + notice.sequence)
         payment = self.by_hand(notice.fee, day)
         payment.amount = amount or notice.to_pay
