@@ -10,7 +10,7 @@ from members.fees.statements.values import amount_in, reference_in
 
 
 @dataclass(frozen=True)
-class Transfer:
+class BankTransfer:
     """One payment of an entry. A lump stands for any number of payments that the file does not tell apart."""
 
     amount: Decimal
@@ -23,7 +23,7 @@ class Transfer:
     is_lump: bool = False
 
 
-def transfers_of(entry: CamtEntry, total: Decimal) -> list[Transfer]:
+def transfers_of(entry: CamtEntry, total: Decimal) -> list[BankTransfer]:
     """Return the payments of an entry whose amount is `total`.
 
     What the parts of a batch leave over becomes one more payment. If they exceed the total, none of their amounts can
@@ -64,9 +64,9 @@ def _reference(entry: CamtEntry, part: CamtPart) -> str:
     return reference_in(part["reference"]) or reference_in(entry["reference"])
 
 
-def _transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> Transfer:
+def _transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> BankTransfer:
     """Return the payment that one part describes."""
-    return Transfer(
+    return BankTransfer(
         amount=amount,
         reference=_reference(entry, part),
         payer_name=part["payer_name"],
@@ -76,9 +76,9 @@ def _transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> Transfer:
     )
 
 
-def _lump(entry: CamtEntry, parts: list[CamtPart], amount: Decimal) -> Transfer:
+def _lump(entry: CamtEntry, parts: list[CamtPart], amount: Decimal) -> BankTransfer:
     """Return one payment for these parts together, with all their payers and purposes."""
-    return Transfer(
+    return BankTransfer(
         amount=amount,
         reference=reference_in(entry["reference"]),
         payer_name="; ".join(dict.fromkeys(part["payer_name"] for part in parts if part["payer_name"])),
