@@ -151,12 +151,12 @@ class ExampleBooks:
         for proposal in proposals_for(members, year):
             member = proposal.member
             joined_on = required(member.joined_on)
-            own = [proposal.as_fee(proposal.amount)]
+            its_fees = [proposal.as_fee(proposal.amount)]
             if joined_on.year == year or member.slug == NEWCOMER:
-                own.append(Fee(member=member, year=year, kind=Fee.Reason.ENTRY, amount=ENTRY_FEE))
-            for fee in own:
+                its_fees.append(Fee(member=member, year=year, kind=Fee.Reason.ENTRY, amount=ENTRY_FEE))
+            for fee in its_fees:
                 fee.created_at = _morning_of(max(usual_day, joined_on))
-            fees += own
+            fees += its_fees
         ledger.charge(fees)
         return fees
 

@@ -49,13 +49,13 @@ def _of_members(created: date) -> Iterator[ExampleEntry]:
         (demo.ALSO_DUE, 2, "1", "Klasterio nario mokestis"),
     )
     for slug, days_ago, share, purpose in rows:
-        if own := notices.get(slug):
+        if its_notices := notices.get(slug):
             yield ExampleEntry(
                 day=created - timedelta(days=days_ago),
-                amount=Decimal(share) * sum(notice.to_pay for notice in own),
-                purpose=purpose.format(numbers=" ir ".join(notice.number for notice in own)),
-                payer_name=own[0].member_name,
-                payer_iban=demo.example_iban(own[0].fee.member_id),
+                amount=Decimal(share) * sum(notice.to_pay for notice in its_notices),
+                purpose=purpose.format(numbers=" ir ".join(notice.number for notice in its_notices)),
+                payer_name=its_notices[0].member_name,
+                payer_iban=demo.example_iban(its_notices[0].fee.member_id),
                 reference=f"PVZ{days_ago:06}",
             )
 
