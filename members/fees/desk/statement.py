@@ -1,0 +1,148 @@
+"""The page on which a bank statement is uploaded, reviewed and saved.
+
+The file shows all of the cluster's income and wages, so the server keeps none of it. Between the upload and saving, its
+credits travel in the review's form, signed for the user who uploaded them.
+"""
+
+from datetime import date
+from decimal import Decimal
+from typing import ClassVar
+
+from django import forms
+from django.conf import settings
+from django.contrib import messages
+from django.core import signing
+from django.core.files.uploadedfile import UploadedFile
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.steps import StepRefused
+from members.fees.desk.statement_review import StatementReview
+from members.fees.desk.statement_rows import ReviewPage, result_in_words
+from members.fees.ledger import lock_ledger
+from members.fees.statements import camt, reading
+from members.fees.statements.matching import own_ibans
+from members.fees.statements.reading import Statement, StatementEntry
+from members.fees.statements.saving import save
+from members.models import FeeSettings, User
+from members.permissions import signed_in
+
+# The review's form needs up to this many bytes for the coordinator's answers, beside the statement.
+ANSWERS_BYTES = 200_000
+
+
+class StatementForm(Prompts, forms.Form):
+    """The form for uploading a statement. When it is valid, it has the `statement` and its `packed` form."""
+
+    prompts: ClassVar = {"file": gettext_lazy("Choose a file.")}
+
+    file = forms.FileField(
+        label=gettext_lazy("Statement file"),
+        help_text=gettext_lazy("You will see the payments before they are saved. The file itself is not kept."),
+        widget=forms.FileInput(attrs={"accept": ".xml,text/xml,application/xml"}),
+    )
+
+    def __init__(self, request: HttpRequest) -> None:
+        """Bind the form to the request if that is an upload."""
+        if request.method == "POST" and "statement" not in request.POST:
+            super().__init__(request.POST, request.FILES)
+        else:
+            super().__init__()
+        self.user = signed_in(request)
+        self.fields["file"].widget.attrs["data-bytes-max"] = reading.BYTES_MAX
+        self.fields["file"].widget.attrs["data-too-much"] = reading.TOO_LARGE % {"max": reading.MEGABYTES_MAX}
+
+    def clean_file(self) -> UploadedFile:
+        """Read the statement, and refuse one whose credits the review's form could not carry."""
+        upload: UploadedFile = self.cleaned_data["file"]
+        self.statement = reading.read_statement(upload.read(reading.BYTES_MAX + 1), own_ibans())
+        self.packed = pack(self.statement, self.user)
+        if len(self.packed) + ANSWERS_BYTES > settings.DATA_UPLOAD_MAX_MEMORY_SIZE:
+            raise forms.ValidationError(reading.REFUSALS[camt.EXIT_TOO_MANY])
+        return upload
+
+
+def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """Ask for a statement, show the review of an uploaded one, or save a reviewed one."""
+    fee_settings = FeeSettings.current()
+    if fee_settings is None:
+        raise Http404
+    form = StatementForm(request)
+    if form.is_valid():
+        return _show_review(fee_admin, request, StatementReview(form.statement), form.packed)
+    if "statement" in request.POST:
+        try:
+            statement = unpack(request.POST["statement"], signed_in(request))
+        except signing.BadSignature:
+            messages.error(request, _("This page was out of date, so nothing was saved. Upload the statement again."))
+            return redirect("admin:fees-statement")
+        return _answer_review(fee_admin, request, statement)
+    return fee_admin.show(
+        request,
+        "admin/members/fee/statement.html",
+        _("Upload a bank statement"),
+        form=form,
+        fee_settings=fee_settings,
+        back=reverse("admin:fees"),
+    )
+
+
+def _answer_review(fee_admin: DeskAdmin, request: HttpRequest, statement: Statement) -> HttpResponse:
+    """Save the reviewed statement, or show the review again with the coordinator's choices."""
+    wants_to_save = "open" not in request.POST
+    if wants_to_save:
+        lock_ledger()
+    review = StatementReview(statement, request.POST)
+    if wants_to_save and not review.problem:
+        try:
+            save(review.choices, until=statement.last_day, by=signed_in(request))
+        except StepRefused as refusal:
+            review.problem = str(refusal)
+        else:
+            messages.add_message(
+                request, messages.SUCCESS if review.choices else messages.INFO, result_in_words(review)
+            )
+            return redirect("admin:fees")
+    return _show_review(fee_admin, request, review, request.POST["statement"])
+
+
+def _show_review(fee_admin: DeskAdmin, request: HttpRequest, review: StatementReview, packed: str) -> HttpResponse:
+    """Render the review, whose form carries the `packed` statement."""
+    return fee_admin.show(
+        request,
+        "admin/members/fee/statement_review.html",
+        _("Check the payments"),
+        review=review,
+        page=ReviewPage(review),
+        packed=packed,
+        back=reverse("admin:fees"),
+    )
+
+
+def pack(statement: Statement, user: User) -> str:
+    """Return the statement as compressed text that only this user can send back, and nobody can change."""
+    entries = [vars(entry) | {"day": str(entry.day), "amount": str(entry.amount)} for entry in statement.entries]
+    days = {"first_day": str(statement.first_day or ""), "last_day": str(statement.last_day or "")}
+    return signing.dumps(vars(statement) | days | {"entries": entries}, salt=_salt(user), compress=True)
+
+
+def unpack(packed: str, user: User) -> Statement:
+    """Return the statement that `pack` was given. Raise BadSignature if it was changed or is another user's."""
+    values = signing.loads(packed, salt=_salt(user))
+    values["entries"] = [
+        StatementEntry(**entry | {"day": date.fromisoformat(entry["day"]), "amount": Decimal(entry["amount"])})
+        for entry in values["entries"]
+    ]
+    for name in ("first_day", "last_day"):
+        values[name] = date.fromisoformat(values[name]) if values[name] else None
+    return Statement(**values)
+
+
+def _salt(user: User) -> str:
+    """Return the salt that binds a signature to this page and this user."""
+    return f"fees.statement:{user.pk}"

@@ -1,0 +1,56 @@
+"""Matching the entries of a bank statement with the fees. It writes nothing: `saving.py` records what was chosen."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from members.fees.statements.books import Books
+from members.fees.statements.credits import book_credits
+from members.fees.statements.duplicates import doubt_lookalikes, unrecorded
+from members.fees.statements.findings import Booking, EntryFinding, Ground
+from members.fees.statements.reading import StatementEntry
+from members.fees.statements.recognising import Recogniser
+from members.fees.statements.reversals import offer_payments, pair_reversals
+from members.models import FeeSettings, PaymentNotice
+
+
+@dataclass(frozen=True)
+class Matching:
+    """What was found for the new entries of a statement, and how many others had been recorded before."""
+
+    findings: list[EntryFinding]
+    recorded: int
+    books: Books
+
+    def preselected(self) -> list[tuple[EntryFinding, Booking]]:
+        """Return what is saved if the coordinator changes nothing."""
+        return [(finding, finding.preselected) for finding in self.findings if finding.preselected]
+
+
+def own_ibans() -> set[str]:
+    """Return the accounts to which members may pay: the current one, and those on earlier notices."""
+    earlier = PaymentNotice.objects.order_by().values_list("iban", flat=True).distinct()
+    return {*FeeSettings.objects.values_list("iban", flat=True), *earlier}
+
+
+def match(entries: Sequence[StatementEntry], assigned: Mapping[str, int] | None = None) -> Matching:
+    """Find out what each entry of a statement is. To save the result, take the ledger's lock first.
+
+    `assigned` has the primary keys of the fees that the coordinator has chosen, by the keys of their entries.
+    """
+    books = Books()
+    recogniser = Recogniser(books)
+    findings = sorted(unrecorded(entries, books), key=lambda finding: finding.entry.day)
+    recorded = len(entries) - len(findings)
+    for finding in findings:
+        if assigned and (fee := books.fees.get(assigned.get(entries[finding.position].key, 0))):
+            finding.fees = [fee]
+            finding.ground = Ground.ASSIGNED
+        else:
+            finding.fees, finding.ground = recogniser.fees_for(finding.entry)
+    keys = {entry.key for entry in entries}
+    doubt_lookalikes(findings, [entry for key, entry in books.entries.items() if key not in keys], recogniser)
+    absorbed, recorded_by_hand = pair_reversals(findings, recogniser)
+    findings = [finding for finding in findings if finding not in absorbed]
+    book_credits([finding for finding in findings if finding.fees and not finding.is_reversal], books)
+    offer_payments(findings, books)
+    return Matching(findings, recorded + recorded_by_hand, books)

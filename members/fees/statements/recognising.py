@@ -1,0 +1,152 @@
+"""Telling from the purpose and the payer of a bank's entry which fees it is for."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from decimal import Decimal
+from itertools import accumulate
+
+from cluster_portal.base.text.cleaning import bare
+from cluster_portal.country.lt.search import LEGAL_FORMS
+from members.fees.statements.books import Books
+from members.fees.statements.findings import Ground
+from members.fees.statements.reading import StatementEntry
+from members.models import Fee
+from members.models.fees import NOTICE_PREFIX
+
+# All these patterns are for text in lower case. A bank may break a line anywhere, which leaves a space in a number.
+_GAP = r"[\W_]{0,4}"
+_PREFIX = _GAP.join(NOTICE_PREFIX.lower())
+# The prefix may be glued to a word, as in "mokestisMP". A few letters before it make another series, such as "KOMP".
+_START = rf"(?:(?<![a-z])|(?<=nr)|(?<=uz)|(?<=[a-z]{{4}})(?={NOTICE_PREFIX.lower()}))"
+_NOTICE = re.compile(rf"{_START}{_PREFIX}{_GAP}(?P<year>(?:[0-9] ?){{4}}){_GAP}(?P<digits>[0-9]+(?: [0-9]+){{0,3}})")
+_BARE_NUMBER = re.compile(r"(?<![0-9])(?P<year>20[0-9]{2})(?: ?[^\w\s] ?| ?(?=0))(?P<digits>[0-9]{3,4})(?![0-9])")
+# This is the second number in "MP-2027-010, 011".
+_FURTHER_NUMBER = re.compile(r"(?:[,;+/&]|\bir\b|\band\b) ?(?P<digits>[0-9]{3})(?![0-9])")
+_END_OF_AN_AMOUNT = re.compile(r"[.,][0-9]{2}(?![0-9])| ?(?:€|eur)")
+_COMPANY_CODE = re.compile(r"(?<![0-9])(?:[0-9]{9}|[0-9]{7})(?![0-9])")
+_LEGAL_FORM = re.compile(LEGAL_FORMS.replace(r"\m", r"\b").replace(r"\M", r"\b"))
+_LETTERS_OR_DIGITS = re.compile(r"[^\W\d_]+|[0-9]+")
+# An invoice's number is looked for in up to this many parts, as in "SF A 2027/15". A short one could be anything.
+_INVOICE_PARTS = 5
+_INVOICE_LENGTH_MIN = 5
+
+
+def plain(text: str) -> str:
+    """Return the text in lower case, without diacritics and with single spaces."""
+    text = " ".join(text.split())
+    if text.isascii():
+        return text.lower()
+    return bare(text)
+
+
+def squeezed(text: str) -> str:
+    """Return only the letters and digits of the text, in which the formats of one bank agree."""
+    return "".join(_LETTERS_OR_DIGITS.findall(plain(text)))
+
+
+def name_words(name: str) -> frozenset[str]:
+    """Return the words of an organisation's name without its legal form, which may stand first, last or nowhere."""
+    words = " ".join(_LETTERS_OR_DIGITS.findall(plain(name)))
+    return frozenset(_LEGAL_FORM.sub("", words).split())
+
+
+class Recogniser:
+    """The numbers, codes, accounts and names by which the fees and their members are known."""
+
+    def __init__(self, books: Books) -> None:
+        """Index the books, so that no entry needs a search through them."""
+        self.books = books
+        self.invoices: dict[str, list[Fee]] = defaultdict(list)
+        # These three lead to the primary keys of members.
+        self.codes: dict[str, set[int]] = defaultdict(set)
+        self.names: dict[frozenset[str], set[int]] = defaultdict(set)
+        self.ibans: dict[str, set[int]] = defaultdict(set)
+        for fee in books.fees.values():
+            if len(number := squeezed(fee.invoice_number)) >= _INVOICE_LENGTH_MIN:
+                self.invoices[number].append(fee)
+        for member in (fees[0].member for fees in books.fees_of.values()):
+            if member.company_code:
+                self.codes[member.company_code].add(member.pk)
+            for words in filter(None, map(name_words, (member.name, member.legal_name))):
+                self.names[words].add(member.pk)
+        for credit in books.credits.values():
+            if credit.entry and credit.entry.payer_iban:
+                members = {fee.member_id for fee, amount in credit.standing.items() if amount or credit.returned}
+                self.ibans[credit.entry.payer_iban] |= members
+
+    def fees_for(self, entry: StatementEntry) -> tuple[list[Fee], Ground | None]:
+        """Return the fees that the entry seems to be for, and why. The list is empty if nothing points to any."""
+        purpose = plain(entry.purpose)
+        named, similar = self.numbers_in(purpose)
+        if named and not (similar and entry.amount > sum(fee.left for fee in named)):
+            return named, Ground.NOTICE
+        if similar:
+            return named + similar, Ground.LIKE_A_NOTICE
+        if invoiced := list(dict.fromkeys(self._invoices_in(purpose))):
+            return invoiced, Ground.INVOICE
+        for ground, member_pks in self._members_for(entry, purpose):
+            if fee := self._likely_fee(member_pks, entry.amount):
+                return [fee], ground
+        return [], None
+
+    def numbers_in(self, purpose: str) -> tuple[list[Fee], list[Fee]]:
+        """Return the fees whose notices a `plain` purpose surely names, and those that it may mean besides."""
+        named: list[Fee] = []
+        similar: list[Fee] = []
+        for found in _NOTICE.finditer(purpose):
+            year = int(found["year"].replace(" ", ""))
+            exact, inexact = self._readings(year, found)
+            if len(exact) == 1:
+                named += exact
+            else:
+                similar += (exact or inexact)[:1]
+            if further := _FURTHER_NUMBER.search(purpose, found.end(), found.end() + 10):
+                similar += self._readings(year, further)[0]
+        for found in _BARE_NUMBER.finditer(purpose):
+            similar += self._readings(int(found["year"]), found)[0]
+        return list(dict.fromkeys(named)), [fee for fee in dict.fromkeys(similar) if fee not in named]
+
+    def _readings(self, year: int, found: re.Match[str]) -> tuple[list[Fee], list[Fee]]:
+        """Return the fees whose notice has exactly the digits that were found, and those whose notice nearly has.
+
+        Digits after a space may be the rest of the number or something else, so each group of them may be its end.
+        """
+        exact: list[Fee] = []
+        inexact: list[Fee] = []
+        for spaces, digits in enumerate(accumulate(found["digits"].split())):
+            fee = self.books.notices.get((year, int(digits)))
+            if fee is None:
+                continue
+            end = found.start("digits") + len(digits) + spaces
+            is_amount = not digits.startswith("0") and _END_OF_AN_AMOUNT.match(found.string, end)
+            if digits == f"{int(digits):03}" and not is_amount:
+                exact.append(fee)
+            else:
+                inexact.append(fee)
+        return exact, inexact
+
+    def _invoices_in(self, purpose: str) -> Iterator[Fee]:
+        """Yield the fees whose invoice the purpose names, however the parts of the number are separated."""
+        if not self.invoices:
+            return
+        parts = _LETTERS_OR_DIGITS.findall(purpose)
+        for start in range(len(parts)):
+            for number in accumulate(parts[start : start + _INVOICE_PARTS]):
+                yield from self.invoices.get(number, ())
+
+    def _members_for(self, entry: StatementEntry, purpose: str) -> Iterator[tuple[Ground, Iterable[int]]]:
+        """Yield each clue to a member with the members that it fits, the best clue first."""
+        # A code in the purpose comes first, because somebody who pays for a member names it there.
+        for code in [*_COMPANY_CODE.findall(purpose), entry.payer_code]:
+            yield Ground.CODE, self.codes.get(code, ())
+        yield Ground.IBAN, self.ibans.get(entry.payer_iban, ())
+        yield Ground.NAME, self.names.get(name_words(entry.payer_name), ())
+
+    def _likely_fee(self, member_pks: Iterable[int], amount: Decimal) -> Fee | None:
+        """Return the fee of which this amount is left, or else the oldest open one. Never guess between members."""
+        fees = [fee for member_pk in member_pks for fee in self.books.open_fees(member_pk)]
+        likely = [fee for fee in fees if fee.left == amount] or [fee for fee in fees if fee.left] or fees
+        if len({fee.member_id for fee in likely}) == 1:
+            return likely[0]
+        return None

@@ -1,0 +1,359 @@
+"""Tests of matching a statement's entries with the fees, and of saving them, without the page."""
+
+from dataclasses import replace
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+from itertools import count
+
+import pytest
+from django.utils import timezone
+
+from cluster_portal.desk.steps import StepRefused
+from members.fees import ledger
+from members.fees.statements.books import Books
+from members.fees.statements.findings import Doubt, Ground
+from members.fees.statements.keys import next_key
+from members.fees.statements.matching import match, own_ibans
+from members.fees.statements.reading import StatementEntry
+from members.fees.statements.recognising import Recogniser
+from members.fees.statements.saving import save
+from members.models import BankEntry, FeeSettings, Payment
+from tests import factories
+from tests.members.fees.factories import IBAN, fee, fee_settings, notice, payment, staff_member
+
+pytestmark = pytest.mark.django_db
+DAY = date(2024, 3, 1)
+ACCOUNT = "LT601010012345678901"
+FIRST = "MP-2024-001"
+BOTH = "MP-2024-001, MP-2024-002"
+keys = count()
+
+
+def entry(amount="600", purpose=FIRST, days=0, **fields):
+    """Return an entry with a key of its own, booked this many days after DAY."""
+    fields = {"payer_name": "Mokėtojas", "payer_iban": ACCOUNT, "payer_code": "", **fields}
+    return StatementEntry(f"key-{next(keys)}", DAY + timedelta(days), Decimal(amount), purpose=purpose, **fields)
+
+
+def asked(member=None, amount="600", **fields):
+    """Create a fee for 2024 with the next notice of that year."""
+    created = fee(member, amount, year=2024, **fields)
+    notice(created)
+    return created
+
+
+def by_hand(paid_fee, amount=None, days=0, recorded_after=0):
+    """Record a payment by hand for the day this long after DAY, and do so that much later still."""
+    day = DAY + timedelta(days)
+    recorded_at = datetime(day.year, day.month, day.day, 12, tzinfo=UTC) + timedelta(recorded_after)
+    return payment(paid_fee, amount, day=day, recorded_at=recorded_at)
+
+
+def undo(paid, cause, amount=None, days=0):
+    amount = amount and Decimal(amount)
+    ledger.record([ledger.reversal_of(paid, cause, day=DAY + timedelta(days), by=staff_member(), amount=amount)])
+
+
+def accept(*entries):
+    """Save what is preselected, and return the matching."""
+    matching = match(entries)
+    save(matching.preselected(), until=DAY, by=staff_member())
+    return matching
+
+
+def choose(*choices):
+    save(choices, until=DAY, by=staff_member())
+
+
+def only(*entries, **assigned):
+    (finding,) = match(entries, **assigned).findings
+    return finding
+
+
+def owed(*fees):
+    return [ledger.balance(one.member) for one in fees]
+
+
+@pytest.fixture
+def first():
+    fee_settings()
+    return asked(factories.member("UAB „Žalia plokštė“", company_code="110053842"), invoice_number="SF A-0042")
+
+
+def test_only_the_whole_number_of_a_notice_is_sure(first):
+    books = Books()
+    fees = {sequence: fee(year=2024) for sequence in (10, 11, 100, 101, 1001)}
+    books.notices = {(2024, sequence): one for sequence, one in fees.items()}
+    sure = {
+        "Mokestis MP-2024-010.": 10,
+        "mp2024010": 10,
+        "M P 2024 010": 10,
+        "MP–2024‑010": 10,
+        "MP_2024/010": 10,
+        "Nr.MP-20 24-0 10": 10,
+        "mokestisMP-2024-010": 10,
+        "MP-2024-010 600 EUR": 10,
+        "MP-2024-010 2024 m.": 10,
+        "MP-2024-010, 100 EUR": 10,
+        "MP-2024-10 1": 101,
+        "MP-2024-100 2": 100,
+        "MP-2024-1001": 1001,
+    }
+    suggested = {
+        "2024-010": 10,
+        "MP-2024-10": 10,
+        "KOMP-2024-010": 10,
+        "MP-2024-100 1": 100,
+        "MP 2024 100,00": 100,
+        "MP 2024 100 Eur": 100,
+    }
+    unknown = ["MP-2024-0107", "MP-2024-01055", "MP-2023-010", "12024-010", "Už 2024 100 proc.", "2024-01-05", ""]
+    expected = (
+        {purpose: ([fees[sequence]], Ground.NOTICE) for purpose, sequence in sure.items()}
+        | {purpose: ([fees[sequence]], Ground.LIKE_A_NOTICE) for purpose, sequence in suggested.items()}
+        | {purpose: ([], None) for purpose in unknown}
+    )
+    recogniser = Recogniser(books)
+    assert {purpose: recogniser.fees_for(entry(purpose=purpose)) for purpose in expected} == expected
+    for purpose in ("MP-2024-010, 011", "MP-2024-010 ir 2024-011"):
+        assert recogniser.fees_for(entry("1200", purpose)) == ([fees[10], fees[11]], Ground.LIKE_A_NOTICE)
+
+
+def test_other_clues_are_suggestions_that_are_not_preselected(first):
+    accept(entry("100", days=-5))
+    stranger = {"payer_iban": "LT000"}
+    entries = [
+        entry(purpose="", payer_code="110053842", **stranger),
+        entry(purpose="Į. k. 110053842", **stranger),
+        entry(purpose="pagal sf a0042", **stranger),
+        entry(purpose=""),
+        entry(purpose="", payer_name="ZALIA PLOKSTE, UAB", **stranger),
+        entry(purpose="SF A-00421, 1100538421", payer_name="Žalia", **stranger),
+    ]
+    matching = match(entries)
+    grounds = [Ground.CODE, Ground.CODE, Ground.INVOICE, Ground.IBAN, Ground.NAME, None]
+    assert [finding.ground for finding in matching.findings] == grounds
+    assert [finding.fees for finding in matching.findings] == [[first]] * 5 + [[]]
+    assert matching.preselected() == []
+
+
+def test_an_account_that_pays_for_two_members_suggests_only_one_that_alone_owes(first):
+    second = asked()
+    accept(entry("100"), entry("100", "MP-2024-002"))
+    assert only(entry("500", "", days=1)).fees == []
+    accept(entry("500", days=1))
+    assert only(entry("300", "", days=2)).fees == [second]
+
+
+def test_a_replaced_notice_and_an_earlier_account_still_count(first):
+    notice(first)
+    FeeSettings.objects.update(iban="LT999")
+    accept(entry())
+    assert owed(first) == [0]
+    assert own_ibans() == {IBAN, "LT999"}
+
+
+def test_equal_part_payments_all_count_once_and_only_assigned_credits_are_stored(first):
+    parts = [entry("250"), entry("250"), entry("250")]
+    accept(*parts[:2], entry(purpose="Nuoma", payer_iban=""))
+    assert accept(*parts).recorded == 2
+    assert owed(first) == [-150]
+    assert set(BankEntry.objects.values_list("key", flat=True)) == {part.key for part in parts}
+
+
+def test_one_payment_is_split_between_members_by_what_the_other_credits_leave(first):
+    second = asked(amount="300")
+    accept(entry("700", BOTH), entry("200", days=1))
+    assert owed(first, second) == [0, 0]
+
+
+def test_a_wrong_total_is_a_question_for_two_members_but_not_for_one(first):
+    asked()
+    asked(first.member, "100", kind="entry")
+    question = only(entry("1000", BOTH))
+    assert (question.doubt, question.preselected) == (Doubt.UNCLEAR_SPLIT, None)
+    accept(entry("650", "MP-2024-003 MP-2024-001"))
+    assert owed(first) == [50]
+
+
+@pytest.mark.parametrize(
+    "hand_payments",
+    [[("600", 2, 0)], [("600", 200, 0)], [("600", -50, 200)], [("200", 0, 0), ("400", 1, 0)]],
+    ids=["near", "guessed later", "guessed earlier", "two"],
+)
+@pytest.mark.parametrize("clue", [{}, {"purpose": "", "payer_code": "110053842"}], ids=["notice", "code"])
+def test_a_credit_that_clearly_was_recorded_by_hand_replaces_that(first, hand_payments, clue):
+    recorded = [by_hand(first, *facts) for facts in hand_payments]
+    (finding,) = accept(entry(**clue)).findings
+    assert finding.bookings[-1].replaces == ()
+    assert owed(first) == [0]
+    assert [one.reversals.get().cause for one in recorded] == [Payment.Cause.REPLACED] * len(recorded)
+    assert BankEntry.objects.get().payments.get().amount == 600
+
+
+def test_a_payment_by_hand_goes_to_the_nearest_of_two_equal_credits(first):
+    by_hand(first, "300", days=3)
+    findings = accept(entry("300"), entry("300", days=3)).findings
+    assert [bool(finding.preselected.replaces) for finding in findings] == [False, True]
+    assert owed(first) == [0]
+
+
+@pytest.mark.parametrize(("index", "balance"), [(0, 200), (1, 0), (2, -400)], ids=["same", "part", "another"])
+def test_another_amount_by_hand_is_a_question_with_three_answers(first, index, balance):
+    by_hand(first)
+    finding = only(entry("400"))
+    assert finding.preselected is None
+    choose((finding, finding.bookings[index]))
+    assert owed(first) == [balance]
+
+
+def test_two_credits_that_both_replace_one_payment_reverse_it_once(first):
+    by_hand(first)
+    choose(*[(finding, finding.bookings[0]) for finding in match([entry("300"), entry("300")]).findings])
+    assert owed(first) == [0]
+
+
+def test_a_credit_long_after_a_payment_by_hand_is_a_question_only_if_it_overpays(first):
+    by_hand(first, "300")
+    assert only(entry("300", days=90)).is_sure
+    by_hand(first, "300")
+    late = only(entry("300", days=90))
+    assert late.preselected is None
+    assert late.bookings[0].replaces
+
+
+def test_a_payment_by_hand_for_the_members_other_fee_is_offered(first):
+    by_hand(fee(first.member, year=2023))
+    finding = only(entry())
+    assert finding.preselected is None
+    choose((finding, finding.bookings[0]))
+    assert owed(first) == [600]
+
+
+@pytest.mark.parametrize(("returned", "balance"), [("100", 0), ("700", 600)])
+def test_what_was_returned_of_a_payment_by_hand_stays_returned(first, returned, balance):
+    undo(by_hand(first, "700"), Payment.Cause.RETURNED, returned, days=5)
+    credit = entry("700")
+    finding = only(credit)
+    assert finding.preselected is None
+    choose((finding, finding.bookings[0]))
+    assert accept(credit).findings == []
+    assert owed(first) == [balance]
+
+
+@pytest.mark.parametrize("amount", ["600", "200"])
+def test_what_was_undone_as_a_mistake_is_free_but_not_preselected(first, amount):
+    other = asked()
+    credit = entry()
+    accept(credit)
+    undo(Payment.objects.get(), Payment.Cause.MISTAKE, amount)
+    finding = only(credit)
+    assert (finding.amount, finding.doubt, finding.preselected) == (Decimal(amount), Doubt.UNDONE, None)
+    finding = only(credit, assigned={credit.key: other.pk})
+    choose((finding, finding.bookings[0]))
+    assert owed(first, other) == [Decimal(amount), 600 - Decimal(amount)]
+    assert match([credit]).findings == []
+
+
+def test_a_new_key_is_a_question_if_it_looks_like_a_stored_entry_that_the_file_lacks(first):
+    asked()
+    accept(entry())
+    again, twin, other = match([entry(payer_iban=""), entry(), entry(purpose="MP-2024-002")]).findings
+    assert (again.doubt, again.preselected) == (Doubt.LOOKS_RECORDED, None)
+    assert twin.is_sure
+    assert other.is_sure
+
+
+def test_neither_a_batch_nor_a_part_of_a_stored_one_is_sure(first):
+    lump = only(entry("900", is_lump=True))
+    assert lump.preselected is None
+    choose((lump, lump.bookings[0]))
+    assert only(entry()).doubt is Doubt.LOOKS_RECORDED
+
+
+def test_an_equal_payment_without_a_reference_gets_the_key_of_a_full_statement(first):
+    credit = entry("300", is_ambiguous=True)
+    accept(credit)
+    finding = only(credit)
+    assert finding.preselected is None
+    choose((finding, finding.bookings[0]))
+    whole_day = replace(credit, is_ambiguous=False)
+    assert accept(whole_day, replace(whole_day, key=next_key(credit.key))).findings == []
+    assert owed(first) == [0]
+
+
+def test_equal_payments_without_a_reference_may_change_their_order(first):
+    second = asked()
+    for_first, for_second = entry(), entry(purpose="MP-2024-002")
+    accept(for_first)
+    reordered = [replace(for_second, key=for_first.key), replace(for_first, key=for_second.key)]
+    accept(*reordered)
+    assert accept(*reordered).findings == []
+    assert owed(first, second) == [0, 0]
+
+
+@pytest.mark.parametrize("purpose", [BOTH, "Grąžinimas"])
+@pytest.mark.parametrize("is_same_file", [True, False])
+def test_a_reversal_takes_back_its_credit_once_and_for_good(first, is_same_file, purpose):
+    second = asked()
+    credit, reversal = entry("1200", BOTH), entry("-1200", purpose, days=2)
+    if not is_same_file:
+        accept(credit)
+    accept(reversal, credit)
+    assert owed(first, second) == [600, 600]
+    assert accept(credit).findings == accept(reversal).findings == []
+    assert only(entry("-1200", purpose, days=3)).bookings == []
+    accept(credit, reversal, entry("1200", BOTH, days=4))
+    assert owed(first, second) == [0, 0]
+
+
+def test_a_reversal_never_takes_a_later_credit_or_one_of_another_notice(first):
+    asked()
+    accept(entry(days=5), entry(purpose="MP-2024-002"))
+    assert only(entry("-600", days=2)).bookings == []
+
+
+@pytest.mark.parametrize("cause", [Payment.Cause.RETURNED, Payment.Cause.MISTAKE])
+def test_a_reversal_that_was_recorded_by_hand_leaves_the_next_payment_alone(first, cause):
+    accept(entry())
+    undo(Payment.objects.get(), cause, days=1)
+    matching = accept(entry("-600", days=1), entry(days=3))
+    assert matching.recorded == 1
+    assert owed(first) == [0]
+
+
+def test_a_reversal_that_fits_two_members_is_a_question(first):
+    second = asked()
+    finding = accept(entry(), entry(purpose="MP-2024-002"), entry("-600", "", days=1)).findings[-1]
+    assert finding.preselected is None
+    assert {booking.shares[0][0] for booking in finding.bookings} == {first, second}
+
+
+def test_a_reversed_credit_takes_its_payment_by_hand_with_it(first):
+    by_hand(first)
+    accept(entry(), entry("-600", days=1))
+    assert owed(first) == [600]
+
+
+def test_an_assigned_reversal_undoes_a_payment_by_hand_whose_credit_then_does_not_count(first):
+    by_hand(first)
+    reversal = entry("-600", "", days=1, payer_iban="")
+    assert only(reversal).bookings == []
+    finding = only(reversal, assigned={reversal.key: first.pk})
+    choose((finding, finding.bookings[0]))
+    accept(entry(), reversal)
+    assert owed(first) == [600]
+
+
+def test_two_reversals_of_one_payment_save_nothing(first):
+    by_hand(first)
+    findings = match([entry("-600"), entry("-600"), entry("50")]).findings
+    with pytest.raises(StepRefused):
+        choose(*[(finding, finding.bookings[-1]) for finding in findings])
+    assert (Payment.objects.count(), BankEntry.objects.count()) == (1, 0)
+
+
+def test_the_covered_day_only_moves_forward_and_never_past_today(first):
+    for until, expected in [(DAY, DAY), (DAY - timedelta(1), DAY), (None, DAY), (date.max, timezone.localdate())]:
+        save([], until=until, by=staff_member())
+        assert FeeSettings.current().statement_until == expected

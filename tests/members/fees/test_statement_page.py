@@ -1,0 +1,194 @@
+"""Tests of uploading, reviewing and saving a bank statement at the desk."""
+
+from datetime import date
+from decimal import Decimal
+
+import pytest
+from django.contrib.messages import get_messages
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+from lxml import html
+
+from members.fees import ledger
+from members.fees.desk import statement_review
+from members.fees.statements.example import ExampleEntry, statement_xml
+from members.models import BankEntry, FeeSettings, Payment
+from tests import factories
+from tests.forms import filled_in
+from tests.members.fees.factories import IBAN, fee, fee_settings, notice, payment
+from tests.statements import writing
+
+URL = "/admin/fees/statement/"
+DAY = date(2024, 3, 1)
+MATCH = ExampleEntry(DAY, Decimal(600), "MP-2024-001", "Mokėtojas", reference="1")
+SUGGESTION = ExampleEntry(DAY, Decimal(300), "Mokestis", "UAB Vario gija", reference="2")
+UNMATCHED = ExampleEntry(DAY, Decimal(450), "<b>Nuoma</b>", "Jonas", reference="3")
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    fee_settings()
+    coordinator.language = "en"
+    coordinator.save()
+    client.force_login(coordinator)
+    client.cookies.load({"django_language": "en"})
+    return client
+
+
+@pytest.fixture
+def fees(desk):
+    created = [
+        fee(factories.member(name), amount, year=2024)
+        for name, amount in [("Lygi siūlė", "600"), ("Vario gija", "300"), ("Antras ratas", "450")]
+    ]
+    notice(created[0])
+    return created
+
+
+def upload(desk, *entries):
+    return desk.post(URL, {"file": SimpleUploadedFile("israsas.xml", statement_xml(IBAN, entries))})
+
+
+def form_of(page):
+    return filled_in(page, "statement")
+
+
+def values_of(page, name):
+    return html.fromstring(page.text).xpath(f"//input[@name='{name}']/@value")
+
+
+def result_of(response):
+    assert response.url == "/admin/fees/"
+    return str(list(get_messages(response.wsgi_request))[-1])
+
+
+def owed(fees):
+    return [ledger.balance(one.member) for one in fees]
+
+
+def test_the_review_stores_nothing_and_one_press_saves_only_the_matches(desk, fees):
+    wage = ExampleEntry(DAY, Decimal(-900), "Atlyginimas", "Ona")
+    dollars = ExampleEntry(DAY, Decimal(5), currency="USD")
+    assert "camt.053" in desk.get(URL).text
+    with CaptureQueriesContext(connection) as queries:
+        page = upload(desk, MATCH, SUGGESTION, UNMATCHED, wage, dollars)
+    assert writing([query["sql"] for query in queries]) == []
+    assert "Is this €300 the fee of Vario gija?" in page.text
+    assert "Skipped, not in euros: 1." in page.text
+    assert "&lt;b&gt;Nuoma" in page.text
+    assert "Atlyginimas" not in page.text
+
+    assert result_of(desk.post(URL, form_of(page))) == "Payments recorded: 1, in all €600. Left unassigned: 2."
+    assert result_of(desk.post(URL, form_of(page))).startswith("No new payment was recorded. Already recorded: 1.")
+    assert owed(fees) == [0, 300, 450]
+    assert BankEntry.objects.get().purpose == "MP-2024-001"
+
+
+def test_a_match_can_be_unticked_a_suggestion_ticked_and_a_credit_assigned(desk, fees):
+    page = upload(desk, MATCH, SUGGESTION, UNMATCHED)
+    data = form_of(page) | {"answer-1": values_of(page, "answer-1")[0], "fee-2": fees[2].pk}
+    del data["answer-0"]
+    desk.post(URL, data)
+    assert owed(fees) == [600, 0, 0]
+
+
+def test_a_match_can_go_to_another_member_and_asking_for_the_list_saves_nothing(desk, fees):
+    page = desk.post(URL, form_of(upload(desk, MATCH, UNMATCHED)) | {"open": "0", "fee-1": fees[2].pk})
+    assert not Payment.objects.exists()
+    assert form_of(page)["fee-0"] == ""
+    desk.post(URL, form_of(page) | {"fee-0": fees[1].pk})
+    assert owed(fees) == [600, -300, 0]
+
+
+def test_a_credit_assigned_by_hand_is_first_offered_as_the_payment_recorded_by_hand(desk, fees):
+    payment(fees[2], day=DAY)
+    page = desk.post(URL, form_of(upload(desk, MATCH, UNMATCHED)) | {"fee-1": fees[2].pk})
+    assert "It is what was recorded by hand (€450" in page.text
+    assert not BankEntry.objects.exists()
+    desk.post(URL, form_of(page))
+    assert owed(fees) == [0, 300, 0]
+    assert BankEntry.objects.count() == 2
+
+
+def test_a_payment_recorded_meanwhile_refuses_the_page_once_and_keeps_the_other_choices(desk, fees):
+    page = upload(desk, MATCH, SUGGESTION, UNMATCHED)
+    data = form_of(page) | {"answer-1": values_of(page, "answer-1")[0], "fee-2": fees[2].pk}
+    payment(fees[0], day=DAY)
+    page = desk.post(URL, data)
+    assert "have changed in the meantime" in page.text
+    assert not BankEntry.objects.exists()
+    desk.post(URL, form_of(page))
+    assert owed(fees) == [0, 0, 0]
+
+
+def test_saving_takes_the_ledgers_lock_before_it_matches(desk, fees):
+    data = form_of(upload(desk, MATCH))
+    with CaptureQueriesContext(connection) as queries:
+        desk.post(URL, data)
+    relevant = [query["sql"] for query in queries if "LOCK TABLE" in query["sql"] or "members_payment" in query["sql"]]
+    assert relevant[0].startswith("LOCK TABLE")
+
+
+def test_an_unmatched_reversal_is_asked_about_and_can_be_assigned(desk, fees):
+    payment(fees[2], day=DAY)
+    page = upload(desk, ExampleEntry(DAY, Decimal(-450), is_reversal=True))
+    assert "The bank has reversed €450" in page.text
+    page = desk.post(URL, form_of(page) | {"fee-0": fees[0].pk})
+    assert "no payment that could be reversed" in page.text
+    assert result_of(desk.post(URL, form_of(page) | {"fee-0": fees[2].pk})) == "Reversed by the bank: 1."
+    assert owed(fees) == [600, 300, 450]
+
+
+def test_a_statement_without_payments_still_moves_the_covered_day(desk):
+    desk.post(URL, form_of(upload(desk, ExampleEntry(DAY, Decimal(-900)))))
+    assert FeeSettings.current().statement_until == DAY
+
+
+def test_a_changed_statement_or_one_of_another_user_is_refused(desk, fees, superuser):
+    data = form_of(upload(desk, MATCH))
+    assert desk.post(URL, data | {"statement": f"x{data['statement']}"}).url == URL
+    desk.force_login(superuser)
+    assert desk.post(URL, data).url == URL
+    assert not Payment.objects.exists()
+
+
+@pytest.mark.parametrize("value", ["0", "x", "9" * 30])
+def test_an_unknown_fee_saves_nothing(desk, fees, value):
+    page = desk.post(URL, form_of(upload(desk, MATCH, UNMATCHED)) | {"fee-1": value})
+    assert "no longer exists" in page.text
+    assert not Payment.objects.exists()
+
+
+def test_a_file_that_cannot_be_read_or_carried_is_refused_with_the_reason(desk, settings):
+    assert "not a bank statement" in desk.post(URL, {"file": SimpleUploadedFile("a.xml", b"<a/>")}).text
+    assert "Choose a file" in desk.post(URL).text
+    settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 100_000
+    assert "too many entries" in upload(desk, MATCH).text
+
+
+def test_a_long_statement_needs_no_more_fields_or_queries_and_every_row_can_be_changed(desk, fees, monkeypatch):
+    monkeypatch.setattr(statement_review, "CHECKBOXES_MAX", 5)
+
+    def saved(year, count):
+        """Save this many matches, reversed matches and unmatched credits. Return the numbers of fields and queries."""
+        day = date(year, 3, 1)
+        kinds = [(1, "MP-2024-001"), (2, "MP-2024-001"), (-2, "MP-2024-001"), (3, "Nuoma")]
+        entries = [
+            ExampleEntry(day, Decimal(amount), purpose, is_reversal=amount < 0) for amount, purpose in kinds * count
+        ]
+        with CaptureQueriesContext(connection) as queries:
+            page = desk.post(URL, form_of(upload(desk, *entries)) | {"open": "0"})
+            page = desk.post(URL, form_of(page) | {"answer-0": "no", "open": "3"})
+            data = form_of(page) | {"fee-3": fees[1].pk}
+            desk.post(URL, data)
+        return len(data), len(queries)
+
+    desk.get(URL)
+    assert saved(2024, 10) == saved(2025, 40)
+    assert owed(fees) == [600 - 9 - 39, 300 - 6, 450]
+
+
+def test_a_cluster_without_fees_has_no_such_page(client, coordinator):
+    client.force_login(coordinator)
+    assert client.get(URL).status_code == 404
