@@ -9,12 +9,24 @@ from django.urls import URLPattern, path
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.desk.steps import Step
-from members.fees.desk import amounts, billing, invoice, payments, proposing, reminding, sending, undoing, year
+from members.fees.desk import (
+    amounts,
+    billing,
+    invoice,
+    payments,
+    proposing,
+    reminding,
+    sending,
+    statement,
+    undoing,
+    year,
+)
 from members.models import Fee
 
 # Each page has its path, its URL name and its view. A view gets the admin of fees before the request.
 PAGES: list[tuple[str, str, Callable[..., HttpResponse]]] = [
     ("", "fees", year.year_page),
+    ("statement/", "fees-statement", statement.statement_page),
     ("<int:year>/propose/", "fees-propose", proposing.ProposeFees.serve),
     ("<int:year>/add/", "fees-add", proposing.AddFee.serve),
     ("<int:year>/mark-paid/", "fees-mark-paid", payments.MarkSeveralPaid.serve),
