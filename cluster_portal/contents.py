@@ -6,6 +6,7 @@ module fills it. The order of the entries here is the order in which they are sh
 
 from functools import cache
 
+from django.db.models import Exists
 from django.utils.translation import gettext_lazy as _
 
 import applications.desk.admin
@@ -52,9 +53,12 @@ import members.desk.tags
 import members.directory.member_page
 import members.fees.billing
 import members.fees.desk.admin
+import members.fees.desk.settings
 import members.fees.desk.urls
+import members.fees.history
 import members.fees.mail_kinds
 import members.fees.permissions
+import members.fees.privacy
 import members.figures.desk
 import members.figures.log
 import members.figures.mail_kinds
@@ -101,7 +105,7 @@ from cluster_portal.operations.backup import resuming
 from cluster_portal.operations.models import Backup
 from cluster_portal.page_cache import generation
 from cluster_portal.reports import tables
-from members.models import Area, Mailing, Member, Tag, User
+from members.models import Area, FeeClass, Mailing, Member, Tag, User
 from members.models.mailings import MEMBERS_OF_EVENT
 from news.models import Post
 
@@ -146,6 +150,7 @@ def register_start_page() -> None:
         *cluster_portal.operations.start_page.CHECKLIST,
         *members.desk.start_page.LOG_IN_CHECKLIST,
     ]
+    cluster_portal.identity.start_page.FEE_IS_STATED += [lambda: Exists(FeeClass.objects.all())]
     start_page.DATES += [
         *applications.desk.start_page.DATES,
         *news.events.start_page.DATES,
@@ -190,6 +195,12 @@ def register_desk_navigation() -> None:
             Identity,
             Page(_("Colleagues"), "admin:colleagues", purpose=_("Who works at this desk, on what and until when")),
             DecisionRule,
+            Page(
+                _("Fees"),
+                "admin:fees-settings",
+                lambda request: works_on(request.user, DeskArea.FEES),
+                _("What members pay, and to which account"),
+            ),
             Wording,
             Area,
             Tag,
@@ -262,6 +273,7 @@ def register_desk_search_and_log() -> None:
         log.history_of(Post),
         *members.desk.log.TRAILS,
         *members.figures.log.TRAILS,
+        *members.fees.history.TRAILS,
         log.history_of(Wording),
         log.history_of(Identity),
     ]
@@ -325,8 +337,10 @@ def register_emails() -> None:
     }
     files.NEEDED_ELSEWHERE += [members.mailings.files_of_drafts]
     topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE
+    topics.RESTRICTED["fee"] = members.fees.permissions.sees_fees
     topics.TOPICS |= {
         **members.mail_kinds.TOPICS,
+        **members.fees.mail_kinds.TOPICS,
         **applications.mail_kinds.TOPICS,
         **news.mail_kinds.TOPICS,
         **cluster_portal.mail.mail_kinds.TOPICS,
@@ -372,16 +386,19 @@ def register_account_hooks() -> None:
 def register_personal_data() -> None:
     """Register the tables with personal data, for download and erasure, and the rules for how long it is stored."""
     members.privacy.erasure.HOOKS += applications.erasure.HOOKS
-    members.privacy.tables.TABLES += [*applications.erasure.TABLES, *news.erasure.TABLES]
-    members.privacy.tables.OF_MEMBER += [applications.erasure.OF_MEMBER, *news.erasure.OF_MEMBER]
+    members.privacy.tables.TABLES += [*members.fees.privacy.TABLES, *applications.erasure.TABLES, *news.erasure.TABLES]
+    members.privacy.tables.OF_MEMBER += [
+        *members.fees.privacy.OF_MEMBER,
+        applications.erasure.OF_MEMBER,
+        *news.erasure.OF_MEMBER,
+    ]
     members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
         **applications.erasure.WITHOUT_PERSONAL_DATA,
         **news.erasure.WITHOUT_PERSONAL_DATA,
     }
-    retention.RULES |= {
-        rule.name: rule for rule in [*applications.retention.RULES, *members.retention.RULES, *news.erasure.RULES]
-    }
-    retention.FORGET_ADDRESS += [news.erasure.forget]
+    rules = [*applications.retention.RULES, *members.retention.RULES, *members.fees.privacy.RULES, *news.erasure.RULES]
+    retention.RULES |= {rule.name: rule for rule in rules}
+    retention.FORGET_ADDRESS += [news.erasure.forget, members.fees.privacy.forget_address]
 
 
 def register_operations() -> None:

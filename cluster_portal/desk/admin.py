@@ -31,7 +31,7 @@ from cluster_portal.base.required import required
 from cluster_portal.desk.filters import filter_of
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.navigation import Subject
-from cluster_portal.desk.permissions import DeskArea, works_on
+from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Step, StepRefused
 
 if TYPE_CHECKING:
@@ -249,6 +249,17 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         if isinstance(field, RelatedField | models.ForeignObjectRel):
             exact_path = f"{path}__{field.target_field.name}"
         return {f"{exact_path}__exact", f"{path}__isnull", f"{path}__isempty"}
+
+    def hidden_from(self, user: Account) -> models.Q:
+        """Return a filter for the records that the user may not see, despite having access to this admin.
+
+        The default, an empty filter, hides nothing. These records are left out of the admin's pages and of the log.
+        """
+        return models.Q()
+
+    def get_queryset(self, request: HttpRequest) -> models.QuerySet:
+        """Return the records that the user may see."""
+        return super().get_queryset(request).exclude(self.hidden_from(request.user))
 
     def label(self, record: Any) -> str:
         """Return the text that identifies the record in autocomplete fields and in the log."""

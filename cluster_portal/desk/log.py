@@ -5,7 +5,7 @@ loaded in bulk, table by table.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from typing import TYPE_CHECKING, Any, cast
@@ -15,7 +15,8 @@ from django.contrib.admin.models import DELETION, LogEntry
 from django.contrib.auth import get_user_model
 from django.contrib.contenttypes.models import ContentType
 from django.core.paginator import Page, Paginator
-from django.db.models import BigIntegerField, F, Model, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import BigIntegerField, F, Model, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models.expressions import Combinable
 from django.db.models.functions import Cast
 from django.http import HttpRequest
 from django.utils.functional import Promise
@@ -86,6 +87,12 @@ class Trail:
     has_page: bool = True
     # True if each record supersedes the previous one, so that a row is compared with the previous row of any record.
     of_versions: bool = False
+    # Further values of each row, which `about` and `name` may use.
+    annotations: Mapping[str, Combinable] = field(default_factory=dict)
+    # A function that names a row's record, for a record whose label would cost a query.
+    name: Callable[[Any], str] | None = None
+    # True if two rows with the same description are two things, as equal payments are. A log line then lists both.
+    may_repeat: bool = False
 
     @property
     def record(self) -> type[Model]:
@@ -103,7 +110,8 @@ class Trail:
         Each row gets two attributes. `log_record` is the primary key of the record that it concerns. `log_before` is
         that record's previous history row, or None.
         """
-        rows = self.table._base_manager.annotate(log_record=Cast(self.about[self.record], BigIntegerField()))
+        rows = self.table._base_manager.annotate(**self.annotations)
+        rows = rows.annotate(log_record=Cast(self.about[self.record], BigIntegerField()))
         if self.is_history:
             rows = rows.select_related("pgh_context")
         rows_by_pk = rows.annotate(log_before=self._previous_row_pk()).in_bulk(keys)
@@ -257,23 +265,40 @@ def log(
     of: Subject | None = None,
     since: date | None = None,
     until: date | None = None,
+    hidden: Mapping[type[Model], Q] | None = None,
 ) -> tuple[Page, list[LogLine]]:
     """Return page `number` of the audit log as a pair: the paginator's page, and its display lines, newest first.
 
-    Only the models in `admins` are included. The optional filters are the user (`by`), a model or a record (`of`) and a
-    range of dates.
+    Only the models in `admins` are included, without the records that `hidden` selects. The optional filters are the
+    user (`by`), a model or a record (`of`) and a range of dates.
     """
     trails = [admin_log_trail(model) for model in admins]
     trails += [trail for trail in TRAILS if trail.record in admins]
+    if hidden:
+        trails = [_without(trail, hidden.get(trail.record)) for trail in trails]
     page = Paginator(_newest_keys(trails, by=by, of=of, since=since, until=until), SHOWN).get_page(number)
     return page, build_lines(_read_rows(trails, page), admins)
 
 
-def lines_about(record: Model) -> list[LogLine]:
-    """Return all of the audit log's lines about the record, newest first, except those from Django's admin log."""
-    model = type(record)
+def _without(trail: Trail, hidden: Q | None) -> Trail:
+    """Return the trail without its rows about the records that match `hidden`."""
+    if not hidden:
+        return trail
+    # A history table has the record's own columns, even after the record has been deleted.
+    if trail.table is not LogEntry:
+        return replace(trail, only=trail.only & ~hidden)
+    pks = trail.record._base_manager.filter(hidden).values(as_text=Cast("pk", TextField()))
+    return replace(trail, only=trail.only & ~Q(object_id__in=pks))
+
+
+def lines_about(record: Model, logged_for: type[Model] | None = None) -> list[LogLine]:
+    """Return all of the audit log's lines about the record, newest first, except those from Django's admin log.
+
+    With `logged_for`, return instead the lines about the records of that model which concern this record.
+    """
+    model = logged_for or type(record)
     trails = [trail for trail in TRAILS if trail.record is model]
-    keys = _newest_keys(trails, by=None, of=Subject(model, record.pk), since=None, until=None)
+    keys = _newest_keys(trails, by=None, of=Subject(type(record), record.pk), since=None, until=None)
     return build_lines(_read_rows(trails, keys), {model: desk_admin_for(model)})
 
 
@@ -314,7 +339,7 @@ def filtered_rows(
         lookups[f"{trail.at}__date__lte"] = until
     if of and of.key:
         lookups[trail.about[of.model]] = of.key
-    return trail.table._base_manager.filter(trail.only, **lookups)
+    return trail.table._base_manager.alias(**trail.annotations).filter(trail.only, **lookups)
 
 
 def build_lines(rows: list[tuple[Trail, Any]], admins: Admins) -> list[LogLine]:
@@ -337,7 +362,7 @@ def build_lines(rows: list[tuple[Trail, Any]], admins: Admins) -> list[LogLine]:
         # This row is older than those already in the line, so its description goes first.
         sentence, field_changes = words
         sentence = str(sentence).removesuffix(".")
-        if sentence and sentence not in line.sentences:
+        if sentence and (trail.may_repeat or sentence not in line.sentences):
             line.sentences.insert(0, sentence)
         line.changes = field_changes + line.changes
     return lines
@@ -364,7 +389,7 @@ def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records)
         user = records[get_user_model()].get(user_key(row))
     else:
         user = getattr(row, trail.by)
-    name = historical_name(row, model_admin)
+    name = trail.name(row) if trail.name else historical_name(row, model_admin)
     if not name:
         name = model_admin.label(record) if record else str(REMOVED)
     url = ""

@@ -7,7 +7,7 @@ from operator import attrgetter
 from typing import Any
 from urllib.parse import urlsplit
 
-from django.db.models import Count, DateTimeField, QuerySet, TextChoices, TextField, Value, Window
+from django.db.models import Count, DateTimeField, Q, QuerySet, TextChoices, TextField, Value, Window
 from django.db.models.expressions import Combinable
 from django.db.models.functions import Cast, JSONObject
 from django.urls import reverse
@@ -15,6 +15,8 @@ from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext, ngettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.desk.permissions import Account
 
 SHORT_FACT = 16
 OPEN = pgettext_lazy("to do", "Open")
@@ -65,6 +67,8 @@ class Source:
     button_page: str = ""
     # Whether the date tiles of these records stand out as events.
     is_event: bool = False
+    # For a search, a function that selects the records which the user may not find. An empty filter selects none.
+    hidden_from: Callable[[Account], Q] = lambda user: Q()
 
     @property
     def whole_list_address(self) -> str:
@@ -192,12 +196,17 @@ SEARCH_RESULTS_SHOWN = 10
 SEARCHED: list[Source] = []
 
 
-def search(words: str, sources: list[Source]) -> list[Group]:
+def search(words: str, sources: list[Source], user: Account | None = None) -> list[Group]:
     """Search each kind of record in `sources` for the text `words`, and return the newest matches of each as a group.
 
-    A text without any letter or digit finds nothing.
+    A text without any letter or digit finds nothing. Records that are hidden from `user` are left out.
     """
     if not any(character.isalnum() for character in words):
         return []
-    found = [(source, source.records(words)) for source in sources]
+    found = []
+    for source in sources:
+        records = source.records(words)
+        if user:
+            records = records.exclude(source.hidden_from(user))
+        found.append((source, records))
     return groups_of(found, SEARCH_RESULTS_SHOWN, newest_first=True)

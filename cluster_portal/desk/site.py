@@ -200,7 +200,7 @@ class CoordinatorSite(admin.AdminSite):
     def search(self, request: HttpRequest) -> TemplateResponse:
         """Show the results of searching all records that the user may see for the query parameter `q`."""
         words = clean_line(request.GET.get("q", ""))[:QUERY_LENGTH]
-        found = search(words, self.visible_sources(SEARCHED, request))
+        found = search(words, self.visible_sources(SEARCHED, request), request.user)
         return self.show(request, "admin/search.html", _("Search the desk"), searched_for=words, groups=found)
 
     def log(self, request: HttpRequest) -> TemplateResponse:
@@ -209,7 +209,8 @@ class CoordinatorSite(admin.AdminSite):
         form = LogForm(request, admins)
         # Invalid filters are missing from `cleaned_data`, so they are ignored.
         form.is_valid()
-        page, lines = log(admins, request.GET.get("p"), **form.cleaned_data)
+        hidden = {model: model_admin.hidden_from(request.user) for model, model_admin in admins.items()}
+        page, lines = log(admins, request.GET.get("p"), hidden=hidden, **form.cleaned_data)
         return self.show(request, "admin/log.html", _("Log"), form=form, page=page, lines=lines)
 
     def report_errors(self, request: HttpRequest, form: Form) -> None:

@@ -1,6 +1,8 @@
 """The items about the cluster's identity in the checklist that the desk shows to a new portal."""
 
-from django.db.models import Exists, Q
+from collections.abc import Callable
+
+from django.db.models import BooleanField, Exists, ExpressionWrapper, Q
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.permissions import DeskArea
@@ -8,6 +10,8 @@ from cluster_portal.desk.start_page import Item
 from cluster_portal.identity.models import Identity
 
 PAGE = "admin:identity_identity_changelist"
+# Conditions under which the public pages state a fee although the identity has no text for it (see `contents.py`).
+FEE_IS_STATED: list[Callable[[], Exists]] = []
 
 
 def filled_in(*names: str) -> Exists:
@@ -18,11 +22,19 @@ def filled_in(*names: str) -> Exists:
     return Exists(Identity.objects.exclude(any_is_empty))
 
 
+def states_fee_and_duties() -> ExpressionWrapper:
+    """Return a query condition that is true if the page about joining states both the fee and the duties."""
+    has_fee = Q(filled_in("fee_lt"))
+    for condition in FEE_IS_STATED:
+        has_fee |= Q(condition())
+    return ExpressionWrapper(has_fee & Q(filled_in("duties_lt")), BooleanField())
+
+
 CHECKLIST = [
     Item(
         title=_("The fee and the members’ duties"),
         why=_("Applicants look for them first."),
-        is_done=lambda: filled_in("fee_lt", "duties_lt"),
+        is_done=states_fee_and_duties,
         page=f"{PAGE}?part=joining#id_fee_lt",
         area=DeskArea.SETTINGS,
     ),

@@ -9,7 +9,7 @@ from django.conf import settings
 from django.contrib import admin, messages
 from django.contrib.admin.models import CHANGE, LogEntry
 from django.core.exceptions import PermissionDenied
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.db.models.functions import Lower
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import redirect
@@ -25,12 +25,13 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.required import required
 from cluster_portal.base.restored import restored_copy
 from cluster_portal.desk.admin import StaffReads
+from cluster_portal.desk.permissions import Account
 from cluster_portal.mail import outbox
 from cluster_portal.mail.delivery import can_send
 from cluster_portal.mail.forms import DefaultWordsForm, WordsForm
 from cluster_portal.mail.kinds import KINDS, EmailKind
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Subscription, Wording
-from cluster_portal.mail.topics import describe_topic
+from cluster_portal.mail.topics import describe_topic, emails_hidden_from
 from cluster_portal.mail.views import file_response, framed, framed_faults
 from cluster_portal.mail.words import default_words, example
 
@@ -112,6 +113,10 @@ class OutgoingMailAdmin(StaffReads):
     def get_queryset(self, request: HttpRequest) -> QuerySet:
         """Return the outgoing emails with their bodies loaded in the same query."""
         return super().get_queryset(request).select_related("content")
+
+    def hidden_from(self, user: Account) -> Q:
+        """Hide the emails of topics that only other staff may see."""
+        return emails_hidden_from(user)
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the query parameters by which the list of emails may be filtered.
@@ -218,7 +223,7 @@ class OutgoingMailAdmin(StaffReads):
         The first POST only shows a confirmation page. Emails that the user may not resend or discard are skipped.
         """
         pks = [int(pk) for pk in request.POST.get("mails", "").split(",") if pk.isdecimal()]
-        mails = OutgoingMail.objects.filter(pk__in=pks)
+        mails = OutgoingMail.objects.filter(pk__in=pks).exclude(self.hidden_from(request.user))
         if "confirmed" not in request.POST:
             return self.confirmation_page(request, mails, verb)
         chosen = self.permitted_mails(request, mails, verb)
@@ -338,6 +343,10 @@ class WordingAdmin(StaffReads):
     purpose = gettext_lazy("What the portal writes in each of its emails")
     list_title = change_title = gettext_lazy("The texts of the emails")
 
+    def hidden_from(self, user: Account) -> Q:
+        """Hide the texts of the kinds of email that only other staff may see."""
+        return Q(template__in=[kind.template for kind in KINDS.values() if not kind.may_see(user)])
+
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
@@ -366,6 +375,8 @@ class WordingAdmin(StaffReads):
         first_rows = []
         other_rows = []
         for kind in KINDS.values():
+            if not kind.may_see(request.user):
+                continue
             languages = [(code, name, (kind.template, code) in customised) for code, name in settings.LANGUAGES]
             if kind.comes_first:
                 first_rows.append((kind, languages))
@@ -373,9 +384,13 @@ class WordingAdmin(StaffReads):
                 other_rows.append((kind, languages))
         return self.show(request, "admin/mail/wording/list.html", self.list_title, parts=[first_rows, other_rows])
 
-    def email_kind(self, template: str, language: str) -> EmailKind:
-        """Return the kind of email named `template`. Raise Http404 if it or the language is unknown."""
-        if template not in KINDS or language not in dict(settings.LANGUAGES):
+    def email_kind(self, request: HttpRequest, template: str, language: str) -> EmailKind:
+        """Return the kind of email named `template`. Raise Http404 if it or the language is unknown to the user."""
+        if (
+            template not in KINDS
+            or language not in dict(settings.LANGUAGES)
+            or not KINDS[template].may_see(request.user)
+        ):
             raise Http404
         return KINDS[template]
 
@@ -384,7 +399,7 @@ class WordingAdmin(StaffReads):
 
         A change applies to emails that are queued afterwards. Saving the default text deletes the customised one.
         """
-        kind = self.email_kind(template, language)
+        kind = self.email_kind(request, template, language)
         data = None
         if request.method == "POST":
             lock_table(Wording)
@@ -422,7 +437,7 @@ class WordingAdmin(StaffReads):
         A POST previews the submitted text, and a GET the current one. If the text is invalid, its errors are shown
         instead. `?part=text` serves plain text instead of HTML.
         """
-        kind = self.email_kind(template, language)
+        kind = self.email_kind(request, template, language)
         submitted: Mapping[str, Any] = request.POST
         if request.method != "POST":
             submitted = WordsForm(kind, language).initial
@@ -437,7 +452,7 @@ class WordingAdmin(StaffReads):
 
     def reset_view(self, request: HttpRequest, language: str, template: str) -> HttpResponse:
         """Ask for confirmation, then restore the default text of an email."""
-        kind = self.email_kind(template, language)
+        kind = self.email_kind(request, template, language)
         data = None
         if request.method == "POST":
             lock_table(Wording)

@@ -12,6 +12,8 @@ from typing import Any
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.desk.permissions import Account
+
 Context = Mapping[str, Any]
 
 # These sentences in an email's footer say why its recipient got it.
@@ -61,6 +63,8 @@ class EmailKind:
     urgent: bool = False
     # The desk lists its text among the first, because many people read it.
     comes_first: bool = False
+    # Whether a user who works on the settings may see and edit its text.
+    may_see: Callable[[Account], bool] = lambda user: True
 
     def placeholder(self, name: str) -> Placeholder | None:
         """Return the placeholder with this name, or None if this kind has none."""

@@ -13,6 +13,7 @@ from cluster_portal.desk.rows import Source, facts
 from cluster_portal.desk.start_page import Item, Part
 from cluster_portal.mail.delivery import can_send
 from cluster_portal.mail.models import OutgoingMail, Stoppage
+from cluster_portal.mail.topics import emails_hidden_from
 
 PAGE = "admin:mail_outgoingmail_change"
 LIST = "admin:mail_outgoingmail_changelist"
@@ -52,7 +53,7 @@ WAITING = [
     Source(
         name="emails-failed",
         title=_("Resend or delete the failed emails"),
-        records=lambda person: OutgoingMail.objects.filter(status="failed"),
+        records=lambda person: OutgoingMail.objects.filter(status="failed").exclude(emails_hidden_from(person)),
         page=PAGE,
         label="to",
         row_title=_("Resend or delete a failed email to %(name)s"),
@@ -64,7 +65,7 @@ WAITING = [
     Source(
         name="emails-uncertain",
         title=_("Check whether emails arrived"),
-        records=lambda person: OutgoingMail.objects.filter(status="uncertain"),
+        records=lambda person: OutgoingMail.objects.filter(status="uncertain").exclude(emails_hidden_from(person)),
         page=PAGE,
         label="to",
         row_title=_("Check whether an email reached %(name)s"),
@@ -88,6 +89,7 @@ SEARCHED = [
         name="emails",
         title=_("Emails"),
         records=search_emails,
+        hidden_from=emails_hidden_from,
         page=PAGE,
         label="subject",
         describe=lambda row: facts(row.details["to"], day_in_words(row.day)),

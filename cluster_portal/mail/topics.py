@@ -3,9 +3,13 @@
 Each app declares its topics in its `mail_kinds.py`.
 """
 
-from django.db.models import Model
+from collections.abc import Callable
+
+from django.db.models import Model, Q
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
+
+from cluster_portal.desk.permissions import Account
 
 Topics = dict[str, tuple[str | Promise, type[Model] | None]]
 # This maps the name of a topic to its label and, for topics such as "member:12", to the model of the primary key.
@@ -13,6 +17,17 @@ TOPICS: Topics = {}
 # A confidential email with one of these topics keeps its body when it fails, so that it can be resent. Other
 # confidential emails contain log-in codes, voting links and the like, so their bodies are deleted.
 KEPT_ON_FAILURE: set[str] = set()
+# This maps the name of a topic whose emails only some staff may see to the function that says whether a user may.
+RESTRICTED: dict[str, Callable[[Account], bool]] = {}
+
+
+def emails_hidden_from(user: Account) -> Q:
+    """Return a filter for the emails that the user may not see at the desk. It is empty if there are none."""
+    hidden = Q()
+    for name, may_see in RESTRICTED.items():
+        if not may_see(user):
+            hidden |= Q(topic=name) | Q(topic__startswith=f"{name}:")
+    return hidden
 
 
 def is_kept_on_failure(topic: str) -> bool:

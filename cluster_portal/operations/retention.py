@@ -33,7 +33,7 @@ class Rule:
 
     The three functions take the retention period. `count` returns how many records are older than it. `erase` erases
     those records and returns their number. `warn` runs every night just before `erase`, to notify people whose data
-    will be erased soon.
+    will be erased soon. Pages leave a rule out while `applies` says that the cluster has no such data.
     """
 
     name: str
@@ -45,6 +45,7 @@ class Rule:
     count: Callable[[timedelta], int]
     erase: Callable[[timedelta], int]
     warn: Callable[[timedelta], None] = lambda period: None
+    applies: Callable[[], bool] = lambda: True
 
 
 RULES = {

@@ -78,7 +78,7 @@ def retention_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
     if data:
         lock_table(RetentionPeriod)
     chosen = {period.name: period for period in RetentionPeriod.objects.all()}
-    period_forms = [PeriodForm(rule, chosen.get(name), data) for name, rule in RULES.items()]
+    period_forms = [PeriodForm(rule, chosen.get(name), data) for name, rule in RULES.items() if rule.applies()]
     days_by_rule = periods()
     # Every form is validated, so that each can show its errors.
     invalid_forms = [form for form in period_forms if form.errors]

@@ -106,7 +106,7 @@ def personal_data(request: HttpRequest) -> HttpResponse:
     context = {
         "coordinator": Member.objects.public().filter(is_coordinator=True).first(),
         "keep_days": days_by_rule["email-texts"],
-        "periods": [(rule, days_by_rule[name]) for name, rule in RULES.items()],
+        "periods": [(rule, days_by_rule[name]) for name, rule in RULES.items() if rule.applies()],
         "mail_address": identity().contact_email or identity().sender_email,
         "details_url": reverse("my-details"),
     }

@@ -22,7 +22,7 @@ from cluster_portal.base.text.cleaning import clean_address
 from cluster_portal.desk.permissions import DeskArea, is_lead, staff
 from cluster_portal.desk.site import CoordinatorSite
 from members import emails
-from members.models import Representative, User
+from members.models import FeeSettings, Representative, User
 from members.people.addresses import people_with
 from members.permissions import signed_in
 
@@ -61,6 +61,9 @@ class DeskColleagueForm(Prompts, forms.Form):
         super().__init__(data)
         self.by = by
         self.person: User | None = None  # Stays None if the email address has no account yet.
+        self.offers_fees = FeeSettings.objects.exists()
+        if not self.offers_fees:
+            self.fields["areas"].widget.choices = [choice for choice in DeskArea.choices if choice[0] != DeskArea.FEES]
 
     def clean_email(self) -> str:
         """Return the normalised email address, and refuse it if the user may not give its account staff access.
@@ -89,6 +92,16 @@ class DeskColleagueForm(Prompts, forms.Form):
                 )
             )
         return day
+
+    def clean_areas(self) -> list[str]:
+        """Return the chosen areas. Where the form does not offer fees, all the others together include them.
+
+        Whoever works on everything then stays a lead coordinator once the cluster charges fees.
+        """
+        areas: list[str] = self.cleaned_data["areas"]
+        if not self.offers_fees and {*areas, DeskArea.FEES} == set(DeskArea.values):
+            return DeskArea.values
+        return areas
 
     def save(self) -> User:
         """Make the person staff with the chosen work areas and last day, and email them and the other staff.

@@ -11,6 +11,8 @@ from members.desk.contacts import contacts_of
 from members.desk.duplicates import resembling
 from members.desk.involvement import ACTIVITIES, activity_entries, figures_of
 from members.desk.steps import legal_steps
+from members.fees import history
+from members.fees.permissions import sees_fees
 from members.models import Departure, Mailing, Member, MemberAccessRequest, MemberInvitation, RecordChange
 from members.people.access_list import remarks_on_access
 from members.people.contact_persons import unrepresented, with_contact
@@ -48,6 +50,9 @@ def _timeline(request: HttpRequest, member: Member) -> Timeline:
     """Return the member's timeline. An activity is among its filters only once its figure has been opened."""
     topics = {activity.name: activity.title for activity in ACTIVITIES if activity.name == request.GET.get("show")}
     entries = [*logged_entries(member), *activity_entries(member, request.user), *_email_entries(member)]
+    if sees_fees(request.user) and (about_fees := history.member_entries(member)):
+        entries += about_fees
+        topics[history.TOPIC] = _("Fees")
     return Timeline(request, member, entries, {EMAILS: _("Emails"), **topics})
 
 

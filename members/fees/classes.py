@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from django.utils.translation import gettext as _
 
-from members.models import FeeClass
+from members.models import FeeClass, FeeSettings
 
 
 @dataclass(frozen=True)
@@ -38,6 +38,22 @@ def described_classes() -> list[DescribedClass]:
     classes = list(FeeClass.objects.all())
     limits = [fee_class.from_employees for fee_class in classes if fee_class.from_employees is not None]
     return [DescribedClass(fee_class, _range_in_words(fee_class.from_employees, limits)) for fee_class in classes]
+
+
+@dataclass(frozen=True)
+class PublicFees:
+    """What the public pages say that membership costs."""
+
+    classes: list[DescribedClass]
+    entry_fee: Decimal
+
+
+def public_fees() -> PublicFees | None:
+    """Return the classes and the entry fee, or None if the cluster charges no fees."""
+    entry_fee = FeeSettings.objects.values_list("entry_fee", flat=True).first()
+    if entry_fee is None:
+        return None
+    return PublicFees(described_classes(), entry_fee)
 
 
 def _range_in_words(first: int | None, limits: Sequence[int]) -> str:

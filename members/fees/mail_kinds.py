@@ -1,5 +1,7 @@
 """The kinds of email about fees, with their titles at the desk and their placeholders."""
 
+from dataclasses import replace
+
 from django.urls import reverse
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -7,7 +9,10 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.money import euros
 from cluster_portal.mail.kinds import Context, Placeholder
 from cluster_portal.mail.placeholders import link_placeholder, text_placeholder
+from cluster_portal.mail.topics import Topics
+from members.fees.permissions import sees_fees
 from members.mail_kinds import MEMBER, kind
+from members.models import Fee
 
 PAYS_FEES = _("You received this email because your address gets this organisation’s payment notices.")
 
@@ -39,7 +44,7 @@ TRANSFER = (
     text_placeholder("purpose", _("purpose of the payment"), EXAMPLE_NUMBER, "numbers", required=True),
 )
 
-KINDS = [
+_KINDS = [
     kind(
         "members/emails/fee_notice",
         _("Fees: a payment notice"),
@@ -69,3 +74,6 @@ KINDS = [
         reason=PAYS_FEES,
     ),
 ]
+# These texts say where to pay, so only those who work on fees may see and edit them.
+KINDS = [replace(one, may_see=sees_fees) for one in _KINDS]
+TOPICS: Topics = {"fee": (_("Fee"), Fee)}

@@ -1,19 +1,38 @@
 """The personal data in the tables about fees, and a member's fees in its data download."""
 
 from django.db.models import Q
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from members.models import Billing, Member, Payment
+from cluster_portal.operations.retention import Rule
+from members.fees import payers
+from members.fees.account import visible_fees
+from members.models import Billing, FeeSettings, Payment, User
+from members.permissions import owning
 from members.privacy.tables import RECORD, Excerpt, PersonalDataTable, addressed
 
 
-def known_to_member(member: Member) -> Q:
-    """Return a filter for the member's fees, except the proposals that have neither a notice nor a payment."""
-    paid_for = Payment.objects.filter(fee__member=member).values("fee")
-    return Q(member=member) & (Q(due_on__isnull=False) | Q(pk__in=paid_for))
+def forget_address(address: str) -> int:
+    """Clear this billing email wherever a member has given it, and return for how many members."""
+    return Billing.objects.filter(email__iexact=address).update(email="")
 
 
-# What staff did is listed without members and amounts, because they may no longer work on fees when they download it.
+def paid_by(user: User) -> Q:
+    """Return a filter for the bank entries that name the user and paid for a member that the user represents.
+
+    Users choose their own names, so a name alone must not open the payments of other members.
+    """
+    own_payments = Payment.objects.filter(fee__member__in=owning(user).values("member"))
+    return Q(pk__in=payers.paid_in_name_of(user).values("pk")) & Q(pk__in=own_payments.values("bank_entry"))
+
+
+def _payer_effects(user: User) -> list[str]:
+    """Return a sentence for the preview of an erasure, in a cluster that charges fees. It reveals no payment."""
+    if not FeeSettings.objects.exists():
+        return []
+    return [gettext("The name is erased from bank payments of fees, and the addresses from billing details.")]
+
+
 TABLES = [
     PersonalDataTable(
         key="billing_of_members",
@@ -23,6 +42,16 @@ TABLES = [
         of=addressed("email"),
         erase=lambda user: Billing.objects.filter(addressed("email")(user)).update(email=""),
     ),
+    PersonalDataTable(
+        key="bank_payments",
+        model="members.BankEntry",
+        title=_("Bank payments in your name"),
+        fields="day amount payer_name payer_iban purpose",
+        of=paid_by,
+        erase=lambda user: payers.erase_payers(payers.paid_in_name_of(user)),
+        effects=_payer_effects,
+    ),
+    # What staff did is listed without members and amounts, because they may no longer work on fees.
     PersonalDataTable(
         key="notices_issued",
         model="members.PaymentNotice",
@@ -54,7 +83,7 @@ OF_MEMBER = [
         model="members.Fee",
         title=_("Fees"),
         fields="year kind amount due_on invoice_number",
-        of=known_to_member,
+        of=lambda member: Q(pk__in=visible_fees(member).values("pk")),
     ),
     Excerpt(
         key="payment_notices",
@@ -70,4 +99,19 @@ OF_MEMBER = [
         fields="day amount cause",
         of="fee__member",
     ),
+]
+
+RULES = [
+    Rule(
+        name="payers",
+        title=_("Payers’ details in bank payments"),
+        effect=_("The payer’s name and account, and the purpose. The amount and the day stay."),
+        # A known account suggests the payer of the next year's fee, and a debt can be disputed for some years.
+        days=1095,
+        least=90,
+        most=3650,
+        count=lambda period: payers.old_entries(period).count(),
+        erase=lambda period: payers.erase_payers(payers.old_entries(period)),
+        applies=lambda: FeeSettings.objects.exists(),
+    )
 ]

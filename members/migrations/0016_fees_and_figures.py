@@ -282,6 +282,10 @@ class Migration(migrations.Migration):
             model_name='feesettings',
             trigger=pgtrigger.compiler.Trigger(name='update_update', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (OLD."days_to_pay" IS DISTINCT FROM (NEW."days_to_pay") OR OLD."entry_fee" IS DISTINCT FROM (NEW."entry_fee") OR OLD."iban" IS DISTINCT FROM (NEW."iban") OR OLD."id" IS DISTINCT FROM (NEW."id") OR OLD."payee" IS DISTINCT FROM (NEW."payee"))', func='INSERT INTO "members_feesettingsevent" ("days_to_pay", "entry_fee", "iban", "id", "payee", "pgh_context_id", "pgh_created_at", "pgh_label", "pgh_obj_id") VALUES (NEW."days_to_pay", NEW."entry_fee", NEW."iban", NEW."id", NEW."payee", _pgh_attach_context(), NOW(), \'update\', NEW."id"); RETURN NULL;', hash='cd3019a2e1e340ca93ef5d3a9908ce03eec3388e', operation='UPDATE', pgid='pgtrigger_update_update_cfee8', table='members_feesettings', when='AFTER')),
         ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='feesettings',
+            trigger=pgtrigger.compiler.Trigger(name='delete_delete', sql=pgtrigger.compiler.UpsertTriggerSql(func='INSERT INTO "members_feesettingsevent" ("days_to_pay", "entry_fee", "iban", "id", "payee", "pgh_context_id", "pgh_created_at", "pgh_label", "pgh_obj_id") VALUES (OLD."days_to_pay", OLD."entry_fee", OLD."iban", OLD."id", OLD."payee", _pgh_attach_context(), NOW(), \'delete\', OLD."id"); RETURN NULL;', hash='a3bda19d42492894bc65461cbda68c1103093cc2', operation='DELETE', pgid='pgtrigger_delete_delete_00715', table='members_feesettings', when='AFTER')),
+        ),
         migrations.AddField(
             model_name='feesettingsevent',
             name='pgh_context',

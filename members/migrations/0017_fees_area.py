@@ -21,6 +21,7 @@ TAKE_AREA = "UPDATE members_user SET desk_areas = array_remove(desk_areas, 'fees
 
 
 class Migration(migrations.Migration):
+    # Versions up to 1.1.0 fail on the pages that name a colleague's areas if one of them is unknown.
     old_code_works = False
     dependencies = [("members", "0016_fees_and_figures"), ("page_cache", "0001_marks")]
     operations = [migrations.RunSQL(WATCH, STOP_WATCHING), migrations.RunSQL(GIVE_AREA, TAKE_AREA)]

@@ -2,6 +2,7 @@
 # Each class declares `_default_manager`, which django-stubs needs to type the reverse relation to it.
 
 from datetime import datetime
+from decimal import Decimal
 from typing import ClassVar, Self
 
 from django.db import models
@@ -16,12 +17,23 @@ class AreaEvent(HistoryRow):
 
 class FeeClassEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
+    name_lt: str
+    name_en: str
+    amount: Decimal
+    from_employees: int | None
 
 class FeeEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
+    member_id: int
+    amount: Decimal
+    reminded_at: datetime | None
 
 class FeeSettingsEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
+    payee: str
+    iban: str
+    days_to_pay: int
+    entry_fee: Decimal
 
 class MemberEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 @pghistory.track(
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
+    pghistory.DeleteEvent(),
     exclude=["statement_until"],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )

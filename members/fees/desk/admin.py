@@ -3,11 +3,13 @@
 from django.contrib import admin
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
+from django.urls import URLPattern
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.overviews import AdminWithOverview
 from cluster_portal.desk.permissions import DeskArea
 from members.fees.ledger import lock_ledger
+from members.fees.permissions import sees_fees
 from members.models import Fee
 
 
@@ -19,6 +21,15 @@ class FeeAdmin(AdminWithOverview[Fee]):
     area = DeskArea.FEES
     list_title = _("Fees")
     change_title = _("Fee")
+
+    def has_view_permission(self, request: HttpRequest, obj: object = None) -> bool:
+        """Keep fees out of the log and the start page of a cluster that charges none."""
+        return sees_fees(request.user)
+
+    def get_urls(self) -> list[URLPattern]:
+        """Return only the list and the overview. Django's forms would change a fee without the ledger."""
+        served = ("members_fee_changelist", "members_fee_overview")
+        return [url for url in super().get_urls() if url.name in served]
 
     def lock(self, object_id: str | None) -> None:
         """Lock the whole ledger, because a change of one fee can change how the member's others are covered."""

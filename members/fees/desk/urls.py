@@ -12,11 +12,13 @@ from cluster_portal.desk.steps import Step
 from members.fees.desk import (
     amounts,
     billing,
+    erasing,
     invoice,
     payments,
     proposing,
     reminding,
     sending,
+    settings,
     statement,
     undoing,
     year,
@@ -29,11 +31,14 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponse]]] = [
     ("statement/", "fees-statement", statement.statement_page),
     ("<int:year>/propose/", "fees-propose", proposing.ProposeFees.serve),
     ("<int:year>/add/", "fees-add", proposing.AddFee.serve),
+    ("settings/", "fees-settings", settings.settings_page),
+    ("settings/off/", "fees-off", settings.SwitchFeesOff.serve),
     ("<int:year>/mark-paid/", "fees-mark-paid", payments.MarkSeveralPaid.serve),
     ("<int:year>/notices/", "fees-notices", sending.SendNotices.serve),
     ("<int:year>/remind/", "fees-remind", reminding.RemindMembers.serve),
     ("notices/<int:pk>/pdf/", "fees-notice-pdf", sending.notice_pdf),
     ("members/<int:pk>/billing/", "fees-billing", billing.ChangeBilling.serve),
+    ("payments/<int:pk>/erase-payer/", "fees-erase-payer", erasing.ErasePayer.serve),
     ("payments/<int:pk>/undo/", "fees-undo", undoing.UndoPayment.serve),
 ]
 # These steps act on one fee. A step's URL name is "fee-" and its key.

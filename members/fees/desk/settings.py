@@ -1,0 +1,113 @@
+"""The desk's page for the settings of fees, and the step that switches fees off."""
+
+from django.contrib import admin, messages
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import URLPattern, path, reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.desk.admin import DeskAdmin, submitted_data
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.steps import Preview, Step
+from members.fees.desk.settings_form import FeeSettingsForm
+from members.fees.ledger import lock_ledger
+from members.fees.permissions import sees_fees
+from members.models import Billing, Fee, FeeClass, FeeSettings, User
+
+
+def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """Show or save the settings. The first save switches fees on, and leads to the year's fees."""
+    if request.method == "POST":
+        lock_ledger()
+    form = FeeSettingsForm(submitted_data(request))
+    if not form.is_valid():
+        return fee_admin.show(
+            request,
+            "admin/members/fee/settings.html",
+            _("Settings of fees"),
+            status=422 if form.is_bound else None,
+            form=form,
+            may_switch_off=form.stored and not SwitchFeesOff.obstacle(form.stored),
+        )
+    form.save()
+    if form.stored is None:
+        messages.success(request, _("Fees are switched on. Nothing has been sent to members."))
+        return redirect("admin:fees")
+    messages.success(request, _("Saved. Fees that have been proposed keep their amounts."))
+    if form.stored.iban != form.cleaned_data["iban"] and Fee.objects.unpaid().exclude(due_on=None).exists():
+        messages.warning(request, _("Unpaid notices still name the old account. Send them again if it is closed."))
+    return redirect("admin:fees")
+
+
+class SwitchFeesOff(Step[FeeSettings]):
+    """Remove the settings of a cluster that has not charged any fee."""
+
+    title = gettext_lazy("Switch fees off")
+    is_final = True
+
+    @classmethod
+    def serve(cls, fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+        """Show the step's page, or lock the ledger and take the step."""
+        if request.method == "POST":
+            lock_ledger()
+        fee_settings = FeeSettings.current()
+        if fee_settings is None:
+            return redirect("admin:fees-settings")
+        return fee_admin.run_step(request, cls(submitted_data(request), record=fee_settings))
+
+    @classmethod
+    def obstacle(cls, record: FeeSettings) -> str:
+        """Refuse once there is a fee, even one of a record that was entered by mistake."""
+        if Fee._base_manager.exists():
+            return _("Members have been charged fees, and those stay on record.")
+        return ""
+
+    def preview(self) -> Preview:
+        """Say what is removed."""
+        return Preview(
+            [
+                _("The account, the amounts and the members’ billing details are removed."),
+                _("Fees disappear from the desk and from the public pages. You can set them again in the settings."),
+            ]
+        )
+
+    def take(self, by: User) -> str:
+        """Remove the settings, the classes and the members' billing details."""
+        Billing.objects.all().delete()
+        FeeClass.objects.all().delete()
+        self.record.delete()
+        return _("Fees are switched off.")
+
+    def back_url(self) -> str:
+        """Return to the settings of fees."""
+        return reverse("admin:fees-settings")
+
+    def success_url(self) -> str:
+        """Return to the list of all settings."""
+        return reverse("admin:settings")
+
+
+@admin.register(FeeSettings)
+class FeeSettingsAdmin(DeskAdmin):
+    """The admin through which the desk's log shows changes of the settings. Its URLs lead to `settings_page`."""
+
+    section = "settings"
+    area = DeskArea.FEES
+    list_title = change_title = gettext_lazy("Settings of fees")
+
+    def has_view_permission(self, request: HttpRequest, obj: object = None) -> bool:
+        """Keep the settings out of the log of a cluster that charges no fees."""
+        return sees_fees(request.user)
+
+    def get_urls(self) -> list[URLPattern]:
+        """Return only the two URLs to which the desk links, without Django's forms."""
+        view = self.admin_site.admin_view(self.lead_to_page)
+        return [
+            path("", view, name="members_feesettings_changelist"),
+            path("<int:pk>/change/", view, name="members_feesettings_change"),
+        ]
+
+    def lead_to_page(self, request: HttpRequest, pk: int | None = None) -> HttpResponse:
+        """Redirect to the page of the settings."""
+        return redirect("admin:fees-settings")

@@ -1,0 +1,233 @@
+"""The form for the settings of fees, with a row for each class."""
+
+from collections.abc import Sequence
+from decimal import Decimal
+from hashlib import sha256
+from typing import Any
+
+from django import forms
+from django.http import QueryDict
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from stdnum import iban
+
+from cluster_portal.base.forms.editing import SeenForm
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.money import ZERO, AmountField, euros
+from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.identity.current import identity
+from members.fees.classes import described_classes
+from members.models import FeeClass, FeeSettings
+
+CLASSES_MAX = 15
+SETTINGS_FIELDS = ("payee", "iban", "days_to_pay", "entry_fee")
+CLASS_FIELDS = ("amount", "name_lt", "name_en", "from_employees")
+
+
+class OneLine(forms.CharField):
+    """A form field for one line of text, which is cleaned as a `LineField` stores it."""
+
+    def to_python(self, value: object) -> str:
+        """Return the text with single spaces and without invisible characters."""
+        return clean_line(super().to_python(value) or "")
+
+
+class FeeClassRow(Prompts, forms.Form):
+    """One class on the page of the settings. A row that is left empty stands for no class."""
+
+    prompts = {"from_employees": gettext_lazy("Enter a whole number, such as 0 or 50, or leave it empty.")}
+
+    # The primary key of the class that the row showed, so that members keep the class that was chosen for them.
+    pk = forms.IntegerField(widget=forms.HiddenInput, required=False)
+    amount = AmountField(label=gettext_lazy("Yearly fee, €"), required=False)
+    name_lt = OneLine(label=gettext_lazy("Name of the class"), max_length=100, required=False)
+    name_en = OneLine(label=gettext_lazy("In English (optional)"), max_length=100, required=False)
+    from_employees = forms.IntegerField(
+        label=gettext_lazy("From this many employees"), min_value=0, max_value=1_000_000, required=False
+    )
+    remove = forms.BooleanField(label=gettext_lazy("Remove this class"), required=False)
+
+    @property
+    def is_blank(self) -> bool:
+        """Return whether the row's fields have neither stored nor typed values."""
+        values = [self[name].value() for name in CLASS_FIELDS]
+        return all(value is None or not str(value).strip() for value in values)
+
+    @property
+    def is_class(self) -> bool:
+        """Return whether the submitted row describes a class to keep."""
+        return not self.is_blank and not self["remove"].data
+
+    def clean(self) -> None:
+        """Require the amount of a class, which may be zero."""
+        if self.is_class and self.cleaned_data.get("amount", ZERO) is None:
+            self.add_error("amount", _("Enter the yearly fee, or 0 if these members pay none."))
+
+    def values(self) -> dict[str, object]:
+        """Return the valid row's values for the fields of its class."""
+        return {name: self.cleaned_data[name] for name in CLASS_FIELDS}
+
+
+class FeeSettingsForm(SeenForm):
+    """The settings and all classes, which are saved together. The caller must hold the ledger's lock to save them."""
+
+    prompts = {
+        "payee": gettext_lazy("Enter the name of the account’s holder."),
+        "iban": gettext_lazy("Enter the account’s number, which starts with the country’s code, such as LT."),
+        "days_to_pay": gettext_lazy("Enter a number of days from 1 to 365."),
+    }
+
+    payee = OneLine(
+        label=gettext_lazy("Payee’s legal name"),
+        help_text=gettext_lazy("Exactly as at the bank, because banks compare it with the account."),
+        max_length=140,
+    )
+    iban = forms.CharField(
+        label=gettext_lazy("Account (IBAN)"),
+        max_length=60,
+        widget=forms.TextInput(attrs={"autocomplete": "off", "spellcheck": "false"}),
+    )
+    days_to_pay = forms.IntegerField(
+        label=gettext_lazy("Days to pay"),
+        help_text=gettext_lazy("They count from the day on which a notice is sent."),
+        min_value=1,
+        max_value=365,
+    )
+    entry_fee = AmountField(label=gettext_lazy("Entry fee, € (optional)"), required=False)
+
+    def __init__(self, data: QueryDict | None = None) -> None:
+        """Load the stored settings and classes, and add blank rows for further classes."""
+        self.stored = FeeSettings.current()
+        self.classes = list(FeeClass.objects.all())
+        super().__init__(data, initial=self._initial_settings(), state=self._state())
+        shown = [{"pk": fee_class.pk, **_values(fee_class, CLASS_FIELDS)} for fee_class in self.classes]
+        shown += [{}] * (CLASSES_MAX - len(shown))
+        self.rows = [FeeClassRow(data, initial=values, prefix=f"class-{index}") for index, values in enumerate(shown)]
+
+    def _initial_settings(self) -> dict[str, object]:
+        """Return the stored settings as people write them, or what a cluster without fees starts with."""
+        if self.stored is None:
+            return {"payee": identity().official_name_lt, "days_to_pay": FeeSettings().days_to_pay}
+        written = {"iban": self.stored.iban_in_groups, "entry_fee": self.stored.entry_fee or None}
+        return _values(self.stored, SETTINGS_FIELDS) | written
+
+    def _state(self) -> str:
+        """Return a fingerprint of the stored settings and classes."""
+        return sha256(repr(self._stored_values()).encode()).hexdigest()
+
+    def _stored_values(self) -> tuple[dict[str, object], list[dict[str, object]]]:
+        """Return the values of the stored settings, and those of each class."""
+        if self.stored is None:
+            return {}, []
+        return _values(self.stored, SETTINGS_FIELDS), [_values(one, CLASS_FIELDS) for one in self.classes]
+
+    @property
+    def open_rows(self) -> list[FeeClassRow]:
+        """Return the rows up to the last one that has any value, and at least the first."""
+        last = max((index for index, row in enumerate(self.rows) if not row.is_blank), default=0)
+        return self.rows[: last + 1]
+
+    @property
+    def spare_rows(self) -> list[FeeClassRow]:
+        """Return the blank rows, which the page offers one after the other."""
+        return self.rows[len(self.open_rows) :]
+
+    @property
+    def is_flat(self) -> bool:
+        """Return whether the page needs to show only one amount, without the fields that tell classes apart."""
+        first, *others = self.open_rows
+        described = [first[name].value() for name in ("name_lt", "name_en", "from_employees")]
+        return not others and not first["remove"].value() and all(value in (None, "") for value in described)
+
+    @property
+    def class_rows(self) -> list[FeeClassRow]:
+        """Return the submitted rows that describe classes."""
+        return [row for row in self.rows if row.is_class]
+
+    def clean_iban(self) -> str:
+        """Return the IBAN without spaces and in capitals. Its check digits reveal nearly every slip."""
+        if not iban.is_valid(self.cleaned_data["iban"]):
+            raise forms.ValidationError(_("This is not a valid IBAN. Compare it with a document from the bank."))
+        return str(iban.compact(self.cleaned_data["iban"]))
+
+    def clean_entry_fee(self) -> Decimal:
+        """Take an empty field for no entry fee."""
+        return self.cleaned_data["entry_fee"] or ZERO
+
+    def clean(self) -> dict[str, Any]:
+        """Check the classes, and refuse the form once if it would overwrite what somebody has saved meanwhile."""
+        self._check_classes()
+        if any(row.errors for row in self.class_rows):
+            self.add_error(None, _("Nothing was saved. Correct what is marked below."))
+        # The second of two presses finds its own values stored.
+        if not self.errors and self._is_stored_already():
+            return self.cleaned_data
+        return super().clean()
+
+    def _check_classes(self) -> None:
+        """Add an error to each row that cannot be told from another, or that leaves small members without a class."""
+        rows = self.class_rows
+        if not rows:
+            self.add_error(None, _("Enter the yearly fee."))
+        names = set()
+        rows_by_size: dict[int, FeeClassRow] = {}
+        for row in rows:
+            if row.errors:
+                continue
+            name = row.cleaned_data["name_lt"].casefold()
+            size = row.cleaned_data["from_employees"]
+            if len(rows) > 1 and (not name or name in names):
+                row.add_error("name_lt", _("Give each class a name of its own."))
+            names.add(name)
+            if size in rows_by_size:
+                row.add_error("from_employees", _("Another class starts from the same number."))
+            elif size is not None:
+                rows_by_size[size] = row
+        if rows_by_size and min(rows_by_size) > 1 and not any(row.errors for row in rows):
+            message = _("Let one class start from 0 employees, so that the smallest members have a class too.")
+            rows_by_size[min(rows_by_size)].add_error("from_employees", message)
+
+    def _is_stored_already(self) -> bool:
+        """Return whether the valid form has the same settings and classes as the database."""
+        settings, classes = self._stored_values()
+        if settings != {name: self.cleaned_data[name] for name in SETTINGS_FIELDS}:
+            return False
+        typed = [row.values() for row in self.class_rows]
+        return len(typed) == len(classes) and all(values in classes for values in typed)
+
+    def why_stale(self) -> str:
+        """Say what somebody else has saved meanwhile."""
+        if self.stored is None:
+            return _("While you were writing, somebody switched fees off. Save again to switch them on.")
+        saved = [
+            self.stored.payee,
+            self.stored.iban_in_groups,
+            f"{self['days_to_pay'].label} – {self.stored.days_to_pay}",
+            f"{_('Entry fee')} – {euros(self.stored.entry_fee)}",
+            *(f"{one} – {euros(one.amount)}" for one in described_classes()),
+        ]
+        return _(
+            "While you were writing, %(who)s changed this page. It now says: %(what)s. What you typed is kept"
+            " below; save again to replace it."
+        ) % {"who": _("somebody else"), "what": "; ".join(saved)}
+
+    def save(self) -> None:
+        """Store the settings, and make the classes those of the form."""
+        if self._is_stored_already():
+            return
+        settings = {name: self.cleaned_data[name] for name in SETTINGS_FIELDS}
+        FeeSettings.objects.update_or_create(pk=FeeSettings.PRIMARY_KEY, defaults=settings)
+        unclaimed = {fee_class.pk for fee_class in self.classes}
+        for row in self.class_rows:
+            pk = row.cleaned_data["pk"]
+            if pk in unclaimed:
+                unclaimed.remove(pk)
+                FeeClass.objects.filter(pk=pk).update(**row.values())
+            else:
+                FeeClass.objects.create(**row.values())
+        FeeClass.objects.filter(pk__in=unclaimed).delete()
+
+
+def _values(record: FeeSettings | FeeClass, names: Sequence[str]) -> dict[str, object]:
+    """Return the record's values of these fields."""
+    return {name: getattr(record, name) for name in names}

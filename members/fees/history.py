@@ -1,0 +1,160 @@
+"""The entries about fees in the desk's log and in timelines.
+
+They are logged for the fee or the settings, so only the staff who work on fees see them. They never name a payer, a
+payer's account or a payment's purpose, which must stay erasable.
+"""
+
+from dataclasses import replace
+
+from django.db.models import F, Value
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.dates import short_date
+from cluster_portal.base.money import euros
+from cluster_portal.desk.log import LogLine, Trail, Words, edited, lines_about
+from cluster_portal.desk.timeline import Entry
+from members.models import (
+    Fee,
+    FeeClass,
+    FeeClassEvent,
+    FeeEvent,
+    FeeSettings,
+    FeeSettingsEvent,
+    Member,
+    Payment,
+    PaymentNotice,
+)
+from members.models.tariff import in_groups_of_four
+
+# The name of the filter that shows only fees in a member's timeline.
+TOPIC = "fees"
+
+
+def describe_settings(row: FeeSettingsEvent, before: FeeSettingsEvent | None) -> Words:
+    """Describe that fees were switched on or off, or which settings changed."""
+    if row.pgh_label == "delete":
+        return _("Fees are switched off."), []
+    if row.pgh_label == "insert":
+        message = _("Fees are switched on. Payee: %(payee)s, %(iban)s. Days to pay: %(days)d. Entry fee: %(amount)s.")
+        iban = in_groups_of_four(row.iban)
+        return message % {"payee": row.payee, "iban": iban, "days": row.days_to_pay, "amount": euros(row.entry_fee)}, []
+    return edited(row, before)
+
+
+def describe_class(row: FeeClassEvent, before: FeeClassEvent | None) -> Words:
+    """Describe a class that was added, changed or removed, with its amount."""
+    if row.pgh_label == "delete":
+        return _("Class removed: %(fee_class)s") % {"fee_class": _class_in_words(row)}, []
+    if before is None:
+        return _("Class added: %(fee_class)s") % {"fee_class": _class_in_words(row)}, []
+    message = _("Class changed: %(before)s → %(after)s")
+    return message % {"before": _class_in_words(before), "after": _class_in_words(row)}, []
+
+
+def _class_in_words(row: FeeClassEvent) -> str:
+    """Return everything that a history row says of its class, as in "Small, €300, employees from 10"."""
+    names = " / ".join(name for name in (row.name_lt, row.name_en) if name)
+    parts = [names or str(FeeClass()), euros(row.amount)]
+    if row.from_employees is not None:
+        parts.append(_("employees from %(first)d") % {"first": row.from_employees})
+    return ", ".join(parts)
+
+
+def describe_fee(row: FeeEvent, before: FeeEvent | None) -> Words:
+    """Describe a fee that was added or changed. A new last day to pay is left to the notice that set it."""
+    if before is None and not row.amount:
+        return _("Waived"), []
+    if before is None:
+        return _("Charged: %(amount)s") % {"amount": euros(row.amount)}, []
+    sentences = []
+    if row.member_id != before.member_id:
+        sentences.append(_("Taken over from a merged record"))
+    if row.amount != before.amount:
+        message = _("Amount changed from %(old)s to %(new)s") if row.amount else _("Waived: it was %(old)s")
+        sentences.append(message % {"old": euros(before.amount), "new": euros(row.amount)})
+    # The time goes back when a reminder is recalled before it has left.
+    if row.reminded_at and (before.reminded_at is None or row.reminded_at > before.reminded_at):
+        sentences.append(_("Reminder sent"))
+    _sentence, changes = edited(row, before)
+    return ". ".join(sentences), [change for change in changes if change.field.name == "invoice_number"]
+
+
+def describe_notice(notice: PaymentNotice, before: None) -> Words:
+    """Describe a notice with its number, amount and last day."""
+    values = {"number": notice.number, "amount": euros(notice.to_pay), "day": short_date(notice.due_on)}
+    return _("Notice %(number)s issued: %(amount)s to pay by %(day)s") % values, []
+
+
+def describe_payment(payment: Payment, before: None) -> Words:
+    """Describe a payment with its amount, day and source, or a reversal with its cause."""
+    if payment.reverses_id:
+        message = _("Payment undone: %(amount)s, %(cause)s")
+    elif payment.bank_entry_id:
+        message = _("Payment from a bank statement: %(amount)s, received on %(day)s")
+    else:
+        message = _("Payment recorded by hand: %(amount)s, received on %(day)s")
+    values = {"amount": euros(abs(payment.amount)), "day": short_date(payment.day)}
+    return message % {**values, "cause": payment.get_cause_display()}, []
+
+
+def _of_fee(trail: Trail) -> Trail:
+    """Complete a trail whose rows are about a fee: the member's log includes them, and they are named in one query."""
+    fee = trail.about[Fee]
+    return replace(
+        trail,
+        about={Fee: fee, Member: f"{fee}__member"},
+        annotations={
+            "log_member": F(f"{fee}__member__name"),
+            "log_kind": F(f"{fee}__kind"),
+            "log_year": F(f"{fee}__year"),
+        },
+        name=lambda row: f"{row.log_member} – {Fee(kind=row.log_kind, year=row.log_year).title}",
+    )
+
+
+TRAILS = [
+    Trail(FeeSettingsEvent, {FeeSettings: "pgh_obj"}, describe_settings),
+    Trail(
+        FeeClassEvent,
+        {FeeSettings: "settings"},
+        describe_class,
+        annotations={"settings": Value(FeeSettings.PRIMARY_KEY)},
+    ),
+    _of_fee(Trail(FeeEvent, {Fee: "pgh_obj"}, describe_fee)),
+    _of_fee(Trail(PaymentNotice, {Fee: "fee"}, describe_notice, at="issued_at", by="issued_by")),
+    _of_fee(Trail(Payment, {Fee: "fee"}, describe_payment, at="recorded_at", by="recorded_by", may_repeat=True)),
+]
+
+
+def fee_entries(fee: Fee) -> list[Entry]:
+    """Return the entries of a fee's timeline."""
+    entries = []
+    for line in lines_about(fee):
+        what, *details = line.sentences or [_("Details changed")]
+        entries.append(Entry(line.at, "euro", what, who=_author(line), details=details, changes=line.changes))
+    return entries
+
+
+def member_entries(member: Member) -> list[Entry]:
+    """Return the entries about a member's fees for its timeline. The caller must check `sees_fees`."""
+    lines = lines_about(member, logged_for=Fee)
+    fees = Fee._base_manager.in_bulk({line.record.key for line in lines})
+    return [
+        Entry(
+            at=line.at,
+            icon="euro",
+            what="",
+            subject=fees[line.record.key].title,
+            address=line.address,
+            who=_author(line),
+            details=line.sentences,
+            changes=line.changes,
+            topic=TOPIC,
+        )
+        for line in lines
+    ]
+
+
+def _author(line: LogLine) -> str:
+    """Return who did what the line describes."""
+    return str(line.by or line.manner)

@@ -1,0 +1,51 @@
+"""Erasing what bank entries say about their payers, who can be private persons.
+
+The day, the amount and the key of an entry stay, so its payments still count and no later statement repeats them.
+"""
+
+from datetime import timedelta
+
+from django.db.models import Q, QuerySet, Value
+from django.utils import timezone
+
+from cluster_portal.country.lt.search import bare
+from members.models import BankEntry, User
+
+ERASED = {"payer_name": "", "payer_iban": "", "purpose": ""}
+
+
+def erase_payers(entries: QuerySet[BankEntry]) -> int:
+    """Erase the payer's name, account and purpose from these entries, and return their number."""
+    return entries.update(**ERASED)
+
+
+def with_payers() -> QuerySet[BankEntry]:
+    """Return the entries that have anything to erase."""
+    return BankEntry.objects.exclude(**ERASED)
+
+
+def old_entries(period: timedelta) -> QuerySet[BankEntry]:
+    """Return the entries that still name their payers and are older than the retention period."""
+    return with_payers().filter(day__lt=timezone.localdate() - period)
+
+
+def of_same_payer(entry: BankEntry) -> QuerySet[BankEntry]:
+    """Return the entry and all others with its payer's name or account, unless they have been erased."""
+    is_same = Q(pk=entry.pk)
+    if entry.payer_name:
+        is_same |= Q(payer_name__iexact=entry.payer_name)
+    if entry.payer_iban:
+        is_same |= Q(payer_iban=entry.payer_iban)
+    return with_payers().filter(is_same)
+
+
+def paid_in_name_of(user: User) -> QuerySet[BankEntry]:
+    """Return the entries whose payer has the user's full name.
+
+    Banks write names in either order, in capitals and often without diacritics. A single name could be anybody's.
+    """
+    if not user.first_name or not user.last_name:
+        return BankEntry.objects.none()
+    first, last = Value(user.first_name), Value(user.last_name)
+    named = BankEntry.objects.exclude(payer_name="").alias(payer=bare("payer_name"))
+    return named.filter(Q(payer=bare(first, last)) | Q(payer=bare(last, first)))
