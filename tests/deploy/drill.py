@@ -1,4 +1,4 @@
-"""`make drill`: install real servers, upgrade from 1.0.0 and roll back under load, then pause and restore."""
+"""`make drill`: install real servers, upgrade from 1.0.0, upgrade and roll back under load, and restore."""
 
 import json
 import os
@@ -75,9 +75,10 @@ def git(folder: Path, *words: str) -> str:
 
 @pytest.fixture(scope="module")
 def versions(tmp_path_factory) -> Path:
-    """Create a Git repository with three branches to install from.
+    """Create a Git repository with four branches to install from.
 
     - `released` is version 1.0.0.
+    - `present` is this code.
     - `main` is this code plus a migration and a changed style sheet, like a typical release.
     - `broken` cannot start its web server, and its migration drops a column that the others need.
     """
@@ -98,6 +99,8 @@ def versions(tmp_path_factory) -> Path:
     commit("released")
     git(code, "rm", "-r", "--quiet", ".")
     subprocess.run(["sh", "-c", COPY, code], cwd=ROOT, check=True)
+    git(code, "switch", "--quiet", "--create", "present")
+    commit("present")
     for branch, changed, addition, old_code_works, change in (
         ("main", "static/css/portal.css", "/* changed */", True, "ADD COLUMN more integer NOT NULL DEFAULT 0"),
         ("broken", "cluster_portal/wsgi.py", "raise SystemExit", False, "DROP COLUMN slug CASCADE"),
@@ -151,13 +154,24 @@ def home(server: Machine) -> str:
     return server.run(*VISITOR, "show", "/")
 
 
-def test_version_1_0_0_is_upgraded_to_this_code_and_rolled_back_and_no_visitor_is_lost(versions):
+def test_version_1_0_0_is_upgraded_with_a_pause_and_the_next_release_without_losing_a_visitor(versions):
     with new_server(versions, "released") as server:
         install(server)
+        released = home(server)
+        # Version 1.0.0 does not know the desk area of fees, so it cannot serve on the migrated database.
+        said = server.run("portal", "upgrade", "present")
+        assert "the portal pauses" in said
+        assert said.endswith(" serves.\n")
+        assert "portal rollback --yes" in server.run("portal", "rollback", status=2)
+        assert "portal resume" in server.run("portal", "rollback", "--yes")
+        assert home(server) == released
+
+        # The restored portal has not been resumed, which its health check would report.
+        server.run("portal", "upgrade", "--anyway", "present")
         before = home(server)
         server.run("sh", "-c", f"echo '{KILLER}' >> \"$(echo /etc/python3.*/sitecustomize.py)\"")
-        with Visitors(server):  # The migrations since 1.0.0 are compatible with its code, so there is no downtime.
-            assert server.run("portal", "upgrade", "main").endswith(" serves.\n")
+        with Visitors(server):  # The next release's migration is compatible with this code, so there is no downtime.
+            assert server.run("portal", "upgrade", "--anyway", "main").endswith(" serves.\n")
             after = home(server)
             server.run("env", "KILLED=1", "portal", "rollback", status=-SIGKILL)
             assert server.run("portal", "rollback").endswith(" serves.\n")

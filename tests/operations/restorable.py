@@ -24,6 +24,7 @@ from cluster_portal.operations.backup.files import named_files, uploads
 from tests import factories
 from tests.applications.guarded import create_records
 from tests.conftest import storages_in
+from tests.members.fees import factories as fees
 
 # Backup and restore write to these tables themselves, so comparisons skip them.
 OF_OPERATIONS = {"operations_backup", "operations_heartbeat", "base_restoredcopy"}
@@ -70,10 +71,14 @@ class Portal:
 
 
 def fill(portal: Portal) -> None:
-    """Create an open ballot, minutes, seals, a logo and an attachment, and then make a backup."""
+    """Create an open ballot, minutes, seals, a logo, an attachment and a paid fee, and then make a backup."""
     application = create_records().application
     factories.member("Su ženklu").logo.save("logo.png", ContentFile(b"logo" * 1000))
     Attachment(application=application, name="a.pdf", size=1).file.save("a.pdf", ContentFile(b"pdf" * 1000))
+    fees.fee_settings()
+    fee = fees.fee()
+    fees.notice(fee)
+    fees.payment(fee)
     seals.make_seal()
     portal.archive = portal.back_up()
     portal.state = state()

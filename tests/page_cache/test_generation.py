@@ -21,9 +21,10 @@ from cluster_portal.base.required import required
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import Announcement, Subscription
 from cluster_portal.page_cache.generation import BYTES_MAX, Generation, read
-from members.models import Area, County, Member, Municipality, Tag
+from members.models import Area, County, FeeClass, FeeSettings, Member, Municipality, Tag
 from news.models import Post
 from tests import factories
+from tests.members.fees.factories import fee_settings
 from tests.processes import database_url
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -73,6 +74,8 @@ CHANGES = {
     "deletion": lambda: Member.objects.all().delete(),
     "decision rule": lambda: DecisionRule.objects.create(voting_days=9),
     "identity": lambda: Identity.objects.update(licence="zero"),
+    "class of fee": lambda: FeeClass.objects.create(amount=600),
+    "entry fee": lambda: FeeSettings.objects.update(entry_fee=50),
     "a command": lambda: call_command("make_members", 1, stdout=io.StringIO()),
     "SQL": lambda: sql("UPDATE members_member SET website = 'https://alfa.lt'"),
     "COPY": copy_in,
@@ -262,6 +265,7 @@ def test_every_table_that_a_public_page_reads_is_watched(client, founders, coord
     member.municipality_id = "LT-25"
     member.save()
     post = required(Post.objects.first())
+    fee_settings()
     paths = [
         "/",
         "/apie/",

@@ -17,6 +17,7 @@ from django.utils import translation
 from applications.minutes_words import words_of
 from applications.models import Minutes
 from cluster_portal.base.requests.emailed_links import NOT_VALID
+from cluster_portal.desk.permissions import DeskArea, is_lead
 from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.operations.backup import restoring
 from cluster_portal.operations.backup.archive import DUMP, checked
@@ -25,11 +26,12 @@ from cluster_portal.operations.backup.files import uploads
 from cluster_portal.operations.checks import CHECKS, OF_DATABASE, findings, work
 from cluster_portal.operations.checks.finding import State
 from members.accounts.second_factor import SecondFactorAdapter
-from members.models import User
+from members.models import Member, User
 from news.calls import emails as call_emails
 from news.emails import mails_about
 from news.events.emails import mails_to_registered
 from news.models import Post
+from tests.members.fees import factories as fees
 from tests.operations.restorable import restorable
 
 ARCHIVES = sorted(Path(__file__).parent.glob("*.tar.xz"))
@@ -136,6 +138,25 @@ def refused_links() -> Iterator[str]:
                 yield path
 
 
+def _expect_fees_area(people: list[dict]) -> None:
+    """Give the area of fees to those of an archive's people who worked on everything, as the migration does."""
+    leads = [one for one in people if set(one["desk_areas"]) == {"applications", "members", "news", "settings"}]
+    assert leads
+    for lead in leads:
+        lead["desk_areas"] = DeskArea.values
+
+
+def _check_that_fees_can_be_charged() -> None:
+    """Check that the lead coordinator switches fees on, and that an earlier member is charged and pays."""
+    assert is_lead(User.objects.get(email="coordinator@example.org"))
+    desk = _client_of("coordinator")
+    desk.post("/admin/fees/settings/", {"payee": "A", "iban": fees.IBAN, "days_to_pay": 30, "class-0-amount": "600"})
+    fee = fees.fee(Member.objects.get(slug="pavyzdine-gamykla"))
+    notice = fees.notice(fee)
+    fees.payment(fee)
+    assert notice.number in desk.get(f"/admin/log/?of=members.member:{fee.member_id}").text
+
+
 def _check_what_came_with_1_1_0() -> None:
     """Check the waiting list's order, that members-only files stay private, and the emails of events and calls."""
     event = Post.objects.get(slug="suvirinimo-mokymai")
@@ -177,6 +198,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             now = contents()
             # Restoring updates the heartbeat, and any migration that writes data changes `public_mark`.
             del before["operations_heartbeat"], before["public_mark"]
+            _expect_fees_area(before["members_user"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             files = {name: sha256(uploads().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP}
             assert files == {name: manifest.parts[name][1] for name in files}
@@ -186,6 +208,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             assert all(
                 words_of(minutes, "lt") for minutes in Minutes.objects.all()
             )  # An admission renders the minutes again, so old ones must still render.
+            _check_that_fees_can_be_charged()
             second_factors = Authenticator.objects.filter(type=Authenticator.Type.TOTP)
             assert [SecondFactorAdapter().decrypt(app.data["secret"]) for app in second_factors] != []
             checks = {*CHECKS, *OF_DATABASE} - {work.backup}  # The last backup is as old as the archive.
