@@ -5,11 +5,10 @@ from datetime import date, timedelta
 from decimal import Decimal
 
 from django.db import models
-from django.db.models import F, Q
 
 from cluster_portal.base.money import ZERO
 from members.fees import ledger, notices
-from members.fees.proposals import months_left, share
+from members.fees.proposals import MONTHS, months_left, share
 from members.models import Departure, Fee, Member, User
 
 
@@ -26,10 +25,15 @@ def last_day_of_membership(leaves_on: date) -> date:
     return leaves_on - timedelta(days=1)
 
 
+def is_for_later_year(fee: Fee, leaves_on: date) -> bool:
+    """Return whether this is the yearly fee of a year in which the organisation is no longer a member."""
+    return fee.kind == Fee.Reason.YEARLY and fee.year > last_day_of_membership(leaves_on).year
+
+
 def open_fees(member: Member, leaves_on: date) -> list[Fee]:
     """Return the member's unpaid fees, and its yearly fees for the years after it leaves even if they are paid."""
-    is_later = Q(kind=Fee.Reason.YEARLY, amount__gt=0, year__gt=last_day_of_membership(leaves_on).year)
-    return list(Fee.objects.filter(Q(paid__lt=F("amount")) | is_later, member=member).select_related("member"))
+    charged = Fee.objects.filter(member=member, amount__gt=0).select_related("member")
+    return [fee for fee in charged if fee.left or is_for_later_year(fee, leaves_on)]
 
 
 def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
@@ -40,17 +44,16 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
     """
     if choice == OnLeaving.KEEP:
         return fee.amount
-    last_day = last_day_of_membership(leaves_on)
-    is_yearly = fee.kind == Fee.Reason.YEARLY
-    if is_yearly and fee.year > last_day.year:
+    if is_for_later_year(fee, leaves_on):
         return ZERO
     if choice == OnLeaving.WAIVE:
         return fee.paid
-    if not is_yearly or fee.year < last_day.year:
+    last_day = last_day_of_membership(leaves_on)
+    if fee.kind != Fee.Reason.YEARLY or fee.year < last_day.year:
         return fee.amount
     # The fee of a member that joined during the year is already for fewer months.
     months_charged = months_left(fee.member.joined_on, fee.year)
-    months_after_leaving = 12 - last_day.month
+    months_after_leaving = MONTHS - last_day.month
     if months_charged <= months_after_leaving:
         return fee.paid
     return max(share(fee.amount, months_charged - months_after_leaving, of=months_charged), fee.paid)

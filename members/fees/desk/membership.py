@@ -25,6 +25,8 @@ from members.models import Departure, Fee, Member, MembershipStep, User
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
+LOWERING = (OnLeaving.MONTHS, OnLeaving.WAIVE)
+
 
 class TouchesFees(Step[Member]):
     """A step on a member that changes its fees. Only the staff who see fees are told so."""
@@ -97,9 +99,11 @@ class AsksAboutFees(DatedStep):
         return choices
 
     def _hint(self) -> str:
-        """Return the day for which the amounts hold, and whether a change is emailed."""
+        """Return the day for which the amounts hold, what becomes of later years, and whether a change is emailed."""
         message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
         sentences = [message % {"day": short_date(self.typed_day)}]
+        if any(leaving.is_for_later_year(fee, self.typed_day) for fee in self.open_fees):
+            sentences.append(_("The last two choices drop the fees for the years after it leaves."))
         if any(fee.due_on for fee in self.open_fees):
             sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
         return " ".join(sentences)
@@ -107,12 +111,15 @@ class AsksAboutFees(DatedStep):
     def clean(self) -> dict[str, Any]:
         """Refuse once to lower the fees if they are no longer those that the page has shown."""
         cleaned = super().clean()
+        # If the day of joining is unknown, nothing else stops a mistyped year from making every fee a later one.
+        if "day" in cleaned and cleaned["day"].year not in YEARS and self.record.fees.exists():
+            self.add_error("day", _("Choose the day."))
         if not self.open_fees:
             return cleaned
         current = self.initial["seen_fees"]
         seen = self.data.get("seen_fees") or current
         self.data = {**dict(self.data.items()), "seen_fees": current}
-        if cleaned.get("open_fees") in (OnLeaving.MONTHS, OnLeaving.WAIVE) and seen != current:
+        if cleaned.get("open_fees") in LOWERING and seen != current:
             self.add_error("open_fees", _("The open fees are not those that you saw. Check them and confirm again."))
         return cleaned
 
@@ -121,9 +128,9 @@ class AsksAboutFees(DatedStep):
         preview = super().preview()
         sentences = list(preview.sentences)
         for fee in self.open_fees:
-            message = _("Open: %(fee)s, %(amount)s.")
+            message = _("%(fee)s: %(amount)s, unpaid.")
             if fee.paid:
-                message = _("Open: %(fee)s, %(amount)s, of which %(paid)s is paid.")
+                message = _("%(fee)s: %(amount)s, of which %(paid)s is paid.")
             sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount), "paid": euros(fee.paid)})
         return replace(preview, sentences=sentences)
 
@@ -138,6 +145,8 @@ class AsksAboutFees(DatedStep):
         if self.announced and day > timezone.localdate():
             if choice:
                 leaving.decide_ahead(self.announced, self.open_fees, choice)
+            if choice in LOWERING:
+                return f"{message} " + _("The fees change on that day.")
             return message
         if choice:
             leaving.close_fees(self.open_fees, choice, day, by)

@@ -33,9 +33,10 @@ class ProposeFees(YearStep):
         """Add a field with the proposed amount for each member."""
         super().__init__(*args, **kwargs)
         for proposal in self.proposals:
-            self.fields[f"amount_{proposal.member.pk}"] = AmountField(
-                label=str(proposal.member), initial=proposal.amount, required=False
-            )
+            name = f"amount_{proposal.member.pk}"
+            self.fields[name] = AmountField(label=str(proposal.member), initial=proposal.amount, required=False)
+            # A screen reader then reads the reasons for the amount, and its error if it has one.
+            self.fields[name].widget.attrs["aria-describedby"] = f"why-{proposal.member.pk} id_{name}_error"
 
     @cached_property
     def proposals(self) -> list[FeeProposal]:

@@ -7,6 +7,7 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import end_confirmed
 from members.fees import ledger
 from members.fees.leaving import amount_on_leaving
@@ -79,6 +80,12 @@ def test_without_an_answer_the_fee_stays_owed(client, fee):
     assert outcome(fee) == ("former", 600)
 
 
+def test_a_mistyped_year_drops_no_fee(client, fee):
+    Member.objects.update(joined_on=None)
+    client.post(end_url(fee), {**ENDING, "day": "0024-04-01", "open_fees": "months"})
+    assert outcome(fee) == ("active", 600)
+
+
 def test_other_staff_neither_see_nor_change_the_fee(client, fee):
     client.force_login(factories.person(is_staff=True, desk_areas=["members"]))
     page = client.get(end_url(fee))
@@ -113,11 +120,13 @@ def let_the_day_come() -> None:
 
 
 def test_the_answer_takes_effect_on_the_confirmed_day_for_the_fees_that_it_was_about(fee, departure):
+    fees.notice(fee)
     fees.payment(fee, "100")
     added = fees.fee(fee.member, "70", year=2022, kind=Fee.Reason.DEBT)
     let_the_day_come()
     assert outcome(fee) == ("former", 100)
     assert outcome(added) == ("former", 70)
+    assert OutgoingMail.objects.filter(topic=f"fee:{fee.pk}").count() == 1
 
 
 def test_an_amount_that_was_changed_after_the_answer_stays(fee, departure):
