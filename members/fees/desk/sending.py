@@ -88,14 +88,15 @@ class SendNotices(YearStep):
         )
         sentences = [
             issued % {"count": count, "total": euros(total)},
-            _("Each member gets one email with a PDF, even if it has opted out of other emails."),
             _("Payee: %(payee)s, %(iban)s") % {"payee": self.record.payee, "iban": self.record.iban_in_groups},
             _last_day_sentence(),
         ]
-        unreached = [str(dispatch.payer.member) for dispatch in self.dispatches if not dispatch.payer.recipients]
+        unreached = [dispatch.payer.member for dispatch in self.dispatches if not dispatch.payer.recipients]
+        if len(unreached) < len(self.dispatches):
+            sentences.append(_("Each member gets one email with a PDF, even if it has opted out of other emails."))
         if unreached:
             message = _("No email address is known for: %(members)s. Their notices are issued for you to pass on.")
-            sentences.append(message % {"members": ", ".join(unreached)})
+            sentences.append(message % {"members": notices.some_names(unreached)})
         return Preview(sentences)
 
     def extra_context(self) -> dict[str, object]:
