@@ -199,7 +199,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         if "_save" in request.POST:
             self.lock(None)
         current_filter = filter_of(request.GET)
-        saved_filters = list(SavedFilter.objects.filter(page=self.opts.label_lower))
+        saved_filters = self.saved_filters(request)
         context = {
             "title": self.list_title,
             "saved_filters": saved_filters,
@@ -211,6 +211,10 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         if getattr(response, "template_name", "") == "admin/invalid_setup.html":
             return redirect(request.path)
         return response
+
+    def saved_filters(self, request: HttpRequest) -> list[SavedFilter]:
+        """Return the filters that staff have saved for this list."""
+        return list(SavedFilter.objects.filter(page=self.opts.label_lower))
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
         """Return the record with this ID, or None. An empty `from_field` means the primary key.

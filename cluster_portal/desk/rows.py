@@ -39,7 +39,7 @@ class Source:
     title: str | Promise
     # A function that returns the records. It gets the current user or, in a search, the query.
     records: Callable[[Any], QuerySet]
-    # The URL name of a record's page, which takes its primary key.
+    # The URL name of a record's page, which takes its `key`.
     page: str
     # The fields or expressions for a record's name and its time.
     label: str | Combinable = "name"
@@ -69,6 +69,8 @@ class Source:
     is_event: bool = False
     # For a search, a function that selects the records which the user may not find. An empty filter selects none.
     hidden_from: Callable[[Account], Q] = lambda user: Q()
+    # The field that identifies a record in the URLs of its pages, and when it is snoozed.
+    key: str = "pk"
 
     @property
     def whole_list_address(self) -> str:
@@ -182,7 +184,7 @@ def _columns(source: Source, records: QuerySet, most: int, newest_first: bool) -
     """Return the first `most` records in columns that have the same types for every source."""
     columns = records.values(
         row_source=Value(source.name),
-        row_key=Cast("pk", TextField()),
+        row_key=Cast(source.key, TextField()),
         row_label=Cast(source.label, TextField()),
         row_moment=Cast(source.moment, DateTimeField()),
         row_details=JSONObject(**source.details),

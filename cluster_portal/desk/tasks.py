@@ -19,7 +19,8 @@ def forget_snoozed() -> None:
     snoozes = Snooze.objects.filter(source__in=sources).select_related("person").order_by("source", "person")
     for (source_name, person), group in groupby(snoozes, lambda snooze: (snooze.source, snooze.person)):
         snooze_pks = {snooze.record: snooze.pk for snooze in group}
-        waiting = sources[source_name].records(person).order_by().annotate(row_key=Cast("pk", TextField()))
+        source = sources[source_name]
+        waiting = source.records(person).order_by().annotate(row_key=Cast(source.key, TextField()))
         still_waiting = set(waiting.filter(row_key__in=list(snooze_pks)).values_list("row_key", flat=True))
         obsolete_pks = [pk for record, pk in snooze_pks.items() if record not in still_waiting]
         Snooze.objects.filter(pk__in=obsolete_pks).delete()

@@ -133,7 +133,8 @@ def _without_snoozed(records: QuerySet, source: Source, person: Account) -> Quer
     A record is hidden until a chosen date or, if it was marked as seen, until it changes.
     """
     records = records.annotate(waiting_since=Cast(source.moment, DateTimeField()))
-    snoozes = Snooze.objects.filter(person=person.pk, source=source.name, record=Cast(OuterRef("pk"), TextField()))
+    key = Cast(OuterRef(source.key), TextField())
+    snoozes = Snooze.objects.filter(person=person.pk, source=source.name, record=key)
     until_later = Q(until__gt=timezone.localdate())
     seen_since_last_change = Q(until=None, snoozed_at__gte=OuterRef("waiting_since"))
     return records.filter(~Exists(snoozes.filter(until_later | seen_since_last_change)))
@@ -183,7 +184,7 @@ class SnoozeForm(Prompts, forms.Form):
         for source in sources:
             if source.name == name and keys == [ALL]:
                 shown = _without_snoozed(source.records(person), source, person)
-                keys = sorted({str(key) for key in shown.values_list("pk", flat=True)})
+                keys = sorted({str(key) for key in shown.values_list(source.key, flat=True)})
         until = self.cleaned_data["until"]
         Snooze.objects.bulk_create(
             [Snooze(person_id=person.pk, source=name, record=key, until=until) for key in keys],

@@ -9,7 +9,7 @@ from django.contrib.admin.views.main import ChangeList
 from django.core.exceptions import PermissionDenied
 from django.db import models
 from django.db.models import F, Q
-from django.http import FileResponse, HttpRequest, HttpResponse, HttpResponseBase
+from django.http import FileResponse, HttpRequest, HttpResponse, HttpResponseBase, QueryDict
 from django.shortcuts import redirect
 from django.template.loader import render_to_string
 from django.urls import URLPattern, path, reverse
@@ -22,6 +22,7 @@ from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.base.dates import short_date
 from cluster_portal.country.lt.search import array, query_words, searched
 from cluster_portal.desk.admin import submitted_data
+from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.overviews import AdminWithOverview, OverviewChangeList
 from members.desk.contacts import contacts_of
 from members.desk.filters import (
@@ -38,6 +39,8 @@ from members.desk.filters import (
 from members.desk.involvement import last_activity
 from members.directory.highlight import former_name
 from members.directory.views import EXPORTS
+from members.fees.desk.register import UnpaidFilter, balance_cells
+from members.fees.permissions import may_open_fees
 from members.files.downloads import DownloadForm, chosen_filters
 from members.mailings import new_mailing
 from members.models import Member, Transfer
@@ -57,6 +60,10 @@ class MemberChangeList(OverviewChangeList):
         moments = dict(on_page.order_by().values_list("pk", last_activity()))
         for member in self.result_list:
             member.last_activity = moments.get(member.pk)
+        if may_open_fees(request):
+            cells = balance_cells(list(self.result_list))
+            for member in self.result_list:
+                member.balance_cell = cells.get(member.pk)
 
 
 class MemberList(AdminWithOverview[Member]):
@@ -91,6 +98,26 @@ class MemberList(AdminWithOverview[Member]):
     def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[ChangeList]:
         """Return the class that selects the rows of the list."""
         return MemberChangeList
+
+    def get_list_display(self, request: HttpRequest) -> list[Any]:
+        """Add the balance for the staff who see fees. It comes last, because saved filters sort by column number."""
+        if may_open_fees(request):
+            return [*self.list_display, "balance"]
+        return list(self.list_display)
+
+    def get_list_filter(self, request: HttpRequest) -> list[Any]:
+        """Add the filter by fees for the staff who see them. Its query parameter is refused for all others."""
+        status, *others = self.list_filter
+        if may_open_fees(request):
+            return [status, UnpaidFilter, *others]
+        return [status, *others]
+
+    def saved_filters(self, request: HttpRequest) -> list[SavedFilter]:
+        """Leave out the saved filters by fees for the staff who do not see fees."""
+        saved = super().saved_filters(request)
+        if may_open_fees(request):
+            return saved
+        return [one for one in saved if UnpaidFilter.parameter_name not in QueryDict(one.query)]
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Member]:
         """Return the members, leaving out those entered by mistake unless the list is filtered by that status.
@@ -135,6 +162,11 @@ class MemberList(AdminWithOverview[Member]):
     def joined(self, member: Member) -> str:
         """Return the member's joining date in the user's date format."""
         return short_date(member.joined_on)
+
+    @admin.display(description=_("fees"))
+    def balance(self, member: Member) -> str | None:
+        """Return what the member owes or has overpaid, or None if it has never had a fee."""
+        return getattr(member, "balance_cell", None)
 
     def get_search_results(
         self, request: HttpRequest, queryset: models.QuerySet[Member], search_term: str
@@ -192,7 +224,8 @@ class MemberList(AdminWithOverview[Member]):
                 what=form.cleaned_data["what"],
                 file=filename,
                 rows=row_count,
-                details=filters,
+                # Staff who do not see fees read this log too.
+                details=chosen_filters(changelist, leave_out=UnpaidFilter),
             )
             return FileResponse(BytesIO(content), as_attachment=True, filename=filename)
         back = f"{reverse('admin:members_member_changelist')}?{request.GET.urlencode()}"

@@ -12,7 +12,8 @@ from members.desk.duplicates import resembling
 from members.desk.involvement import ACTIVITIES, activity_entries, figures_of
 from members.desk.steps import legal_steps
 from members.fees import history
-from members.fees.permissions import sees_fees
+from members.fees.desk.register import fees_card
+from members.fees.permissions import may_open_fees
 from members.models import Departure, Mailing, Member, MemberAccessRequest, MemberInvitation, RecordChange
 from members.people.access_list import remarks_on_access
 from members.people.contact_persons import unrepresented, with_contact
@@ -30,6 +31,8 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
         "figures": figures_of(member),
         "timeline": _timeline(request, member),
     }
+    if may_open_fees(request):
+        context["fees_card"] = fees_card(member)
     if member_admin.has_change_permission(request, member):
         access_requests = MemberAccessRequest.waiting_for_coordinator().filter(organisation=member)
         context |= {
@@ -50,7 +53,7 @@ def _timeline(request: HttpRequest, member: Member) -> Timeline:
     """Return the member's timeline. An activity is among its filters only once its figure has been opened."""
     topics = {activity.name: activity.title for activity in ACTIVITIES if activity.name == request.GET.get("show")}
     entries = [*logged_entries(member), *activity_entries(member, request.user), *_email_entries(member)]
-    if sees_fees(request.user) and (about_fees := history.member_entries(member)):
+    if may_open_fees(request) and (about_fees := history.member_entries(member)):
         entries += about_fees
         topics[history.TOPIC] = _("Fees")
     return Timeline(request, member, entries, {EMAILS: _("Emails"), **topics})

@@ -12,5 +12,7 @@ def sees_fees(user: Account) -> bool:
 
 
 def may_open_fees(request: HttpRequest) -> bool:
-    """Return whether the desk's menu offers the fees to the user."""
-    return sees_fees(request.user)
+    """Return `sees_fees` for the request's user. One page asks several times, so the request keeps the answer."""
+    if "sees_fees" not in vars(request):
+        vars(request)["sees_fees"] = sees_fees(request.user)
+    return bool(vars(request)["sees_fees"])

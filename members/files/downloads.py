@@ -64,12 +64,14 @@ class DownloadForm(Prompts, forms.Form):
         return content, f"{name}.{extension}", len(rows) - 1
 
 
-def chosen_filters(changelist: ChangeList) -> str:
-    """Describe the search term and active filters of an admin list in one line of text."""
+def chosen_filters(changelist: ChangeList, leave_out: type | None = None) -> str:
+    """Describe an admin list's search term and active filters, except one of the class `leave_out`, in one line."""
     parts = []
     if changelist.query:
         parts.append(gettext("Search: %(words)s") % {"words": changelist.query})
     for list_filter in changelist.filter_specs:
+        if type(list_filter) is leave_out:
+            continue
         name = capfirst(list_filter.title)
         if isinstance(list_filter, TextFilter) and list_filter.typed:
             parts.append(f"{name}: {list_filter.typed}")

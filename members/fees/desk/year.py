@@ -1,11 +1,151 @@
 """The desk's page of a year's fees."""
 
-from django.http import HttpRequest, HttpResponse
-from django.utils.translation import gettext as _
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from operator import attrgetter
 
+from django.db.models import F, Q
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.functional import Promise
+from django.utils.translation import gettext as _
+from django.utils.translation import pgettext_lazy
+
+from cluster_portal.base.money import ZERO
 from cluster_portal.desk.admin import DeskAdmin
+from members.fees import ledger
+from members.fees.desk.base import YEARS, year_url
+from members.fees.desk.rows import FeeRow, rows_of
+from members.fees.notices import to_remind, to_send
+from members.fees.proposals import to_propose
+from members.models import Fee, FeeSettings, Member
+
+Standing = Fee.Standing
+# Each value of the query parameter `show` has a title, and the states of the fees that it lists.
+FILTERS: dict[str, tuple[str | Promise, set[str]]] = {
+    "": (pgettext_lazy("fees", "All"), set(Standing)),
+    "unpaid": (pgettext_lazy("fees", "Unpaid"), {Standing.OVERDUE, Standing.UNSENT, Standing.DUE}),
+    "overdue": (pgettext_lazy("fees", "Overdue"), {Standing.OVERDUE}),
+    "paid": (pgettext_lazy("fees", "Paid"), {Standing.PAID}),
+}
+# The table loads only these columns of a member, whose row also holds long texts.
+MEMBER_COLUMNS = ["member__name", "member__status", "member__logo"]
+
+
+@dataclass(frozen=True)
+class FeeList:
+    """Some rows of fees, and their sums."""
+
+    rows: Sequence[FeeRow]
+
+    def __len__(self) -> int:
+        """Return the number of fees."""
+        return len(self.rows)
+
+    def showing(self, name: str) -> "FeeList":
+        """Return the fees that the filter with this name lists."""
+        _title, states = FILTERS[name]
+        return FeeList([row for row in self.rows if row.state in states])
+
+    def _sum(self, part: Callable[[Fee], Decimal]) -> Decimal:
+        return sum((part(row.fee) for row in self.rows), ZERO)
+
+    @property
+    def amount(self) -> Decimal:
+        """Return the sum of the fees."""
+        return self._sum(attrgetter("amount"))
+
+    @property
+    def paid(self) -> Decimal:
+        """Return how much of the fees is paid, including part payments."""
+        return self._sum(attrgetter("paid"))
+
+    @property
+    def left(self) -> Decimal:
+        """Return what is left to pay."""
+        return self._sum(attrgetter("left"))
+
+    @property
+    def members(self) -> int:
+        """Return the number of members that these fees charge something."""
+        return len({row.fee.member_id for row in self.rows if row.fee.amount})
 
 
 def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
-    """Show the fees of the year in the query parameter `year`."""
-    return fee_admin.show(request, "admin/base_site.html", _("Fees"))
+    """Show the fees of the year in the query parameter `year`, and below them what is unpaid from earlier years."""
+    fee_settings = FeeSettings.current()
+    if fee_settings is None:
+        return redirect("admin:fees-settings")
+    year = _chosen_year(request)
+    show = request.GET.get("show", "")
+    if show not in FILTERS:
+        show = ""
+
+    rows = _rows_until(year)
+    fees = FeeList([row for row in rows if row.fee.year == year])
+    unpaid = fees.showing("unpaid")
+    overdue = fees.showing("overdue")
+    counts = {
+        "to_propose": to_propose(year).count(),
+        "to_send": to_send(year).count(),
+        "to_remind": to_remind(year).values("member").distinct().count(),
+    }
+    return fee_admin.show(
+        request,
+        "admin/members/fee/year.html",
+        _("Fees"),
+        subtitle=str(year),
+        year=year,
+        years=[(one, year_url(one)) for one in _selectable_years(year)],
+        year_url=year_url(year),
+        show=show,
+        filters=[(name, title, len(fees.showing(name))) for name, (title, _states) in FILTERS.items()],
+        fees=fees,
+        shown=fees.showing(show),
+        unpaid=unpaid,
+        overdue=overdue,
+        not_overdue=unpaid.left - overdue.left,
+        paid_up=fees.members - unpaid.members,
+        earlier=FeeList([row for row in rows if row.fee.year < year]),
+        overpayments=_overpayments(),
+        statement_until=fee_settings.statement_until,
+        awaits_money=any(row.fee.left for row in rows),
+        **counts,
+    )
+
+
+def _chosen_year(request: HttpRequest) -> int:
+    """Return the year that the query string names, or the current one if it names no possible year."""
+    asked_for = request.GET.get("year", "")
+    if asked_for in map(str, YEARS):
+        return int(asked_for)
+    return timezone.localdate().year
+
+
+def _selectable_years(chosen: int) -> list[int]:
+    """Return the years that have fees, the current one, the next one and the chosen one, newest first."""
+    current = timezone.localdate().year
+    with_fees = Fee.objects.order_by().values_list("year", flat=True).distinct()
+    return sorted({*with_fees, current, current + 1, chosen}, reverse=True)
+
+
+def _rows_until(year: int) -> list[FeeRow]:
+    """Return the year's fees and the unpaid ones of earlier years. The most urgent state comes first, then the name."""
+    fees = Fee.objects.filter(Q(year=year) | Q(year__lt=year, paid__lt=F("amount")))
+    own_columns = [field.name for field in Fee._meta.concrete_fields]
+    fees = fees.select_related("member").only(*own_columns, *MEMBER_COLUMNS).order_by("member", "year", "pk")
+    return sorted(rows_of(fees), key=attrgetter("urgency"))
+
+
+def _overpayments() -> list[tuple[Member, Decimal, str]]:
+    """Return each member that has paid more than all its fees, with the amount and the URL of its last payment's fee."""
+    last_paid_fees = Fee.objects.filter(payments__amount__gt=0).order_by("member_id", "-payments__pk")
+    fee_by_member = dict(last_paid_fees.distinct("member_id").values_list("member_id", "pk"))
+    overpaid = {pk: -balance for pk, balance in ledger.balances(fee_by_member).items() if balance < 0}
+    return [
+        (member, overpaid[member.pk], reverse("admin:members_fee_overview", args=[fee_by_member[member.pk]]))
+        for member in Member.objects.filter(pk__in=overpaid).only("name")
+    ]

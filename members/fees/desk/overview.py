@@ -1,0 +1,49 @@
+"""A fee's overview at the desk: how it stands, its payments and notices, and its history."""
+
+from decimal import Decimal
+
+from django.db.models import F, Sum
+from django.http import HttpRequest, HttpResponse
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.money import ZERO
+from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.navigation import Link
+from cluster_portal.desk.timeline import Timeline
+from members.fees import ledger
+from members.fees.desk.base import year_url
+from members.fees.desk.rows import rows_of
+from members.fees.history import fee_entries
+from members.fees.recipients import payer_of
+from members.models import Fee
+
+
+def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpResponse:
+    """Show the fee's overview."""
+    (row,) = rows_of(Fee.objects.filter(pk=fee.pk).select_related("member"))
+    payments = list(fee.payments.select_related("bank_entry").prefetch_related("reversals").order_by("-pk"))
+    received = sum((payment.amount for payment in payments), ZERO)
+    context = {
+        "row": row,
+        "fee": row.fee,
+        "member": row.fee.member,
+        "payments": payments,
+        "notices": list(reversed(row.fee.notices.all())),
+        "recipients": payer_of(fee.member_id).recipients,
+        "from_overpayment": max(fee.paid - received, ZERO),
+        "timeline": Timeline(request, fee, fee_entries(fee)),
+        "back_link": Link(_("Fees for %(year)s") % {"year": fee.year}, f"{year_url(fee.year)}#fee-{fee.pk}"),
+    }
+    if received > fee.amount:
+        context |= {
+            "surplus": received - fee.amount,
+            "covered": _covered_by_overpayments(fee.member_id),
+            "unspent": max(-ledger.balance(row.fee.member), ZERO),
+        }
+    return fee_admin.show(request, "admin/members/fee/overview.html", fee.title, **context)
+
+
+def _covered_by_overpayments(member_pk: int) -> list[tuple[Fee, Decimal]]:
+    """Return the member's fees that its overpayments cover, each with the covered amount."""
+    fees = Fee.objects.filter(member=member_pk).annotate(covered=F("paid") - Sum("payments__amount", default=ZERO))
+    return [(fee, fee.covered) for fee in fees.filter(covered__gt=0).order_by("year", "pk")]

@@ -1,0 +1,156 @@
+"""How the desk describes a fee: in the year's table, on the fee's overview and on the member's."""
+
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext, pgettext
+
+from cluster_portal.base.addresses import address
+from cluster_portal.base.dates import day_in_words
+from cluster_portal.base.money import euros
+from cluster_portal.desk.navigation import Link
+from members.models import Fee, Member, Payment, PaymentNotice
+from members.models.fees import FeeQuerySet
+
+
+class Badge(NamedTuple):
+    """A state as a word, a colour and a shape. The template tag `status` explains the values."""
+
+    word: str
+    tone: str
+    shape: str
+
+
+@dataclass(frozen=True)
+class FeeRow:
+    """A fee with its state in words, and with the steps that it allows. Load many with `rows_of`.
+
+    The URLs come from a cache, because a year's table has some fifteen hundred links.
+    """
+
+    fee: Fee
+
+    @cached_property
+    def state(self) -> Fee.Standing:
+        """Return how the fee stands today."""
+        return self.fee.state
+
+    @property
+    def urgency(self) -> int:
+        """Return the number by which lists sort the fee. Overdue fees come first, and waived ones last."""
+        return list(Fee.Standing).index(self.state)
+
+    @cached_property
+    def notice(self) -> PaymentNotice | None:
+        """Return the latest notice."""
+        return self.fee.notice
+
+    @cached_property
+    def payments(self) -> list[Payment]:
+        """Return the payments that have not been undone in full, oldest first."""
+        rows = list(self.fee.payments.all())
+        remaining = {row.pk: row.amount for row in rows if row.reverses_id is None}
+        for row in rows:
+            if row.reverses_id:
+                remaining[row.reverses_id] += row.amount
+        return [row for row in rows if remaining.get(row.pk)]
+
+    @cached_property
+    def badge(self) -> Badge:
+        """Return the fee's state as the desk shows it."""
+        if self.state == Fee.Standing.WAIVED:
+            return Badge(pgettext("fee", "Waived"), "neutral", "minus")
+        if self.state == Fee.Standing.PAID:
+            return Badge(pgettext("fee", "Paid"), "good", "check")
+        if self.fee.due_on is None:
+            return Badge(_("No notice yet"), "neutral", "circle-dashed")
+        if self.state == Fee.Standing.DUE:
+            return Badge(_("Due %(day)s") % {"day": day_in_words(self.fee.due_on)}, "neutral", "clock")
+        days = (timezone.localdate() - self.fee.due_on).days
+        word = ngettext("%(days)d day overdue", "%(days)d days overdue", days) % {"days": days}
+        return Badge(word, "late", "triangle-alert")
+
+    @property
+    def membership(self) -> str:
+        """Return the state of the membership if it is suspended or has ended, or else ""."""
+        if self.fee.member.status == Member.Status.SUSPENDED:
+            return _("Membership suspended")
+        if self.fee.member.status == Member.Status.FORMER:
+            return _("Former member")
+        return ""
+
+    @property
+    def rest(self) -> str:
+        """Return what is left of a fee that is paid in part, or "" for any other fee."""
+        if not self.fee.paid or not self.fee.left:
+            return ""
+        return _("%(amount)s left") % {"amount": euros(self.fee.left)}
+
+    @property
+    def last_step(self) -> str:
+        """Return the latest thing that was done about the fee, with its day."""
+        fee = self.fee
+        if self.state == Fee.Standing.WAIVED:
+            return ""
+        if self.state == Fee.Standing.PAID:
+            if not self.payments:
+                return _("Covered by an overpayment")
+            return _("Received %(day)s") % {"day": day_in_words(self.payments[-1].day)}
+
+        # Each step has the moment by which it is sorted, its text and the day that the text names.
+        steps = [(fee.created_at, _("Added %(day)s"), timezone.localdate(fee.created_at))]
+        if self.notice:
+            steps = [(self.notice.issued_at, _("Notice sent %(day)s"), timezone.localdate(self.notice.issued_at))]
+        if fee.reminded_at:
+            steps.append((fee.reminded_at, _("Reminded %(day)s"), timezone.localdate(fee.reminded_at)))
+        if self.payments:
+            payment = self.payments[-1]
+            steps.append((payment.recorded_at, _("Part received %(day)s"), payment.day))
+        _moment, text, day = max(steps)
+        return text % {"day": day_in_words(day)}
+
+    @property
+    def address(self) -> str:
+        """Return the URL of the fee's overview."""
+        return address("admin:members_fee_overview", self.fee.pk)
+
+    @property
+    def next_step(self) -> Link | None:
+        """Return the step that usually comes next, or None if nothing is left to pay."""
+        if self.state == Fee.Standing.UNSENT:
+            return Link(_("Send notice"), address("admin:fee-notice", self.fee.pk))
+        if self.fee.left:
+            return Link(_("Mark paid"), address("admin:fee-pay", self.fee.pk))
+        return None
+
+    @property
+    def other_steps(self) -> list[Link]:
+        """Return the entries of the fee's menu, except the destructive one."""
+        links = []
+        if self.notice:
+            links.append(Link(_("Open the notice"), address("admin:fees-notice-pdf", self.notice.pk)))
+        if self.state == Fee.Standing.UNSENT:
+            links.append(Link(_("Mark paid"), address("admin:fee-pay", self.fee.pk)))
+        elif self.fee.left:
+            links.append(Link(_("Send the notice again"), address("admin:fee-notice", self.fee.pk)))
+        links.append(Link(_("Change the amount"), address("admin:fee-amount", self.fee.pk)))
+        return links
+
+    @property
+    def destructive_step(self) -> Link | None:
+        """Return the step that waives an unpaid fee or undoes the payment of a paid one, if there is such a step."""
+        if self.fee.left:
+            return Link(_("Waive the fee"), address("admin:fee-waive", self.fee.pk))
+        if len(self.payments) == 1:
+            return Link(_("Undo the payment"), address("admin:fees-undo", self.payments[0].pk))
+        if self.payments:
+            return Link(_("Undo a payment"), f"{self.address}#payments")
+        return None
+
+
+def rows_of(fees: FeeQuerySet) -> list[FeeRow]:
+    """Return a row for each fee, using three queries."""
+    return [FeeRow(fee) for fee in fees.prefetch_related("notices", "payments")]

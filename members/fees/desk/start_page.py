@@ -1,0 +1,150 @@
+"""What the fees add to the desk's start page (a figure and to-do items) and to its search."""
+
+import re
+from datetime import date
+
+from django.db.models import Count, DateField, Exists, F, Q, QuerySet, Sum, Value
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.html import format_html
+from django.utils.translation import gettext, ngettext, pgettext_lazy
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.money import euros
+from cluster_portal.desk.figures import Figure
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.rows import Source, Urgency, facts
+from cluster_portal.desk.start_page import FigureSource
+from members.fees.notices import to_remind, to_send
+from members.fees.reminders import PAUSE_AFTER_REMINDER
+from members.models import Fee, FeeSettings, Member, PaymentNotice
+from members.models.fees import NOTICE_PREFIX
+
+FEE_PAGE = "admin:members_fee_overview"
+LEFT = F("amount") - F("paid")
+NOTICE_NUMBER = re.compile(rf"(?:{NOTICE_PREFIX}\W*)?([0-9]{{4}})\W*([0-9]{{1,6}})", re.IGNORECASE)
+
+
+def unpaid_fees() -> Figure | None:
+    """Add up what is left to pay of all years' fees, and count those that are overdue."""
+    is_overdue = Q(due_on__lt=timezone.localdate())
+    fees = Fee.objects.unpaid().aggregate(left=Sum(LEFT), count=Count("pk"), overdue=Count("pk", filter=is_overdue))
+    if not fees["count"]:
+        return None
+    line = gettext("None is overdue")
+    if fees["overdue"]:
+        line = format_html('<span class="late">{}</span>', gettext("%(overdue)d of %(count)d overdue") % fees)
+    url = reverse("admin:fees", query={"show": "unpaid"})
+    return Figure(label=gettext("Unpaid fees"), number=euros(fees["left"]), url=url, line=line)
+
+
+def year_without_fees() -> QuerySet[FeeSettings]:
+    """Return the settings, annotated with the current year, if there are members and no yearly fees for it yet."""
+    year = timezone.localdate().year
+    proposed = Fee._base_manager.filter(year=year, kind=Fee.Reason.YEARLY)
+    waiting = FeeSettings.objects.filter(~Exists(proposed), Exists(Member.objects.public()))
+    return waiting.annotate(year=Value(year), since=Value(date(year, 1, 1), DateField()))
+
+
+def not_reminded_lately() -> QuerySet[Fee]:
+    """Return the fees that call for a reminder, except those for which one has just been sent."""
+    return to_remind().exclude(reminded_at__gt=timezone.now() - PAUSE_AFTER_REMINDER)
+
+
+def newest_unsent_of_each_year() -> QuerySet[Fee]:
+    """Return one fee without a notice for each year that has any, because one step sends all notices of a year."""
+    newest = to_send().order_by("year", "-created_at").distinct("year")
+    return Fee._base_manager.filter(pk__in=newest.values("pk"))
+
+
+def newest_to_remind() -> QuerySet[Fee]:
+    """Return the newest fee that calls for a reminder, because the step of its year also covers the earlier years."""
+    newest = not_reminded_lately().order_by("-year", "-due_on")[:1]
+    return Fee._base_manager.filter(pk__in=newest.values("pk"))
+
+
+def members_and_sum(fees: QuerySet[Fee]) -> str:
+    """Say how many members have these fees, and what is left to pay of them."""
+    found = fees.aggregate(count=Count("member", distinct=True), left=Sum(LEFT, default=0))
+    return facts(ngettext("%(count)s member", "%(count)s members", found["count"]) % found, euros(found["left"]))
+
+
+FIGURES = [FigureSource(unpaid_fees, DeskArea.FEES)]
+WAITING = [
+    Source(
+        name="fees-to-propose",
+        title=_("Propose fees"),
+        records=lambda person: year_without_fees(),
+        page="admin:fees-propose",
+        key="year",
+        label="year",
+        moment="since",
+        row_title=_("Propose the fees for %(name)s"),
+        describe=lambda row: gettext("You can check and change each amount before any notice is sent."),
+        icon="euro",
+        button=pgettext_lazy("to do", "Propose"),
+        area=DeskArea.FEES,
+    ),
+    Source(
+        name="fees-to-send",
+        title=_("Send the payment notices"),
+        records=lambda person: newest_unsent_of_each_year(),
+        page="admin:fees-notices",
+        key="year",
+        label="year",
+        row_title=_("Send the payment notices for %(name)s"),
+        describe=lambda row: members_and_sum(to_send(int(row.key))),
+        icon="euro",
+        button=pgettext_lazy("to do", "Send…"),
+        area=DeskArea.FEES,
+    ),
+    Source(
+        name="fees-to-remind",
+        title=_("Remind members of overdue fees"),
+        records=lambda person: newest_to_remind(),
+        page="admin:fees-remind",
+        key="year",
+        label="year",
+        moment="due_on",
+        row_title=_("Remind members of overdue fees"),
+        describe=lambda row: members_and_sum(not_reminded_lately()),
+        icon="euro",
+        button=pgettext_lazy("to do", "Remind…"),
+        area=DeskArea.FEES,
+    ),
+    Source(
+        name="fees-of-former-members",
+        title=_("Collect or waive the fees of former members"),
+        records=lambda person: Fee.objects.unpaid().filter(member__status=Member.Status.FORMER),
+        page=FEE_PAGE,
+        label="member__name",
+        row_title=_("Collect or waive the fee of %(name)s"),
+        hint=_("Its membership has ended, and the fee is unpaid"),
+        icon="euro",
+        urgency=Urgency.HOUSEKEEPING,
+    ),
+]
+
+
+def search_notices(text: str) -> QuerySet[PaymentNotice]:
+    """Find the notice with this number, which may be typed without its letters, hyphens and leading zeros."""
+    number = NOTICE_NUMBER.fullmatch(text)
+    if number is None:
+        return PaymentNotice.objects.none()
+    return PaymentNotice.objects.filter(year=number[1], sequence=number[2], fee__in=Fee.objects.all())
+
+
+SEARCHED = [
+    Source(
+        name="payment-notices",
+        title=_("Payment notices"),
+        records=search_notices,
+        page=FEE_PAGE,
+        key="fee",
+        label="fee__member__name",
+        moment="issued_at",
+        describe=lambda row: PaymentNotice(**row.details).number,
+        details={"year": "year", "sequence": "sequence"},
+        icon="euro",
+    )
+]
