@@ -54,6 +54,7 @@ import members.directory.member_page
 import members.fees.billing
 import members.fees.desk.admin
 import members.fees.desk.settings
+import members.fees.desk.start_page
 import members.fees.desk.urls
 import members.fees.history
 import members.fees.mail_kinds
@@ -139,6 +140,7 @@ def register_start_page() -> None:
         *news.events.start_page.WAITING,
         *news.calls.start_page.WAITING,
         *news.start_page.WAITING,
+        *members.fees.desk.start_page.WAITING,
         *members.desk.start_page.WAITING,
         *cluster_portal.desk.notes.WAITING,
     ]
@@ -163,6 +165,7 @@ def register_start_page() -> None:
     start_page.PARTS += cluster_portal.mail.start_page.PARTS
     start_page.FIGURES += [
         *members.desk.start_page.FIGURES,
+        *members.fees.desk.start_page.FIGURES,
         *news.events.start_page.FIGURES,
         *applications.desk.start_page.FIGURES,
         *news.calls.start_page.FIGURES,
@@ -265,6 +268,7 @@ def register_desk_search_and_log() -> None:
         *applications.desk.start_page.SEARCHED,
         *news.start_page.SEARCHED,
         *members.desk.start_page.SEARCHED,
+        *members.fees.desk.start_page.SEARCHED,
         *news.events.start_page.SEARCHED,
         *cluster_portal.mail.start_page.SEARCHED,
     ]

@@ -8,8 +8,9 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.overviews import AdminWithOverview
 from cluster_portal.desk.permissions import DeskArea
+from members.fees.desk.overview import fee_overview
 from members.fees.ledger import lock_ledger
-from members.fees.permissions import sees_fees
+from members.fees.permissions import may_open_fees
 from members.models import Fee
 
 
@@ -24,12 +25,16 @@ class FeeAdmin(AdminWithOverview[Fee]):
 
     def has_view_permission(self, request: HttpRequest, obj: object = None) -> bool:
         """Keep fees out of the log and the start page of a cluster that charges none."""
-        return sees_fees(request.user)
+        return may_open_fees(request)
 
     def get_urls(self) -> list[URLPattern]:
         """Return only the list and the overview. Django's forms would change a fee without the ledger."""
         served = ("members_fee_changelist", "members_fee_overview")
         return [url for url in super().get_urls() if url.name in served]
+
+    def overview(self, request: HttpRequest, record: Fee) -> HttpResponse:
+        """Show the fee's overview."""
+        return fee_overview(request, self, record)
 
     def lock(self, object_id: str | None) -> None:
         """Lock the whole ledger, because a change of one fee can change how the member's others are covered."""

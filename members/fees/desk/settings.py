@@ -12,7 +12,7 @@ from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.steps import Preview, Step
 from members.fees.desk.settings_form import FeeSettingsForm
 from members.fees.ledger import lock_ledger
-from members.fees.permissions import sees_fees
+from members.fees.permissions import may_open_fees
 from members.models import Billing, Fee, FeeClass, FeeSettings, User
 
 
@@ -98,7 +98,7 @@ class FeeSettingsAdmin(DeskAdmin):
 
     def has_view_permission(self, request: HttpRequest, obj: object = None) -> bool:
         """Keep the settings out of the log of a cluster that charges no fees."""
-        return sees_fees(request.user)
+        return may_open_fees(request)
 
     def get_urls(self) -> list[URLPattern]:
         """Return only the two URLs to which the desk links, without Django's forms."""

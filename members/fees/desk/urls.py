@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from functools import partial
 
-from django.http import HttpResponse
+from django.http import HttpResponseBase
 from django.urls import URLPattern, path
 
 from cluster_portal.desk.admin import desk_admin_for
@@ -21,12 +21,13 @@ from members.fees.desk import (
     settings,
     statement,
     undoing,
+    workbook,
     year,
 )
 from members.models import Fee
 
 # Each page has its path, its URL name and its view. A view gets the admin of fees before the request.
-PAGES: list[tuple[str, str, Callable[..., HttpResponse]]] = [
+PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     ("", "fees", year.year_page),
     ("statement/", "fees-statement", statement.statement_page),
     ("<int:year>/propose/", "fees-propose", proposing.ProposeFees.serve),
@@ -39,6 +40,7 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponse]]] = [
     ("notices/<int:pk>/pdf/", "fees-notice-pdf", sending.notice_pdf),
     ("members/<int:pk>/billing/", "fees-billing", billing.ChangeBilling.serve),
     ("payments/<int:pk>/erase-payer/", "fees-erase-payer", erasing.ErasePayer.serve),
+    ("<int:year>/workbook/", "fees-workbook", workbook.download),
     ("payments/<int:pk>/undo/", "fees-undo", undoing.UndoPayment.serve),
 ]
 # These steps act on one fee. A step's URL name is "fee-" and its key.

@@ -141,7 +141,7 @@ def _rows_until(year: int) -> list[FeeRow]:
 
 
 def _overpayments() -> list[tuple[Member, Decimal, str]]:
-    """Return each member that has paid more than all its fees, with the amount and the URL of its last payment's fee."""
+    """Return each member that has overpaid, with the amount and the URL of the fee that it paid last."""
     last_paid_fees = Fee.objects.filter(payments__amount__gt=0).order_by("member_id", "-payments__pk")
     fee_by_member = dict(last_paid_fees.distinct("member_id").values_list("member_id", "pk"))
     overpaid = {pk: -balance for pk, balance in ledger.balances(fee_by_member).items() if balance < 0}

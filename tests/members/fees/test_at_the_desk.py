@@ -86,7 +86,8 @@ def test_the_start_page_follows_a_years_fees_from_proposal_to_payment(desk):
     reminder = [(reverse("admin:fees-remind", args=[year]), "1 member · €500")]
     assert to_dos(desk) == reminder
     html = markup(desk.get("/admin/"))
-    assert "€800" in html and "1 of 2 overdue" in html
+    assert "€800" in html
+    assert "1 of 2 overdue" in html
 
     Fee.objects.update(reminded_at=timezone.now())
     assert to_dos(desk) == []
