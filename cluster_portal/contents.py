@@ -31,6 +31,8 @@ import cluster_portal.operations.mail_kinds
 import cluster_portal.operations.retention_page
 import cluster_portal.operations.start_page
 import cluster_portal.pages.context
+import cluster_portal.reports.access
+import cluster_portal.reports.admin
 import cluster_portal.reports.pages
 import members.accounts.adapter
 import members.accounts.second_factor
@@ -60,10 +62,12 @@ import members.fees.history
 import members.fees.mail_kinds
 import members.fees.permissions
 import members.fees.privacy
+import members.fees.reports
 import members.figures.desk
 import members.figures.log
 import members.figures.mail_kinds
 import members.figures.merging
+import members.figures.reports
 import members.files.admin
 import members.mail_kinds
 import members.mailings
@@ -105,7 +109,7 @@ from cluster_portal.operations import checks, metrics, month, retention
 from cluster_portal.operations.backup import resuming
 from cluster_portal.operations.models import Backup
 from cluster_portal.page_cache import generation
-from cluster_portal.reports import tables
+from cluster_portal.reports import building, tables
 from members.models import Area, FeeClass, Mailing, Member, Tag, User
 from members.models.mailings import MEMBERS_OF_EVENT
 from news.models import Post
@@ -190,7 +194,7 @@ def register_desk_navigation() -> None:
         "news": [Post],
         "mail": [Mailing, OutgoingMail],
         "reports": [
-            Page(_("Yearly report"), "admin:report-year", cluster_portal.reports.pages.may_see),
+            Page(_("Yearly report"), "admin:report-year", cluster_portal.reports.access.may_see),
             Page(members.figures.desk.TITLE, "admin:figures", members.figures.desk.may_see),
             Page(_("Log"), "admin:log"),
         ],
@@ -304,13 +308,21 @@ def register_reports() -> None:
     The reports are the yearly one and the one on the cluster's readiness for a quality label.
     """
     month.COUNTED += [*applications.desk.reports.COUNTED, *members.desk.reports.COUNTED]
-    tables.YEAR += [
-        *members.desk.reports.YEAR,
-        tables.IN_FIGURES,
-        *news.calls.reports.YEAR,
-        *applications.desk.reports.YEAR,
+    building.CHAPTERS += [
+        members.desk.reports.chapter,
+        news.events.reports.chapter,
+        news.calls.reports.chapter,
+        members.fees.reports.chapter,
+        members.figures.reports.chapter,
     ]
-    tables.FIGURES += [members.desk.reports.figures, news.events.reports.figures, news.calls.reports.figures]
+    tables.FIGURES += [
+        members.desk.reports.figures,
+        tables.monthly_email_figures,
+        news.events.reports.figures,
+        news.calls.reports.figures,
+        members.desk.reports.message_figures,
+    ]
+    tables.YEAR += [*members.desk.reports.YEAR, *news.calls.reports.YEAR, *applications.desk.reports.YEAR]
     tables.READINESS += [*members.desk.reports.READINESS, *applications.desk.reports.READINESS]
 
 

@@ -25,6 +25,11 @@ def _registrations() -> QuerySet:
     return Registration.objects.listed().annotate(at=Case(attended, default="created_at"))
 
 
+def _attendances() -> QuerySet:
+    """Return the registrations of those who were present at an event that was held, each dated by the event."""
+    return Registration.objects.filter(attended=True, post__in=Post.objects.held()).annotate(at=F("post__starts_at"))
+
+
 def _events_turnout(member: Member, since: datetime) -> Turnout:
     """Count the events at which somebody from the member was present, out of all that were held."""
     held = Post.objects.held()
@@ -116,6 +121,7 @@ ACTIVITIES = [
         title=gettext_lazy("Events"),
         area=DeskArea.NEWS,
         signs=_registrations,
+        contributions=_attendances,
         turnout=_events_turnout,
         entries=_event_entries,
     ),
@@ -124,6 +130,7 @@ ACTIVITIES = [
         title=gettext_lazy("Calls"),
         area=DeskArea.NEWS,
         signs=_answers,
+        contributions=_answers,
         turnout=_calls_turnout,
         entries=_call_entries,
     ),
@@ -132,6 +139,7 @@ ACTIVITIES = [
         title=gettext_lazy("Joint projects"),
         area=DeskArea.NEWS,
         signs=_partnerships,
+        contributions=_partnerships,
         entries=_project_entries,
     ),
     Activity(

@@ -159,6 +159,7 @@ YEAR = [
         title=gettext_lazy("How founders took part in votes"),
         columns=[gettext_lazy("Voted"), gettext_lazy("Recused themselves"), gettext_lazy("Did not vote")],
         rows=participation,
+        subject=gettext_lazy("Founder"),
     ),
 ]
 READINESS = [

@@ -4,7 +4,9 @@ Typst typesets the PDF files from the layouts in `templates/reports/`.
 """
 
 import json
+from dataclasses import asdict
 from datetime import datetime
+from decimal import Decimal
 from functools import cache
 from io import BytesIO
 from pathlib import Path
@@ -13,12 +15,14 @@ from urllib.parse import urljoin
 
 import typst
 from django.conf import settings
-from django.utils import formats, timezone, translation
+from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
 from cluster_portal.identity.current import identity
 from cluster_portal.reports.glyphs import FONTS, printable
-from cluster_portal.reports.tables import Filled, ReportRow
+from cluster_portal.reports.introduction_text import as_blocks
+from cluster_portal.reports.parts import BarChart, ChapterPart, Listing, Report, format_value
+from cluster_portal.reports.tables import ReportRow
 
 if TYPE_CHECKING:
     from openpyxl.cell import Cell
@@ -29,13 +33,7 @@ LAYOUTS = Path(settings.BASE_DIR, "templates", "reports")
 # These are Excel's rules for the name of a sheet.
 SHEET_NAME_LENGTH = 31
 FORBIDDEN_IN_SHEET_NAME = r"\/*?:[]"
-
-
-def format_value(value: int | str | None) -> str:
-    """Return the text of a report cell. None is shown as "not on record"."""
-    if value is None:
-        return _("not on record")
-    return str(value)
+EURO_FORMAT = '#,##0.00 "€"'
 
 
 def absolute_url(row: ReportRow) -> str:
@@ -45,22 +43,41 @@ def absolute_url(row: ReportRow) -> str:
     return urljoin(settings.SITE_URL, row.address)
 
 
-def pdf(title: str, tables: list[Filled]) -> bytes:
-    """Render the tables of a report as a PDF file."""
-    table_texts = []
-    links = []
-    for filled in tables:
-        table_texts.append(
-            {
-                "title": str(filled.table.title),
-                "hint": str(filled.table.hint),
-                "columns": [str(column) for column in filled.table.columns],
-                "rows": [[row.label, *map(format_value, row.values)] for row in filled.rows],
-            }
-        )
-        links.append([absolute_url(row) for row in filled.rows])
-    today = formats.date_format(timezone.localtime(), "DATE_FORMAT")
-    return of_cluster("report.typ", {"title": title, "date": today, "tables": table_texts}, links=links)
+def pdf(report: Report) -> bytes:
+    """Render a report as a PDF file. It has no links into the desk, which its readers could not open."""
+    chapters = [
+        {"title": chapter.title, "parts": [_part_for_layout(part) for part in chapter.parts], "notes": chapter.notes}
+        for chapter in report.chapters
+    ]
+    words = {
+        "title": report.title,
+        "status": report.status,
+        "key_figures": [asdict(figure) for figure in report.key_figures],
+        "chapters": chapters,
+        "nothing": _("Nothing to show for this year.") if report.is_empty else "",
+    }
+    introduction = None
+    if report.introduction:
+        introduction = {
+            "title": _("Introduction"),
+            "language": report.introduction.language,
+            "blocks": [asdict(block) for block in as_blocks(report.introduction.html)],
+        }
+    return of_cluster("report.typ", words, introduction=introduction)
+
+
+def _part_for_layout(part: ChapterPart) -> dict[str, object]:
+    """Return a part of a chapter as the plain data that `report.typ` reads."""
+    if isinstance(part, Listing):
+        rows = [
+            {"label": row.label, "cells": [asdict(cell) for cell in cells], "is_detail": row.is_detail}
+            for row, cells in part.lines
+        ]
+        return {"kind": part.kind, "subject": part.subject, "columns": part.columns, "rows": rows}
+    if isinstance(part, BarChart):
+        bars = [asdict(bar) for bar in part.bars]
+        return {"kind": part.kind, "title": part.title, "description": part.description, "bars": bars}
+    return asdict(part)
 
 
 def record(title: str, about: str, hint: str, sections: list[dict[str, Any]]) -> bytes:
@@ -117,7 +134,7 @@ def fonts() -> typst.Fonts:
     return typst.Fonts(include_system_fonts=False, font_paths=[FONTS])
 
 
-def workbook(tables: list[Filled]) -> bytes:
+def workbook(tables: list[Listing]) -> bytes:
     """Render a report as an Excel file with one sheet per table.
 
     A row's label links to the admin list of the records that the row counts, if there is one.
@@ -128,19 +145,22 @@ def workbook(tables: list[Filled]) -> bytes:
     from openpyxl.utils import get_column_letter
 
     book = Workbook()
-    for number, filled in enumerate(tables, 1):
-        title = "".join(letter for letter in str(filled.table.title) if letter not in FORBIDDEN_IN_SHEET_NAME)
+    for number, table in enumerate(tables, 1):
+        title = "".join(letter for letter in table.title if letter not in FORBIDDEN_IN_SHEET_NAME)
         sheet = book.create_sheet(f"{number}. {title}"[:SHEET_NAME_LENGTH])
-        sheet.append(text_cells(sheet, ["", *map(str, filled.table.columns)]))
+        sheet.append(text_cells(sheet, [table.subject, *table.columns]))
         for cell in sheet[1]:
             cell.font = Font(bold=True)
-        for row in filled.rows:
-            values = [value if isinstance(value, int) else format_value(value) for value in row.values]
+        for row in table.rows:
+            values = [value if isinstance(value, int | Decimal) else format_value(value) for value in row.values]
             sheet.append(text_cells(sheet, [row.label, *values]))
+            for cell in sheet[sheet.max_row]:
+                if isinstance(cell.value, Decimal):
+                    cell.number_format = EURO_FORMAT
             if row.address:
                 sheet.cell(row=sheet.max_row, column=1).hyperlink = absolute_url(row)
         sheet.column_dimensions["A"].width = 48
-        for column in range(2, len(filled.table.columns) + 2):
+        for column in range(2, len(table.columns) + 2):
             sheet.column_dimensions[get_column_letter(column)].width = 18
         sheet.freeze_panes = "B2"
     # A workbook needs at least one sheet, so the default one stays if there are no tables.

@@ -7,23 +7,16 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import URLPattern, path
 from django.utils import timezone
 from django.utils.http import content_disposition_header
-from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
-from cluster_portal.identity.current import identity
+from cluster_portal.reports.access import has_report, may_see, selectable_years
+from cluster_portal.reports.building import readiness_report, yearly_report
 from cluster_portal.reports.documents import pdf, workbook
-from cluster_portal.reports.tables import READINESS, YEAR, Filled, fill
+from cluster_portal.reports.parts import Listing
+from cluster_portal.reports.tables import YEAR, fill
 
-# Reports are available for this many years, including the current one.
-YEARS = 10
-REPORTS = {"year": (YEAR, _("The cluster in %(year)s")), "readiness": (READINESS, _("Readiness for a label"))}
+REPORTS = {"year": yearly_report, "readiness": readiness_report}
 FILES = {"pdf": "application/pdf", "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}
-
-
-def may_see(request: HttpRequest) -> bool:
-    """Return whether the user may see the reports, which count and link to both applications and members."""
-    return works_on(request.user, DeskArea.APPLICATIONS, DeskArea.MEMBERS)
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
@@ -39,31 +32,18 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
     return patterns
 
 
-def build_report(request: HttpRequest, name: str, year: str) -> tuple[int, str, list[Filled]]:
-    """Compute the report `name` ("year" or "readiness"), and return its year, its title and its tables with rows.
+def requested_year(request: HttpRequest, year: str) -> int:
+    """Return the year to report on, which is the current one unless `year` has four digits.
 
-    The current year is used unless `year` has four digits. Raise Http404 for a year outside the available range, and
-    PermissionDenied if the user may not see reports.
+    Raise Http404 for a year outside the available range, and PermissionDenied if the user may not see reports.
     """
     if not may_see(request):
         raise PermissionDenied
-    current_year = timezone.localdate().year
-    chosen_year = current_year
-    if year.isdecimal() and len(year) == 4:
-        chosen_year = int(year)
-    if not current_year - YEARS < chosen_year <= current_year:
+    if not year.isdecimal() or len(year) != 4:
+        return timezone.localdate().year
+    if not has_report(int(year)):
         raise Http404
-    tables, title = REPORTS[name]
-    return chosen_year, str(title) % {"year": chosen_year}, fill(tables, chosen_year)
-
-
-def selectable_years() -> list[int]:
-    """Return the years that the yearly report offers, newest first, leaving out those before the cluster was formed."""
-    current_year = timezone.localdate().year
-    first_year = current_year - YEARS + 1
-    if formed_on := identity().formed_on:
-        first_year = max(first_year, formed_on.year)
-    return list(range(current_year, first_year - 1, -1))
+    return int(year)
 
 
 def report_page(site: CoordinatorSite, name: str, request: HttpRequest) -> HttpResponse:
@@ -71,14 +51,22 @@ def report_page(site: CoordinatorSite, name: str, request: HttpRequest) -> HttpR
     extension = request.GET.get("download", "")
     if extension in FILES:
         return report_file(name, extension, request, request.GET.get("year", ""))
-    year, title, tables = build_report(request, name, request.GET.get("year", ""))
-    years = selectable_years() if name == "year" else []
-    return site.show(request, "admin/report.html", title, name=name, year=year, years=years, tables=tables, files=FILES)
+    year = requested_year(request, request.GET.get("year", ""))
+    report = REPORTS[name](year, request.user)
+    years = selectable_years()
+    return site.show(request, "admin/report.html", report.title, name=name, report=report, year=year, years=years)
 
 
 def report_file(name: str, extension: str, request: HttpRequest, year: int | str) -> HttpResponse:
     """Send the named report as a download. `extension` is "pdf" or "xlsx"."""
-    _year, title, tables = build_report(request, name, str(year))
-    content = pdf(title, tables) if extension == "pdf" else workbook(tables)
-    disposition = content_disposition_header(as_attachment=True, filename=f"{title}.{extension}")
+    year = requested_year(request, str(year))
+    report = REPORTS[name](year, request.user)
+    if extension == "pdf":
+        content = pdf(report)
+    else:
+        listings = report.listings()
+        if name == "year":
+            listings += [Listing.of(filled) for filled in fill(YEAR, year)]
+        content = workbook(listings)
+    disposition = content_disposition_header(as_attachment=True, filename=f"{report.title}.{extension}")
     return HttpResponse(content, content_type=FILES[extension], headers={"Content-Disposition": disposition})

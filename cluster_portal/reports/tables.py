@@ -3,9 +3,10 @@
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import date
+from decimal import Decimal
 from typing import Any
 
-from django.db.models import QuerySet
+from django.db.models import Model, QuerySet
 from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.http import urlencode
@@ -13,7 +14,9 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.operations.month import COUNTED
 
-Value = int | str | None
+# A decimal is an amount in euros.
+Value = int | Decimal | str | None
+INDICATOR = _("Indicator")
 
 
 @dataclass(frozen=True)
@@ -27,6 +30,11 @@ class ReportRow:
     label: str
     values: Sequence[Value]
     address: str = ""
+    # Whether a figure is also shown large at the top of the yearly report, and the whole of which it is a part there.
+    is_key: bool = False
+    out_of: int = 0
+    # Whether the row only explains the one above it.
+    is_detail: bool = False
 
 
 @dataclass(frozen=True)
@@ -38,8 +46,8 @@ class ReportTable:
     columns: Sequence[str | Promise]
     rows: Callable[[int], list[ReportRow]]
     hint: str | Promise = ""
-    # Whether the values are sentences, which wrap, and not figures, which line up on the right.
-    is_text: bool = False
+    # The heading of the column with the rows' labels.
+    subject: str | Promise = INDICATOR
 
 
 @dataclass(frozen=True)
@@ -61,7 +69,7 @@ def monthly_email_figures(year: int) -> list[ReportRow]:
 
 
 # Each of these functions adds rows to the table "In figures".
-FIGURES: list[Callable[[int], list[ReportRow]]] = [monthly_email_figures]
+FIGURES: list[Callable[[int], list[ReportRow]]] = []
 
 
 def figures(year: int) -> list[ReportRow]:
@@ -72,10 +80,22 @@ def figures(year: int) -> list[ReportRow]:
     return rows
 
 
-IN_FIGURES = ReportTable(name="figures", title=_("In figures"), columns=[_("Number")], rows=figures)
-# These are the tables of the yearly report, and of the report on the cluster's readiness for a quality label.
+# These tables are only in the yearly report's workbook. They have details that would clutter a paper for the board.
 YEAR: list[ReportTable] = []
+# These are the tables of the report on the cluster's readiness for a quality label.
 READINESS: list[ReportTable] = []
+
+
+def list_url(model: type[Model], **lookups: object) -> str:
+    """Return the URL of the admin list that shows the model's records which match `lookups`."""
+    changelist_url = reverse(f"admin:{model._meta.label_lower.replace('.', '_')}_changelist")
+    query = {}
+    for name, value in lookups.items():
+        if isinstance(value, list):
+            # No record has the primary key 0, and the list refuses an empty value.
+            value = ",".join(map(str, value)) or "0"
+        query[name] = str(value)
+    return f"{changelist_url}?{urlencode(query)}"
 
 
 def listed(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, str]:
@@ -84,14 +104,8 @@ def listed(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, s
     If `records` is already filtered, pass the equivalent query string, starting with "&", as `filters`. It is appended
     to the URL.
     """
-    changelist_url = reverse(f"admin:{records.model._meta.label_lower.replace('.', '_')}_changelist")
-    query = {}
-    for name, value in lookups.items():
-        if isinstance(value, list):
-            value = ",".join(map(str, value))
-        query[name] = value
     count = records.filter(**lookups).distinct().count()
-    return count, f"{changelist_url}?{urlencode(query)}{filters}"
+    return count, list_url(records.model, **lookups) + filters
 
 
 def fill(tables: list[ReportTable], year: int) -> list[Filled]:

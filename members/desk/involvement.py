@@ -49,6 +49,9 @@ class Activity:
     entries: Callable[[Member], list[Entry]]
     # Counts how often a member took part from the given time on. A rare activity has None, and so no figure.
     turnout: Callable[[Member, datetime], Turnout] | None = None
+    # Returns rows like `signs`, but only of what a member really did, which the yearly report counts. A registration
+    # without coming does not count, and neither is a post about the member.
+    contributions: Callable[[], QuerySet] | None = None
 
 
 # `contents.py` fills this list.
@@ -92,6 +95,15 @@ def last_activity() -> Func:
     ]
     # PostgreSQL's GREATEST ignores NULLs.
     return Func(*latest, function="GREATEST", output_field=DateTimeField())
+
+
+def took_part_in(year: int) -> Q:
+    """Return the condition that a member did something in at least one activity in the year."""
+    condition = Q(pk__in=[])
+    for activity in ACTIVITIES:
+        if activity.contributions:
+            condition |= Q(pk__in=activity.contributions().filter(at__year=year).values("member"))
+    return condition
 
 
 def inactive(members: QuerySet[Member]) -> QuerySet[Member]:

@@ -1,6 +1,6 @@
 """The tables and figures about members in the desk's reports.
 
-`cluster_portal/contents.py` adds `COUNTED`, `YEAR`, `READINESS` and `figures` to the reports.
+`cluster_portal/contents.py` adds them to the reports.
 """
 
 from collections.abc import Callable, Iterable
@@ -8,23 +8,29 @@ from datetime import date
 from operator import itemgetter
 from typing import TYPE_CHECKING
 
-from django.db.models import F, QuerySet
+from django.db.models import Count, F, Q, QuerySet
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.required import required
+from cluster_portal.desk.permissions import Account
 from cluster_portal.identity.current import identity
 from cluster_portal.operations.month import Counted
-from cluster_portal.reports.tables import ReportRow, ReportTable, listed
+from cluster_portal.reports.access import years_until
+from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Prose
+from cluster_portal.reports.tables import ReportRow, ReportTable, list_url, listed
+from members.desk.involvement import took_part_in
 from members.models import Member, ReceivedMessage, User
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 MEMBER_LIST = "admin:members_member_changelist"
+# The yearly report names all members of a cluster that has at most this many.
+ALL_NAMED_UP_TO = 30
 
 # The minimums that the European Cluster Collaboration Platform asks of a cluster.
 MIN_MEMBERS = 15
@@ -65,19 +71,81 @@ def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[Repor
     return rows
 
 
-def figures(year: int) -> list[ReportRow]:
-    """Return two rows for the yearly report: the number of members, and of messages sent to them via the portal.
+def _last_day(year: int) -> date:
+    """Return the day on which a year's members are counted: 31 December, or today if the year is not over."""
+    return min(date(year, 12, 31), timezone.localdate())
 
-    Members are counted on 31 December, or today if the year is not over. Messages are counted over the whole year.
-    """
-    day = min(date(year, 12, 31), timezone.localdate())
-    members = Member.objects.on(day)
-    members_url = f"{reverse(MEMBER_LIST)}?on={day}"
+
+def _turnout(year: int) -> tuple[list[int], int]:
+    """Return the primary keys of the year's members that took part in something, and the number of all its members."""
+    members = Member.objects.on(_last_day(year)).order_by().annotate(took_part=took_part_in(year))
+    took_part_by_pk = dict(members.values_list("pk", "took_part"))
+    return [pk for pk, took_part in took_part_by_pk.items() if took_part], len(took_part_by_pk)
+
+
+def figures(year: int) -> list[ReportRow]:
+    """Return the report's rows that count the members, and those of them that took part in something."""
+    active, count = _turnout(year)
+    rows = [ReportRow(_("Members"), [count], f"{reverse(MEMBER_LIST)}?on={_last_day(year)}", is_key=True)]
+    # If not one member took part, then attendance and answers were not recorded in that year.
+    if active:
+        label = _("Members that took part in something")
+        rows.append(ReportRow(label, [len(active)], list_url(Member, id__in=active), is_key=True, out_of=count))
+    return rows
+
+
+def message_figures(year: int) -> list[ReportRow]:
+    """Return the report's row that counts the messages which were sent to members through the portal."""
     messages = ReceivedMessage.objects.filter(day__year=year, member__in=Member.objects.all())
-    return [
-        ReportRow(_("Members"), [members.count()], members_url),
-        ReportRow(_("Messages through the portal"), [messages.count()]),
-    ]
+    return [ReportRow(_("Messages through the portal"), [messages.count()])]
+
+
+def chapter(year: int, reader: Account) -> Chapter | None:
+    """Return the chapter that charts the members over the years, and says who joined, left and took part."""
+    parts: list[ChapterPart] = []
+    notes = []
+    active, count = _turnout(year)
+    if active:
+        sentence = ngettext(
+            "%(active)s of %(count)s member (%(percent)s%%) took part in something: came to an event, answered a call"
+            " for partners or joined a project.",
+            "%(active)s of %(count)s members (%(percent)s%%) took part in something: came to an event, answered a call"
+            " for partners or joined a project.",
+            count,
+        )
+        percent = round(100 * len(active) / count)
+        parts.append(Prose(sentence % {"active": len(active), "count": count, "percent": percent}))
+    if chart := _growth_chart(year):
+        parts.append(chart)
+        if undated := Member.objects.on(_last_day(year)).filter(joined_on=None).count():
+            note = _("Members whose joining date is unknown (%(count)s) count from the day they were entered.")
+            notes.append(note % {"count": undated})
+    named = {
+        _("Joined the cluster"): [row.label for row in who_joined(year)],
+        _("Left the cluster"): [row.label for row in who_left(year)],
+    }
+    if count <= ALL_NAMED_UP_TO:
+        named[_("All members")] = [member.name for member in Member.objects.on(_last_day(year))]
+    for title, names in named.items():
+        if names:
+            parts.append(Prose(", ".join(names), title=f"{title} ({len(names)})"))
+    if not parts:
+        return None
+    return Chapter(_("Members"), parts, notes)
+
+
+def _growth_chart(last_year: int) -> BarChart | None:
+    """Return the chart of the members at the end of each year since the first that had any, if that makes two years."""
+    counts = {
+        str(year): Count("pk", filter=Q(pk__in=Member.objects.on(_last_day(year)))) for year in years_until(last_year)
+    }
+    points: list[ChartPoint] = []
+    for year, count in Member.objects.aggregate(**counts).items():
+        if count or points:
+            points.append(ChartPoint(year, year, count, is_pale=year != str(last_year)))
+    if len(points) < 2:
+        return None
+    return BarChart(_("Members over the years"), _("Year"), _("Members"), points)
 
 
 def platform_criteria(year: int) -> list[ReportRow]:
@@ -126,11 +194,11 @@ def _counted_members(
         """Return how many members `members_between` selects for the period from `first` to `last`."""
         return members_between(first, last).count()
 
-    def list_url(year: int) -> str:
+    def url_for_year(year: int) -> str:
         """Return the URL of the desk's member list, filtered to the members that are counted for this year."""
         return f"{reverse(MEMBER_LIST)}?{list_query.format(year=year)}"
 
-    return Counted(title, count, list_url)
+    return Counted(title, count, url_for_year)
 
 
 # Counts for both the monthly email and the yearly report.
@@ -139,12 +207,22 @@ COUNTED = [
     _counted_members(gettext_lazy("Members that left"), Member.objects.left, "steps__kind=end&steps__day__year={year}"),
 ]
 
-# Tables of the yearly report.
+# Tables of the yearly report's workbook.
 YEAR = [
     ReportTable(
-        name="joined", title=gettext_lazy("Joined the cluster"), columns=[gettext_lazy("Day")], rows=who_joined
+        name="joined",
+        title=gettext_lazy("Joined the cluster"),
+        columns=[gettext_lazy("Day")],
+        rows=who_joined,
+        subject=gettext_lazy("Member"),
     ),
-    ReportTable(name="left", title=gettext_lazy("Left the cluster"), columns=[gettext_lazy("Day")], rows=who_left),
+    ReportTable(
+        name="left",
+        title=gettext_lazy("Left the cluster"),
+        columns=[gettext_lazy("Day")],
+        rows=who_left,
+        subject=gettext_lazy("Member"),
+    ),
 ]
 
 # Tables of the report "Readiness for a label".

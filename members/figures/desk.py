@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy, ngettext
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
-from cluster_portal.reports.pages import selectable_years
+from cluster_portal.reports.access import selectable_years
 from members.figures.asking import AskForFigures, unanswered
 from members.figures.forms import FiguresForm
 from members.figures.totals import totals

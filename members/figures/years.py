@@ -7,7 +7,7 @@ from django.http import Http404, HttpRequest
 from django.urls import reverse
 from django.utils import timezone
 
-from cluster_portal.reports.pages import selectable_years
+from cluster_portal.reports.access import selectable_years
 from members.models import Member, YearlyFigures
 
 

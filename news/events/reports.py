@@ -1,20 +1,86 @@
-"""The figures about events in the yearly report."""
+"""The figures and the chapter about events in the yearly report."""
 
+from collections import defaultdict
+from datetime import date
+
+from django.db.models import Count, Q
+from django.utils import timezone
+from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
-from cluster_portal.reports.tables import ReportRow, listed
+from cluster_portal.base.required import required
+from cluster_portal.desk.navigation import Subject
+from cluster_portal.desk.permissions import Account
+from cluster_portal.reports.access import records_began
+from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Listing
+from cluster_portal.reports.tables import ReportRow, list_url
 from members.models import Member
 from news.models import Post, Registration
 
 
 def figures(year: int) -> list[ReportRow]:
-    """Return the report's rows that count the year's events, their participants and the members taking part."""
-    held = list(Post.objects.held().filter(starts_at__year=year).values_list("pk", flat=True))
+    """Return the report's rows that count the year's events, their participants and the members taking part.
+
+    There are no rows for the years before the first event, and no participants unless attendance was marked.
+    """
+    starts = dict(Post.objects.held().filter(starts_at__year__lte=year).values_list("pk", "starts_at__year"))
+    if not starts:
+        return []
+    held = [pk for pk, start_year in starts.items() if start_year == year]
+    rows = [ReportRow(_("Events"), [len(held)], list_url(Post, id__in=held), is_key=True)]
     present = Registration.objects.filter(post__in=held, attended=True)
-    members = present.exclude(member=None).order_by().values_list("member", flat=True).distinct()
-    rows = [
-        (_("Events"), listed(Post.objects.all(), id__in=held)),
-        (_("Participants in events"), listed(Registration.objects.all(), post__in=held, attended__exact=1)),
-        (_("Members that took part in events"), listed(Member.objects.all(), id__in=list(members))),
+    participants = present.count()
+    if held and not participants:
+        return rows
+    members = list(Member.objects.filter(pk__in=present.values("member")).values_list("pk", flat=True))
+    participants_url = list_url(Registration, post__in=held, attended__exact=1)
+    return [
+        *rows,
+        ReportRow(_("Participants in events"), [participants], participants_url, is_key=True),
+        ReportRow(_("Members that took part in events"), [len(members)], list_url(Member, id__in=members)),
     ]
-    return [ReportRow(label, [count], url) for label, (count, url) in rows]
+
+
+def chapter(year: int, reader: Account) -> Chapter | None:
+    """Return the chapter that charts the participants by month, and names the year's events."""
+    held = Post.objects.held().filter(starts_at__year=year).order_by("starts_at", "pk")
+    events = held.annotate(present=Count("registrations", filter=Q(registrations__attended=True)))
+    if not events:
+        return None
+    has_attendance = any(event.present for event in events)
+    rows = []
+    present_by_month: dict[int, int] = defaultdict(int)
+    for event in events:
+        day = timezone.localdate(required(event.starts_at))
+        present_by_month[day.month] += event.present
+        values: list[int | str | None] = [date_format(day, "MONTH_DAY_FORMAT")]
+        if has_attendance:
+            # An event at which nobody is marked as present had no list, rather than no participants.
+            values.append(event.present or None)
+        rows.append(ReportRow(event.title, values, Subject(Post, event.pk).address))
+
+    parts: list[ChapterPart] = []
+    columns = [_("Day")]
+    notes = []
+    if has_attendance:
+        parts.append(_participation_chart(year, present_by_month))
+        columns.append(_("Participants"))
+        notes.append(_("Participants are those marked as present. A person counts once at each event."))
+    parts.append(Listing(_("Events"), _("Event"), columns, rows))
+    return Chapter(_("Events"), parts, notes)
+
+
+def _participation_chart(year: int, present_by_month: dict[int, int]) -> BarChart:
+    """Return the chart of the year's months so far. `present_by_month` has the months in which events were held."""
+    began = records_began()
+    points = []
+    for month in range(1, 13):
+        first_day = date(year, month, 1)
+        if first_day > timezone.localdate():
+            break
+        value = present_by_month.get(month) or None
+        # A zero is certain only for a month in which the portal was in use and no event was held.
+        if month not in present_by_month and first_day >= began:
+            value = 0
+        points.append(ChartPoint(date_format(first_day, "M"), date_format(first_day, "F"), value))
+    return BarChart(_("Participants by month"), _("Month"), _("Participants"), points)

@@ -45,6 +45,7 @@ const extensionsFor = (tiptap, has) => {
   });
   const extensions = [tiptap.Document, tiptap.Text, tiptap.Paragraph, tiptap.HardBreak, tiptap.History];
   extensions.push(link, tiptap.BulletList, tiptap.OrderedList, listItem);
+  if (has("bold")) extensions.push(tiptap.Bold, tiptap.Italic);
   if (has("quotation")) extensions.push(tiptap.Blockquote);
   if (has("large")) extensions.push(tiptap.Heading.configure({ levels: [1] }));
   if (has("heading")) extensions.push(...postExtensions(tiptap));
@@ -76,7 +77,7 @@ const postExtensions = (tiptap) => {
   const code = tiptap.Code.extend({ excludes: "code" });
   return [
     tiptap.Heading.configure({ levels: [2, 3, 4, 5, 6] }),
-    ...[tiptap.Bold, tiptap.Italic, tiptap.Strike, tiptap.Subscript, tiptap.Superscript, language],
+    ...[tiptap.Strike, tiptap.Subscript, tiptap.Superscript, language],
     ...[code, tiptap.CodeBlock, tiptap.HorizontalRule, tiptap.Image.configure({ inline: true })],
     ...[table, tiptap.TableRow, tiptap.TableHeader.extend(aligned), tiptap.TableCell.extend(aligned), tiptap.Gapcursor],
     // An empty paragraph after a closing table gives the writer somewhere to go on.

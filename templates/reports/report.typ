@@ -1,45 +1,140 @@
-// The layout of a report.
+// The layout of a report. templates/admin/report.html must show the same in the same order.
 // All text comes as data from cluster_portal/reports/documents.py and is never parsed as markup.
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
+#let soft = rgb("#eff3f0")
 #let muted = rgb("#545e59")
-#let hairline = 0.5pt + rgb("#aeb8b2")
+#let hairline = 0.5pt + rgb("#d0d7d2")
+#let rule = 0.6pt + rgb("#7c8781")
+// A table with more rows than this may continue on the next page.
+#let rows-kept-together = 14
 
 #set document(title: data.title, author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10pt, lang: data.language, fill: rgb("#1c211f"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10.5pt, lang: data.language, fill: rgb("#1c211f"), number-type: "lining")
+#set par(leading: 0.62em, spacing: 1.15em)
 #set page(
   paper: "a4",
-  margin: (x: 22mm, y: 22mm),
+  margin: (x: 24mm, top: 20mm, bottom: 24mm),
   footer: context {
     set text(size: 9pt, fill: muted)
-    grid(columns: (1fr, auto), data.cluster, counter(page).display("1 / 1", both: true))
+    grid(columns: (1fr, auto), column-gutter: 12pt, data.cluster + " · " + data.title, counter(page).display("1 / 1", both: true))
   },
 )
-#show heading.where(level: 2): it => block(above: 1.8em, below: 0.8em, sticky: true, text(size: 12pt, fill: primary, it.body))
+#show heading.where(level: 1): it => block(above: 24pt, text(size: 28pt, weight: 600, it.body))
+#show heading.where(level: 2): it => block(
+  above: 24pt, below: 11pt, sticky: true, width: 100%, inset: (bottom: 6pt), stroke: (bottom: 0.9pt + primary),
+  text(size: 15pt, weight: 600, fill: primary, it.body),
+)
+#show heading.where(level: 3): it => block(above: 14pt, below: 7pt, sticky: true, text(size: 10.5pt, weight: 600, it.body))
+#show link: it => underline(offset: 2pt, text(fill: primary, it))
+
+#let small(words) = text(size: 9pt, fill: muted, words)
+
+#let key-figures(figures) = block(above: 18pt, width: 100%, fill: soft, radius: 4pt, inset: (y: 13pt), grid(
+  columns: (1fr,) * figures.len(),
+  inset: (left: 11pt, right: 4pt),
+  stroke: (x, _) => if x > 0 { (left: hairline) },
+  ..figures.map(figure => {
+    set par(spacing: 7pt, leading: 0.45em)
+    par(text(size: 26pt, weight: 600, fill: primary, figure.number) + text(size: 11pt, fill: muted, " " + figure.out_of))
+    par(text(size: 9.5pt, figure.label))
+    if figure.before != "" { par(small(figure.before)) }
+  }),
+))
+
+#let formatted(run) = {
+  if run.text == "\n" { return linebreak() }
+  let words = text(run.text)
+  if run.is_bold { words = strong(words) }
+  if run.is_italic { words = emph(words) }
+  if run.url != "" { words = link(run.url, words) }
+  words
+}
+
+#let written(blocks) = for one in blocks {
+  let items = one.items.map(item => [#written(item)])
+  if one.tag == "ul" {
+    list(tight: false, indent: 6pt, spacing: 0.7em, marker: text(fill: primary, "•"), ..items)
+  } else if one.tag == "ol" {
+    enum(tight: false, indent: 6pt, spacing: 0.7em, start: one.start, ..items)
+  } else {
+    par(one.runs.map(formatted).join())
+  }
+}
+
+#let prose(part, is-sticky) = {
+  if part.title != "" { heading(level: 3, part.title) }
+  block(sticky: is-sticky or part.line != "", par(part.text.split("\n").join(linebreak())))
+  if part.line != "" { block(above: 6pt, small(part.line)) }
+}
+
+#let chart(part) = {
+  heading(level: 3, part.title)
+  let bar(one) = {
+    text(size: 9.5pt, weight: 600, one.number)
+    block(above: 4pt, below: 0pt, width: 62%, height: one.height * 0.62pt, radius: (top: 1.5pt), fill: if one.is_pale { primary.lighten(40%) } else { primary })
+    block(above: 0pt, width: 100%, stroke: (top: rule), inset: (top: 5pt), small(one.label))
+  }
+  block(above: 10pt, below: 16pt, breakable: false, width: calc.min(100%, part.bars.len() * 17%), figure(
+    alt: part.description, kind: image,
+    grid(columns: (1fr,) * part.bars.len(), align: center + bottom, ..part.bars.map(bar)),
+  ))
+}
+
+#let listing(part, is-sticky) = {
+  let rows = part.rows
+  let is-detail(index) = index >= 0 and index < rows.len() and rows.at(index).is_detail
+  // A column of long text would otherwise be squeezed beside the labels.
+  let has-sentences = rows.any(row => row.cells.any(cell => cell.text.clusters().len() > 30))
+  set text(size: 10pt, number-width: "tabular")
+  set table.cell(breakable: false)
+  let is-short = rows.len() <= rows-kept-together
+  block(above: 10pt, below: 12pt, breakable: not is-short, sticky: is-short and is-sticky, table(
+    columns: (1fr,) + (if has-sentences { 1fr } else { 30mm },) * part.columns.len(),
+    align: (x, _) => if x == 0 { left } else { right },
+    // The head is row 0, so `y` is the index of the row that follows.
+    stroke: (_, y) => (bottom: if y == 0 { rule } else if not is-detail(y) { hairline }),
+    inset: (x, y) => (
+      left: if x == 0 { 0pt } else { 6pt }, right: 0pt,
+      top: if is-detail(y - 1) { 2pt } else { 5pt }, bottom: if is-detail(y) { 2pt } else { 5pt },
+    ),
+    table.header(..(part.subject, ..part.columns).map(column => text(size: 9pt, weight: 600, fill: muted, column))),
+    ..rows.map(row => {
+      let show-cell(cell) = if row.is_detail or cell.is_unknown { small(cell.text) } else { cell.text }
+      (if row.is_detail { small(row.label) } else { row.label }, ..row.cells.map(show-cell))
+    }).flatten(),
+  ))
+}
 
 #grid(
   columns: (auto, 1fr), column-gutter: 12pt, align: left + horizon,
-  image(bytes(data.mark), format: "svg", height: 30pt, alt: data.cluster), text(size: 12pt, weight: 600, fill: primary, data.cluster),
+  image(bytes(data.mark), format: "svg", height: 30pt, alt: data.cluster), text(size: 13pt, weight: 600, fill: primary, data.cluster),
 )
-#v(6pt)
-#{ show heading: it => text(size: 19pt, weight: 600, it.body); heading(level: 1, data.title) }
-#block(above: 8pt, text(fill: muted, data.date))
+#heading(level: 1, data.title)
+#block(above: 12pt, text(fill: muted, data.status))
+#if data.key_figures != () { key-figures(data.key_figures) }
 
-#for (table-data, links) in data.tables.zip(data.links) {
-  heading(level: 2, table-data.title)
-  if table-data.hint != "" { text(fill: muted, table-data.hint) }
-  // A column of long text would otherwise take the whole width and leave none for the first column.
-  let has-sentences = table-data.columns.len() == 1 and table-data.rows.any(row => str(row.last()).clusters().len() > 50)
-  table(
-    columns: if has-sentences { (1fr, 2fr) } else { (1fr,) + (auto,) * table-data.columns.len() },
-    align: (x, _) => if x == 0 or has-sentences { left } else { right },
-    stroke: (_, y) => (bottom: hairline),
-    inset: (x: 4pt, y: 4.5pt),
-    table.header([], ..table-data.columns.map(column => text(size: 9pt, weight: 600, column))),
-    ..table-data.rows.zip(links).map(((row, address)) => {
-      let (label, ..values) = row
-      (if address == "" { label } else { link(address, label) }, ..values)
-    }).flatten(),
-  )
+#if data.introduction != none {
+  heading(level: 2, data.introduction.title)
+  set text(lang: data.introduction.language)
+  written(data.introduction.blocks)
 }
+
+#for chapter in data.chapters {
+  heading(level: 2, chapter.title)
+  for (index, part) in chapter.parts.enumerate() {
+    let following = chapter.parts.slice(index + 1)
+    if part.kind == "table" {
+      // The sentences and notes below a table explain it, so they must not start a page without it.
+      listing(part, following != () or chapter.notes != ())
+    } else if part.kind == "chart" {
+      chart(part)
+    } else {
+      // A sentence that leads to a table stays with it.
+      prose(part, following != () and following.first().kind == "table")
+    }
+  }
+  for note in chapter.notes { par(small(note)) }
+}
+#if data.nothing != "" { block(above: 24pt, data.nothing) }

@@ -87,5 +87,5 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     # A long outcome must not push the names of the members out of sight.
     desk.set_viewport_size({"width": 1280, "height": 800})
     desk.goto("/admin/reports/year/")
-    projects = desk.get_by_role("region", name="Bendri narių projektai")
+    projects = desk.locator("section", has=desk.get_by_role("heading", name="Bendri narių projektai"))
     assert projects.evaluate("box => box.scrollWidth <= box.clientWidth")

@@ -12,7 +12,7 @@ from applications.models import Application
 from applications.workflow.admission import admit, already_member
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.reports.tables import READINESS, YEAR, fill
+from cluster_portal.reports.tables import READINESS, YEAR, figures, fill
 from members.certificates import issue
 from members.desk.merging import merge
 from members.desk.steps import take_step
@@ -61,7 +61,8 @@ def remove(desk: Client, member: Member):
 def reports() -> list:
     this = timezone.localdate().year
     filled = [*fill(YEAR, this - 1), *fill(YEAR, this), *fill(READINESS, this)]
-    return [(row.label, row.values) for table in filled for row in table.rows]
+    rows = [*figures(this - 1), *figures(this), *(row for table in filled for row in table.rows)]
+    return [(row.label, row.values) for row in rows]
 
 
 @pytest.mark.parametrize("was_ended", [False, True])

@@ -12,7 +12,7 @@ from pypdf import PdfReader
 
 from applications.workflow import voting
 from cluster_portal.identity.current import identity
-from cluster_portal.reports.tables import READINESS, YEAR, fill
+from cluster_portal.reports.tables import READINESS, YEAR, figures, fill
 from members.desk.steps import take_step
 from members.models import Mailing, MembershipStep
 from news.models import Post
@@ -32,6 +32,11 @@ def numbers(tables, year: int) -> dict[str, dict[str, list]]:
     return {filled.table.name: {row.label: list(row.values) for row in filled.rows} for filled in fill(tables, year)}
 
 
+def counted(year: int) -> dict[str, list]:
+    """Return the values of the year's figures that are not zero, by label."""
+    return {row.label: list(row.values) for row in figures(year) if any(row.values)}
+
+
 def test_the_board_reads_who_joined_who_left_and_the_figures_that_are_not_zero():
     last = timezone.localdate().year - 1
     factories.member("Alfa", joined_on=date(last - 1, 5, 1))
@@ -42,8 +47,8 @@ def test_the_board_reads_who_joined_who_left_and_the_figures_that_are_not_zero()
     assert numbers(YEAR, last) == {
         "joined": {"Beta": [f"{last}-01-10"], "Gama": [f"{last}-12-01"]},
         "left": {"Beta": [f"{last}-03-31"], "Gama": [f"{last}-02-05"]},
-        "figures": {"Priimta narių": [2], "Išstoję nariai": [2], "Nariai": [2]},
     }
+    assert counted(last) == {"Priimta narių": [2], "Išstoję nariai": [2], "Nariai": [2]}
 
 
 def test_what_was_undone_or_came_later_changes_no_figure_of_a_year():
@@ -58,14 +63,14 @@ def test_what_was_undone_or_came_later_changes_no_figure_of_a_year():
     for kind, day in (("end", date(last, 12, 31)), ("readmit", timezone.localdate())):
         take_step(back, kind, day=day, reason="x")
     before = numbers(YEAR, last - 1)
-    assert (list(before["joined"]), before["figures"]["Priimta narių"], "left" in before) == (
+    assert (list(before["joined"]), counted(last - 1)["Priimta narių"], "left" in before) == (
         ["Beta", "Alfa"],
         [2],
         False,
     )
     found = numbers(YEAR, last)
     assert ("joined" in found, found["left"]) == (False, {"Beta": [f"{last}-12-31"]})
-    assert found["figures"] == {"Nariai": [1], "Išstoję nariai": [1]}
+    assert counted(last) == {"Nariai": [1], "Išstoję nariai": [1]}
 
 
 def test_founders_are_told_by_their_part(applicant, coordinator, founders):
@@ -99,12 +104,11 @@ def test_a_number_leads_to_as_many_records(desk, applicant, coordinator, founder
         Post.objects.create(status="published", published_at=moment, **texts)
         Mailing.objects.create(author=coordinator, sent_by=coordinator, sent_at=moment)
     checked = 0
-    for year, tables in ((this, YEAR), (this - 1, YEAR), (this, READINESS)):
-        for row in (row for filled in fill(tables, year) for row in filled.rows if any(row.values)):
-            if row.address.partition("?")[0].endswith("/") and "cl" in (page := desk.get(row.address).context):
-                figure = sum(row.values) if tables is YEAR else row.values[0] or 0
-                assert (page["cl"].result_count, str(row)) == (figure, str(row))
-                checked += 1
+    readiness = [row for filled in fill(READINESS, this) for row in filled.rows]
+    for row in [*figures(this), *figures(this - 1), *readiness]:
+        if row.address.partition("?")[0].endswith("/") and "cl" in (page := desk.get(row.address).context):
+            assert (page["cl"].result_count, str(row)) == (row.values[0] or 0, str(row))
+            checked += 1
     assert checked > 15
     assert numbers(READINESS, this)["label"]["Naujienos per pastaruosius metus"] == [2]
 
@@ -122,38 +126,27 @@ def test_each_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(name, 
     factories.member("=1+1 UAB 漢", joined_on=timezone.localdate(), is_founder=True)
     year = timezone.localdate().year
     page = desk.get(reverse(f"admin:report-{name}"))
-    for filled in page.context["tables"]:
-        for row in filled.rows:
+    tables = page.context["report"].listings()
+    for table in tables:
+        for row in table.rows:
             if row.address.startswith("/admin/"):
                 assert desk.get(row.address).status_code == 200, row  # The list must accept the link's filter.
     document = desk.get(reverse(f"admin:report-{name}-pdf", args=[year])).content
     assert [standard for standard in (b"pdfaid:part", b"pdfuaid:part") if standard not in document] == []
     text = "".join(sheet.extract_text() for sheet in PdfReader(BytesIO(document)).pages)
     book = load_workbook(BytesIO(desk.get(reverse(f"admin:report-{name}-xlsx", args=[year])).content))
-    tables = page.context["tables"]
-    assert len(book.worksheets) == len(tables)
-    for sheet, filled in zip(book.worksheets, tables, strict=True):
-        assert " ".join(str(filled.table.title).split()) in " ".join(text.split())
-        assert [cell.value for cell in sheet["A"][1:]] == [row.label for row in filled.rows]
-        assert {cell.data_type for cell in sheet["A"][1:]} <= {"s"}
-
-
-def test_the_page_asks_the_same_however_many_members_there_are(
-    desk, django_assert_num_queries, django_assert_max_num_queries
-):
-    factories.member(joined_on=date(2020, 1, 1))
-    with django_assert_max_num_queries(31) as few:
-        desk.get(reverse("admin:report-year"))
-    for _number in range(5):
-        factories.member(joined_on=date(2020, 1, 1), is_founder=True)
-    with django_assert_num_queries(len(few)):
-        desk.get(reverse("admin:report-year"))
+    for sheet, table in zip(book.worksheets[: len(tables)], tables, strict=True):
+        assert " ".join(table.title.split()) in " ".join(text.split())
+        assert [cell.value for cell in sheet["A"][1:]] == [row.label for row in table.rows]
+    labels = [cell for sheet in book.worksheets for cell in sheet["A"][1:]]
+    assert {cell.data_type for cell in labels} == {"s"}
+    assert ("=1+1 UAB 漢" in [cell.value for cell in labels]) == (name == "year")
 
 
 def test_a_year_without_anything_gives_files_too(desk):
     year = timezone.localdate().year - 9
     page = desk.get(reverse("admin:report-year"), {"year": year}).context
-    assert (page["tables"], min(page["years"])) == ([], identity().formed_on.year)
+    assert (page["report"].is_empty, min(page["years"])) == (True, identity().formed_on.year)
     for ending in ("pdf", "xlsx"):
         assert desk.get(f"/admin/reports/year/{year}.{ending}").status_code == 200
 

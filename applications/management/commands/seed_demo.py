@@ -31,6 +31,7 @@ from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.identity.cluster_file import OWN_FILE, File, read_file, record_of
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.reports.models import ReportIntroduction
 from members.fees.demo import example_fees
 from members.figures.demo import example_figures
 from members.models import Area, Mailing, Member, Representative, Tag, User
@@ -177,6 +178,7 @@ def example_members(owner: User, coordinator: User) -> None:
     Representative.objects.create(member=first, user=owner, role=Representative.Role.OWNER)
     example_news(examples, members)
     example_letter(examples["letter"], coordinator)
+    ReportIntroduction.objects.get_or_create(year=timezone.localdate().year, defaults=examples["introduction"])
     example_dealings(examples["dealings"], first, coordinator)
     example_fees(members, coordinator)
     example_figures(list(members.values()))

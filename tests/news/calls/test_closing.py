@@ -10,6 +10,7 @@ from lxml import html
 from members.desk.merging import merge
 from members.models import Member
 from news import mistakes
+from news.calls.reports import joint_projects
 from news.models import CallPartner, Post
 from news.tasks import mail_new_posts
 from tests import factories
@@ -31,9 +32,8 @@ def submit(desk, call: Post, step: str, **changes):
     return response
 
 
-def projects(desk, year: int) -> list[list[str]]:
-    tables = desk.get(f"/admin/reports/year/?year={year}").context["tables"]
-    return [row.values for filled in tables if filled.table.name == "projects" for row in filled.rows]
+def projects(year: int) -> list:
+    return [row.values for row in joint_projects(year)]
 
 
 def partners(call: Post) -> list[str]:
@@ -76,15 +76,15 @@ def test_a_stale_page_undoes_nothing(desk, step):
 def test_a_joint_project_is_reported_with_its_members_in_the_year_of_its_outcome(desk, members):
     call = factories.call(published_at=at(1, 9).replace(year=2026))
     submit(desk, call, "outcome", outcome="Laimėjome", members=[members["Beta"].pk, members["Alfa"].pk])
-    assert (projects(desk, 2026), projects(desk, 2027)) == ([], [["Laimėjome", "Alfa, Beta"]])
+    assert (projects(2026), projects(2027)) == ([], [["Laimėjome", "Alfa, Beta"]])
     submit(desk, call, "outcome", outcome_on="2026-12-31", members=[members["Gama"].pk])
-    assert (projects(desk, 2026), projects(desk, 2027)) == ([["Laimėjome", "Gama"]], [])
+    assert (projects(2026), projects(2027)) == ([["Laimėjome", "Gama"]], [])
 
 
 def test_an_outcome_that_is_no_joint_project_is_kept_but_not_counted(desk):
     call = factories.call()
     submit(desk, call, "outcome", outcome="Pirkėjas atsisakė", is_joint_project=None)
-    assert (call.outcome, projects(desk, 2027), list(Post.objects.joint_projects())) == ("Pirkėjas atsisakė", [], [])
+    assert (call.outcome, projects(2027), list(Post.objects.joint_projects())) == ("Pirkėjas atsisakė", [], [])
 
 
 @pytest.mark.parametrize("fault", [{"outcome": " "}, {"outcome": "x" * 1001}, {"outcome_on": "2027-05-05"}])

@@ -184,7 +184,7 @@ def test_what_came_of_it_closes_it_and_is_in_both_reports_and_another_day_opens_
     factories.call("tuscias")
     edit(desk, call, outcome="Laimėjome")
     assert list(Post.objects.closed_calls()) == [call]
-    rows = [row for table in desk.get("/admin/reports/readiness/").context["tables"] for row in table.rows]
+    rows = [row for table in desk.get("/admin/reports/readiness/").context["report"].listings() for row in table.rows]
     [row] = [row for row in rows if row.label == "Bendri narių projektai"]
     assert (row.values, list(desk.get(row.address).context["cl"].result_list)) == ([1], [call])
     assert "Laimėjome" in desk.get("/admin/reports/year/?year=2027").text

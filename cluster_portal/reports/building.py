@@ -1,0 +1,117 @@
+"""Putting the yearly report and the readiness report together from what the apps have registered."""
+
+from collections.abc import Callable
+from dataclasses import replace
+
+from django.utils import timezone
+from django.utils.formats import date_format
+from django.utils.translation import gettext as _
+
+from cluster_portal.desk.permissions import Account
+from cluster_portal.reports.access import cluster_existed_in, records_began
+from cluster_portal.reports.models import ReportIntroduction
+from cluster_portal.reports.parts import Chapter, KeyFigure, Listing, Report, format_value, with_today
+from cluster_portal.reports.tables import READINESS, ReportRow, figures, fill
+
+# Each function returns a chapter of the yearly report for a year and a reader, or None if it has nothing to say.
+CHAPTERS: list[Callable[[int, Account], Chapter | None]] = []
+KEY_FIGURES_SHOWN = 4
+
+
+def yearly_report(year: int, reader: Account) -> Report:
+    """Return the year's report with the chapters that the reader may see."""
+    chapters = []
+    key_figures = []
+    if cluster_existed_in(year):
+        for write in CHAPTERS:
+            if chapter := write(year, reader):
+                chapters.append(chapter)
+        comparison = FigureComparison(year)
+        key_figures = comparison.key_figures()
+        if chapter := comparison.chapter():
+            chapters.append(chapter)
+
+    status = _("Prepared on %(day)s.")
+    if year == timezone.localdate().year:
+        status = _("The year is not over: these are the figures as of %(day)s.")
+    return Report(
+        title=_("The cluster in %(year)s") % {"year": year},
+        status=with_today(status),
+        chapters=chapters,
+        key_figures=key_figures,
+        introduction=ReportIntroduction.objects.filter(year=year).exclude(text_lt="", text_en="").first(),
+    )
+
+
+def readiness_report(year: int, reader: Account) -> Report:
+    """Return the report on the cluster's readiness for a quality label, which has a chapter for each table."""
+    chapters = []
+    for filled in fill(READINESS, year):
+        notes = [str(filled.table.hint)] if filled.table.hint else []
+        chapters.append(Chapter(str(filled.table.title), [Listing.of(filled)], notes))
+    return Report(_("Readiness for a label"), with_today(_("Prepared on %(day)s.")), chapters)
+
+
+class FigureComparison:
+    """The figures of a year beside those of the previous year."""
+
+    def __init__(self, year: int) -> None:
+        """Count both years. A zero from before the portal kept records means only that nothing was entered."""
+        self.year = year
+        self.began = records_began()
+        earlier_rows = []
+        if cluster_existed_in(year - 1):
+            earlier_rows = [row for row in figures(year - 1) if row.values[0] is not None]
+        if year - 1 <= self.began.year:
+            earlier_rows = [row for row in earlier_rows if row.values[0]]
+        # These are the previous year's rows that are on record, by label.
+        self.earlier = {row.label: row for row in earlier_rows}
+        self.rows = [row for row in figures(year) if row.values[0] != 0 or self._fell_to_zero(row)]
+
+    def _fell_to_zero(self, row: ReportRow) -> bool:
+        """Return whether a row's zero is worth showing, because it is certain and the previous year had more."""
+        earlier = self.earlier.get(row.label)
+        return self.year >= self.began.year and earlier is not None and earlier.values[0] != 0
+
+    def key_figures(self) -> list[KeyFigure]:
+        """Return the large numbers for the top of the report."""
+        key_figures = []
+        for row in self.rows:
+            if not row.is_key or not row.values[0]:
+                continue
+            before = ""
+            if earlier := self.earlier.get(row.label):
+                number = f"{format_value(earlier.values[0])} {_out_of(earlier)}".strip()
+                before = _("In %(year)s: %(number)s") % {"year": self.year - 1, "number": number}
+            key_figures.append(KeyFigure(row.label, format_value(row.values[0]), _out_of(row), before))
+        return key_figures[:KEY_FIGURES_SHOWN]
+
+    def chapter(self) -> Chapter | None:
+        """Return the table of all figures. It has a column for the previous year if anything is known about that."""
+        if not self.rows:
+            return None
+        columns = [str(self.year)]
+        rows = self.rows
+        if any(row.label in self.earlier for row in self.rows):
+            columns.append(str(self.year - 1))
+            rows = [self._with_previous_year(row) for row in self.rows]
+
+        notes = []
+        if int(columns[-1]) <= self.began.year:
+            note = _("The portal has kept records since %(day)s. Figures for earlier times may be incomplete.")
+            notes.append(note % {"day": date_format(self.began)})
+        return Chapter(_("In figures"), [Listing(_("In figures"), _("Indicator"), columns, rows)], notes)
+
+    def _with_previous_year(self, row: ReportRow) -> ReportRow:
+        """Return the row with the previous year's value after its own."""
+        earlier_value = None
+        if earlier := self.earlier.get(row.label):
+            earlier_value = earlier.values[0]
+        return replace(row, values=[row.values[0], earlier_value])
+
+
+def _out_of(row: ReportRow) -> str:
+    """Return words such as "of 20" for a figure that is part of a whole, and otherwise ""."""
+    if not row.out_of:
+        return ""
+    return _("of %(total)s") % {"total": format_value(row.out_of)}

@@ -1,0 +1,149 @@
+"""The formatting of a report's introduction: paragraphs, lists, bold, italic and links, for the page and the PDF."""
+
+import re
+from dataclasses import dataclass, field
+from html.parser import HTMLParser
+
+import nh3
+from bs4 import Tag
+from markdown_it.rules_core import StateCore
+
+from cluster_portal.base.forms.editor import FormattedField, Profile
+from cluster_portal.base.text import rendering
+from cluster_portal.base.text.cleaning import clean_text
+from cluster_portal.base.text.converting import FullConverter, SimpleConverter
+from cluster_portal.reports.glyphs import settable
+
+TAGS = SimpleConverter.tags | {"strong", "em"}
+# The converter writes these tags where Markdown cannot express the formatting.
+WRITTEN_TAG = re.compile(r"</?(?:strong|em)>|<br>")
+# Typst refuses a link with a much longer URL.
+URL_LENGTH_MAX = 2000
+
+
+class EmphasisConverter(FullConverter):
+    """Writes the Markdown of posts, but accepts only the formatting of an introduction."""
+
+    tags = TAGS
+
+    def accepts(self, url: str) -> bool:
+        """Accept only complete URLs, because a PDF is read outside the portal."""
+        return SimpleConverter.accepts(self, url)
+
+    def link(self, element: Tag, words: str, url: str) -> str:
+        """Return the Markdown of a link. This format has no pictures that it could be mistaken for."""
+        return f"[{words}]({url})"
+
+
+def other_tags_as_text(state: StateCore) -> None:
+    """Show typed HTML as it was typed, except the tags that the converter writes. This is a markdown-it core rule."""
+    for block in state.tokens:
+        for token in block.children or []:
+            if token.type == "html_inline" and not WRITTEN_TAG.fullmatch(token.content):
+                token.type = "text"
+
+
+MARKDOWN = rendering.Plain().enable(["emphasis", "escape", "entity", "html_inline"])
+MARKDOWN.options["html"] = True
+MARKDOWN.core.ruler.push("other_tags", other_tags_as_text)
+MARKDOWN.core.ruler.push("addresses", rendering.autolink_rule)
+
+
+def as_html(text: str) -> str:
+    """Render an introduction as safe HTML in which every tag is closed."""
+    html = clean_text(rendering.as_html(text, MARKDOWN))
+    return nh3.clean(html, tags=set(TAGS))
+
+
+WITH_EMPHASIS = Profile(("bold", "italic", "bullets", "numbers", "link", "undo"), as_html, EmphasisConverter)
+
+
+class IntroductionField(FormattedField):
+    """A model field for the text of an introduction."""
+
+    profile = WITH_EMPHASIS
+
+
+@dataclass(frozen=True)
+class TextRun:
+    """Words with one formatting. The text is "\\n" for a line break."""
+
+    text: str
+    is_bold: bool = False
+    is_italic: bool = False
+    url: str = ""
+
+
+@dataclass(frozen=True)
+class TextBlock:
+    """A paragraph ("p") with its `runs`, or a list ("ul" or "ol") whose `items` consist of further blocks."""
+
+    tag: str
+    runs: list[TextRun] = field(default_factory=list)
+    items: "list[list[TextBlock]]" = field(default_factory=list)
+    start: int = 1
+
+
+def as_blocks(html: str) -> list[TextBlock]:
+    """Return the result of `as_html` as plain data, from which the PDF's layout builds the same structure."""
+    reader = _BlockReader()
+    reader.feed(html)
+    reader.close()
+    return reader.containers[0]
+
+
+class _BlockReader(HTMLParser):
+    """Collects the blocks of an introduction's HTML."""
+
+    def __init__(self) -> None:
+        """Start with an empty text."""
+        super().__init__()
+        # The blocks of the whole text, followed by those of each list item that is open.
+        self.containers: list[list[TextBlock]] = [[]]
+        self.paragraph: TextBlock | None = None
+        self.emphases: list[str] = []
+        self.url = ""
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        """Open a block or a formatting, or add a line break."""
+        attributes = dict(attrs)
+        if tag in ("strong", "em"):
+            self.emphases.append(tag)
+        elif tag == "a":
+            url = attributes.get("href") or ""
+            if len(url) <= URL_LENGTH_MAX:
+                self.url = url
+        elif tag == "br":
+            self.add(TextRun("\n"))
+        elif tag == "li":
+            item: list[TextBlock] = []
+            self.containers[-1][-1].items.append(item)
+            self.containers.append(item)
+        elif tag in ("ul", "ol"):
+            self.paragraph = None
+            self.containers[-1].append(TextBlock(tag, start=int(attributes.get("start") or 1)))
+
+    def handle_endtag(self, tag: str) -> None:
+        """Close a block or a formatting."""
+        if tag in ("strong", "em"):
+            self.emphases.pop()
+        elif tag == "a":
+            self.url = ""
+        else:
+            self.paragraph = None
+            if tag == "li":
+                self.containers.pop()
+
+    def handle_data(self, data: str) -> None:
+        """Add words in the present formatting."""
+        # `settable` would strip the spaces that separate these words from their neighbours.
+        text = " ".join(settable(word) for word in re.split(r"[^\S\xa0]+", data))
+        if text:
+            self.add(TextRun(text, is_bold="strong" in self.emphases, is_italic="em" in self.emphases, url=self.url))
+
+    def add(self, run: TextRun) -> None:
+        """Add a run to the open paragraph, or start one with it."""
+        if self.paragraph is None:
+            self.paragraph = TextBlock("p")
+            self.containers[-1].append(self.paragraph)
+        self.paragraph.runs.append(run)

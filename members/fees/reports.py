@@ -1,0 +1,73 @@
+"""The yearly report's chapter on fees. It has only sums, and never says who owes or how many do."""
+
+from decimal import Decimal
+
+from django.db.models import F, Q, Sum
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.money import ZERO, euros
+from cluster_portal.desk.permissions import Account
+from cluster_portal.reports.parts import Chapter, ChapterPart, Listing, Prose, with_today
+from cluster_portal.reports.tables import ReportRow
+from members.fees.permissions import sees_fees
+from members.models import Fee
+
+LEFT = F("amount") - F("paid")
+
+
+def chapter(year: int, reader: Account) -> Chapter | None:
+    """Return the sums of the year's fees beside the previous year's, and what is left of earlier debts."""
+    if not sees_fees(reader):
+        return None
+    parts: list[ChapterPart] = []
+    sums = _sums_by_year(year)
+    if year in sums:
+        parts.append(_table(sums))
+        if unsent := sums[year]["unsent"]:
+            sentence = _("Of what is still owed for %(year)s, no notice has been sent yet for %(amount)s.")
+            parts.append(Prose(sentence % {"year": year, "amount": euros(unsent)}))
+    if debts := _earlier_debts(year):
+        sentence = _("All earlier debts together come to %(amount)s.")
+        parts.append(Prose(sentence % {"amount": euros(debts)}))
+    if not parts:
+        return None
+    note = _("The sums are as of %(day)s. A payment counts in the year of the fee that it covers.")
+    return Chapter(_("Fees"), parts, [with_today(note)])
+
+
+def _sums_by_year(year: int) -> dict[int, dict[str, Decimal]]:
+    """Return the sums for this year and the previous one, newest first. A year without fees is left out."""
+    fees = Fee.objects.filter(year__in=[year, year - 1], amount__gt=0).exclude(kind=Fee.Reason.DEBT)
+    rows = (
+        fees.values("year")
+        .order_by("-year")
+        .annotate(
+            charged=Sum("amount"),
+            entry=Sum("amount", filter=Q(kind=Fee.Reason.ENTRY), default=ZERO),
+            received=Sum("paid"),
+            owed=Sum(LEFT),
+            unsent=Sum(LEFT, filter=Q(due_on=None), default=ZERO),
+        )
+    )
+    return {row["year"]: dict(row) for row in rows}
+
+
+def _table(sums: dict[int, dict[str, Decimal]]) -> Listing:
+    """Return the table of sums, with a column for each year."""
+
+    def of_each_year(name: str) -> list[Decimal]:
+        """Return one of the sums for every column."""
+        return [of_year[name] for of_year in sums.values()]
+
+    rows = [ReportRow(_("Charged"), of_each_year("charged"))]
+    if any(of_each_year("entry")):
+        rows.append(ReportRow(_("of which entry fees"), of_each_year("entry"), is_detail=True))
+    rows.append(ReportRow(_("Received so far"), of_each_year("received")))
+    rows.append(ReportRow(_("Still owed"), of_each_year("owed")))
+    return Listing(_("Fees"), _("Fees for the year"), [str(year) for year in sums], rows)
+
+
+def _earlier_debts(year: int) -> Decimal:
+    """Return what is left of earlier years' fees, and of the debts from before the portal kept the fees."""
+    earlier = Fee.objects.filter(Q(year__lt=year) | Q(year=year, kind=Fee.Reason.DEBT))
+    return earlier.aggregate(left=Sum(LEFT, default=ZERO))["left"]

@@ -1,0 +1,55 @@
+"""The yearly report's chapter with the members' totals. The report leaves the desk, so only publishable ones appear."""
+
+from django.utils.translation import gettext as _
+
+from cluster_portal.desk.permissions import Account
+from cluster_portal.reports.parts import Chapter, ChapterPart, Listing, Prose
+from cluster_portal.reports.tables import ReportRow, Value
+from members.figures.totals import Total, publishable_totals
+
+
+def chapter(year: int, reader: Account) -> Chapter | None:
+    """Return the year's totals beside the previous year's.
+
+    Members learn their figures months after a year has ended. Until then, the chapter shows the previous year's.
+    """
+    parts: list[ChapterPart] = []
+    shown_year = year
+    totals = publishable_totals(year)
+    if not totals:
+        shown_year = year - 1
+        totals = publishable_totals(shown_year)
+        sentence = _("There are no totals for %(year)s yet, so these are for %(earlier)s.")
+        parts.append(Prose(sentence % {"year": year, "earlier": shown_year}))
+    if not totals:
+        return None
+
+    earlier = {total.name: total for total in publishable_totals(shown_year - 1)}
+    compared = [total for total in totals if total.name in earlier]
+    columns = [str(shown_year)]
+    if compared:
+        columns.append(str(shown_year - 1))
+    rows = []
+    for total in totals:
+        rows += _rows(total, earlier.get(total.name), has_two_years=bool(compared))
+    title = _("Members’ figures in total")
+    parts.append(Listing(title, _("Indicator"), columns, rows))
+
+    if any(total.answers != earlier[total.name].answers for total in compared):
+        warning = _("Different numbers of members answered in the two years, so the totals are not comparable.")
+        parts.append(Prose(warning))
+    note = _("The figures come from the members. A total is shown only if at least four contribute to it.")
+    return Chapter(title, parts, [note])
+
+
+def _rows(total: Total, earlier: Total | None, *, has_two_years: bool) -> list[ReportRow]:
+    """Return the row of a total, and the row below it that says how many members answered."""
+    values: list[Value] = [total.value]
+    answers: list[Value] = [total.answers]
+    if earlier:
+        values.append(earlier.value)
+        answers.append(earlier.answers)
+    elif has_two_years:
+        values.append(None)
+        answers.append("")
+    return [ReportRow(total.label, values), ReportRow(_("members that answered"), answers, is_detail=True)]
