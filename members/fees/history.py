@@ -11,9 +11,10 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import euros
-from cluster_portal.desk.log import LogLine, Trail, Words, edited, lines_about
+from cluster_portal.desk.log import REMOVED, LogLine, Trail, Words, edited, lines_about
 from cluster_portal.desk.timeline import Entry
 from members.models import (
+    BillingEvent,
     Fee,
     FeeClass,
     FeeClassEvent,
@@ -58,6 +59,18 @@ def _class_in_words(row: FeeClassEvent) -> str:
     if row.from_employees is not None:
         parts.append(_("employees from %(first)d") % {"first": row.from_employees})
     return ", ".join(parts)
+
+
+def describe_billing(row: BillingEvent, before: None) -> Words:
+    """Describe that a member's billing email changed, or which class was chosen for it."""
+    if row.pgh_label == "email":
+        return _("Billing email changed"), []
+    if row.fee_class_id is None:
+        return _("Class of fee: by the number of employees"), []
+    name = str(REMOVED)
+    if row.log_class_lt is not None:
+        name = str(FeeClass(name_lt=row.log_class_lt, name_en=row.log_class_en or ""))
+    return _("Class of fee chosen by hand: %(fee_class)s") % {"fee_class": name}, []
 
 
 def describe_fee(row: FeeEvent, before: FeeEvent | None) -> Words:
@@ -120,6 +133,19 @@ TRAILS = [
         describe_class,
         annotations={"settings": Value(FeeSettings.PRIMARY_KEY)},
     ),
+    Trail(
+        BillingEvent,
+        {FeeSettings: "settings", Member: "member"},
+        describe_billing,
+        has_page=False,
+        annotations={
+            "settings": Value(FeeSettings.PRIMARY_KEY),
+            "log_member": F("member__name"),
+            "log_class_lt": F("fee_class__name_lt"),
+            "log_class_en": F("fee_class__name_en"),
+        },
+        name=lambda row: row.log_member,
+    ),
     _of_fee(Trail(FeeEvent, {Fee: "pgh_obj"}, describe_fee)),
     _of_fee(Trail(PaymentNotice, {Fee: "fee"}, describe_notice, at="issued_at", by="issued_by")),
     _of_fee(Trail(Payment, {Fee: "fee"}, describe_payment, at="recorded_at", by="recorded_by", may_repeat=True)),
@@ -139,7 +165,7 @@ def member_entries(member: Member) -> list[Entry]:
     """Return the entries about a member's fees for its timeline. The caller must check `sees_fees`."""
     lines = lines_about(member, logged_for=Fee)
     fees = Fee._base_manager.in_bulk({line.record.key for line in lines})
-    return [
+    entries = [
         Entry(
             at=line.at,
             icon="euro",
@@ -153,6 +179,10 @@ def member_entries(member: Member) -> list[Entry]:
         )
         for line in lines
     ]
+    for line in lines_about(member, logged_for=FeeSettings):
+        what, *details = line.sentences
+        entries.append(Entry(line.at, "euro", what, who=_author(line), details=details, topic=TOPIC))
+    return entries
 
 
 def _author(line: LogLine) -> str:

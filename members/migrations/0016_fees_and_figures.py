@@ -218,6 +218,20 @@ class Migration(migrations.Migration):
             },
         ),
         migrations.CreateModel(
+            name='BillingEvent',
+            fields=[
+                ('pgh_id', models.AutoField(primary_key=True, serialize=False)),
+                ('pgh_created_at', models.DateTimeField(auto_now_add=True)),
+                ('pgh_label', models.TextField(help_text='The event label.')),
+                ('member', models.ForeignKey(db_constraint=False, on_delete=django.db.models.deletion.DO_NOTHING, related_name='+', related_query_name='+', serialize=False, to='members.member')),
+                ('pgh_context', models.ForeignKey(db_constraint=False, null=True, on_delete=django.db.models.deletion.DO_NOTHING, related_name='+', to='pghistory.context')),
+                ('fee_class', models.ForeignKey(blank=True, db_constraint=False, null=True, on_delete=django.db.models.deletion.DO_NOTHING, related_name='+', related_query_name='+', to='members.feeclass', verbose_name='class of fee')),
+            ],
+            options={
+                'abstract': False,
+            },
+        ),
+        migrations.CreateModel(
             name='Billing',
             fields=[
                 ('member', models.OneToOneField(on_delete=django.db.models.deletion.CASCADE, primary_key=True, related_name='billing', serialize=False, to='members.member')),
@@ -360,6 +374,26 @@ class Migration(migrations.Migration):
         pgtrigger.migrations.AddTrigger(
             model_name='fee',
             trigger=pgtrigger.compiler.Trigger(name='update_update', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (OLD."amount" IS DISTINCT FROM (NEW."amount") OR OLD."created_at" IS DISTINCT FROM (NEW."created_at") OR OLD."due_on" IS DISTINCT FROM (NEW."due_on") OR OLD."id" IS DISTINCT FROM (NEW."id") OR OLD."invoice_number" IS DISTINCT FROM (NEW."invoice_number") OR OLD."kind" IS DISTINCT FROM (NEW."kind") OR OLD."member_id" IS DISTINCT FROM (NEW."member_id") OR OLD."reminded_at" IS DISTINCT FROM (NEW."reminded_at") OR OLD."year" IS DISTINCT FROM (NEW."year"))', func='INSERT INTO "members_feeevent" ("amount", "created_at", "due_on", "id", "invoice_number", "kind", "member_id", "pgh_context_id", "pgh_created_at", "pgh_label", "pgh_obj_id", "reminded_at", "year") VALUES (NEW."amount", NEW."created_at", NEW."due_on", NEW."id", NEW."invoice_number", NEW."kind", NEW."member_id", _pgh_attach_context(), NOW(), \'update\', NEW."id", NEW."reminded_at", NEW."year"); RETURN NULL;', hash='8db42e418e72ca9587be5759923c173d06288d13', operation='UPDATE', pgid='pgtrigger_update_update_24aa0', table='members_fee', when='AFTER')),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='billingevent',
+            trigger=pgtrigger.compiler.Trigger(name='append_only', sql=pgtrigger.compiler.UpsertTriggerSql(func="RAISE EXCEPTION 'pgtrigger: Cannot update or delete rows from % table', TG_TABLE_NAME;", hash='25b4718ee6462ebb3405a32aff42a761722900c0', operation='UPDATE OR DELETE', pgid='pgtrigger_append_only_05ac7', table='members_billingevent', when='BEFORE')),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='billing',
+            trigger=pgtrigger.compiler.Trigger(name='email_insert', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (NOT (NEW."email" = \'\'))', func='INSERT INTO "members_billingevent" ("fee_class_id", "member_id", "pgh_context_id", "pgh_created_at", "pgh_label") VALUES (NEW."fee_class_id", NEW."member_id", _pgh_attach_context(), NOW(), \'email\'); RETURN NULL;', hash='5e483e19407ad89c1e5fa4b0e10b2ef3e8e0fa97', operation='INSERT', pgid='pgtrigger_email_insert_a6e65', table='members_billing', when='AFTER')),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='billing',
+            trigger=pgtrigger.compiler.Trigger(name='email_update', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (OLD."email" IS DISTINCT FROM (NEW."email"))', func='INSERT INTO "members_billingevent" ("fee_class_id", "member_id", "pgh_context_id", "pgh_created_at", "pgh_label") VALUES (NEW."fee_class_id", NEW."member_id", _pgh_attach_context(), NOW(), \'email\'); RETURN NULL;', hash='6c8b57f455cc3337492a87404dc8d136342a69fa', operation='UPDATE', pgid='pgtrigger_email_update_7ccfa', table='members_billing', when='AFTER')),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='billing',
+            trigger=pgtrigger.compiler.Trigger(name='class_insert', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (NEW."fee_class_id" IS NOT NULL)', func='INSERT INTO "members_billingevent" ("fee_class_id", "member_id", "pgh_context_id", "pgh_created_at", "pgh_label") VALUES (NEW."fee_class_id", NEW."member_id", _pgh_attach_context(), NOW(), \'class\'); RETURN NULL;', hash='211c1b6c09dfa0614fd9355da4d0aeed3c48c41c', operation='INSERT', pgid='pgtrigger_class_insert_92808', table='members_billing', when='AFTER')),
+        ),
+        pgtrigger.migrations.AddTrigger(
+            model_name='billing',
+            trigger=pgtrigger.compiler.Trigger(name='class_update', sql=pgtrigger.compiler.UpsertTriggerSql(condition='WHEN (OLD."fee_class_id" IS DISTINCT FROM (NEW."fee_class_id"))', func='INSERT INTO "members_billingevent" ("fee_class_id", "member_id", "pgh_context_id", "pgh_created_at", "pgh_label") VALUES (NEW."fee_class_id", NEW."member_id", _pgh_attach_context(), NOW(), \'class\'); RETURN NULL;', hash='f01b9839ea007d2889e18d93eddd533b63645f6b', operation='UPDATE', pgid='pgtrigger_class_update_b0785', table='members_billing', when='AFTER')),
         ),
         pgtrigger.migrations.AddTrigger(
             model_name='feeclassevent',

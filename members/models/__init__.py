@@ -30,6 +30,7 @@ from members.models.tariff import Billing, FeeClass, FeeSettings
 if TYPE_CHECKING:
     # At run time, pghistory creates these models and adds them to this module.
     from members.models.history_types import AreaEvent as AreaEvent
+    from members.models.history_types import BillingEvent as BillingEvent
     from members.models.history_types import FeeClassEvent as FeeClassEvent
     from members.models.history_types import FeeEvent as FeeEvent
     from members.models.history_types import FeeSettingsEvent as FeeSettingsEvent

@@ -15,6 +15,13 @@ from members.models.people import User
 class AreaEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
 
+class BillingEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
+    fee_class_id: int | None
+    # The desk's log adds the names of the class, which are None once it has been removed.
+    log_class_lt: str | None
+    log_class_en: str | None
+
 class FeeClassEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
     name_lt: str

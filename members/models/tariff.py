@@ -3,6 +3,7 @@
 from typing import TYPE_CHECKING
 
 import pghistory
+import pgtrigger
 from django.db import models
 from django.db.models import CheckConstraint, F, Q, UniqueConstraint
 from django.utils.translation import gettext
@@ -107,10 +108,19 @@ class FeeClass(models.Model):
         return str(self.name) or gettext("All members")
 
 
+@pghistory.track(
+    pghistory.InsertEvent("email", condition=~pgtrigger.Q(new__email="")),
+    pghistory.UpdateEvent("email", condition=pgtrigger.AnyChange("email")),
+    pghistory.InsertEvent("class", condition=pgtrigger.Q(new__fee_class__isnull=False)),
+    pghistory.UpdateEvent("class", condition=pgtrigger.AnyChange("fee_class")),
+    fields=["member", "fee_class"],
+    obj_field=None,
+    model_name="BillingEvent",
+)
 class Billing(models.Model):
     """How one member is billed. A member without a row gets its notices at its usual addresses, and its class by size.
 
-    The table has no sealed history, because the email address can be a person's and must be erasable.
+    The sealed history says that the email address changed but not to what, because an address must be erasable.
     """
 
     member = models.OneToOneField(Member, models.CASCADE, primary_key=True, related_name="billing")

@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from members.fees import ledger
 from members.fees.account import account_of
-from members.models import Billing, FeeClass, Member, Payment, Representative
+from members.models import Billing, BillingEvent, FeeClass, Member, Payment, Representative
 from members.people.addresses import move_along
 from members.people.shutting_out import contact_replaced, removing
 from tests import factories
@@ -124,6 +124,12 @@ def test_the_desk_sets_both_and_overwrites_nobodys_change_unseen(client, coordin
     assert refused.context["step"].has_error("__all__", "stale")
     assert client.post(url, filled_in(refused, "seen")).status_code == 302
     assert list(Billing.objects.values_list("email", "fee_class")) == [("books@example.org", school.pk)]
+    for name, arguments in (("admin:log", []), ("admin:members_member_overview", [member.pk])):
+        page = markup(client.get(reverse(name, args=arguments)))
+        assert "Pakeistas adresas mokėjimo pranešimams" in page
+        assert "Parinkta mokesčio grupė: Mokykla" in page
+    assert BillingEvent.objects.last().pgh_context.metadata["user"] == coordinator.pk
+    assert "books@" not in repr(list(BillingEvent.objects.values()))
 
 
 def test_the_billing_email_follows_its_person_and_goes_when_they_are_removed(client, member):
