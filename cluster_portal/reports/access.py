@@ -2,6 +2,8 @@
 
 from datetime import date
 
+from django.apps import apps
+from django.db.models import Min
 from django.http import HttpRequest
 from django.utils import timezone
 
@@ -31,11 +33,9 @@ def cluster_existed_in(year: int) -> bool:
 
 def records_began() -> date:
     """Return the day on which the portal was set up. Of earlier times it knows only what was entered afterwards."""
-    cluster = identity()
-    first_version = cluster.events.order_by("pgh_id").first() if cluster.pk else None
-    if first_version is None:
-        return timezone.localdate()
-    return timezone.localdate(first_version.pgh_created_at)
+    history = apps.get_model("identity.IdentityEvent")
+    set_up_at = history.objects.aggregate(first=Min("pgh_created_at"))["first"]
+    return timezone.localdate(set_up_at or timezone.now())
 
 
 def years_until(last_year: int) -> list[int]:

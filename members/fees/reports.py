@@ -1,6 +1,7 @@
 """The yearly report's chapter on fees. It has only sums, and never says who owes or how many do."""
 
 from decimal import Decimal
+from typing import NamedTuple
 
 from django.db.models import F, Q, Sum
 from django.utils.translation import gettext as _
@@ -15,6 +16,16 @@ from members.models import Fee
 LEFT = F("amount") - F("paid")
 
 
+class FeeSums(NamedTuple):
+    """The sums of one year's yearly and entry fees. `unsent` is the part of `owed` that has had no notice."""
+
+    charged: Decimal
+    entry: Decimal
+    received: Decimal
+    owed: Decimal
+    unsent: Decimal
+
+
 def chapter(year: int, reader: Account) -> Chapter | None:
     """Return the sums of the year's fees beside the previous year's, and what is left of earlier debts."""
     if not sees_fees(reader):
@@ -23,7 +34,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     sums = _sums_by_year(year)
     if year in sums:
         parts.append(_table(sums))
-        if unsent := sums[year]["unsent"]:
+        if unsent := sums[year].unsent:
             sentence = _("Of what is still owed for %(year)s, no notice has been sent yet for %(amount)s.")
             parts.append(Prose(sentence % {"year": year, "amount": euros(unsent)}))
     if debts := _earlier_debts(year):
@@ -35,7 +46,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     return Chapter(_("Fees"), parts, [with_today(note)])
 
 
-def _sums_by_year(year: int) -> dict[int, dict[str, Decimal]]:
+def _sums_by_year(year: int) -> dict[int, FeeSums]:
     """Return the sums for this year and the previous one, newest first. A year without fees is left out."""
     fees = Fee.objects.filter(year__in=[year, year - 1], amount__gt=0).exclude(kind=Fee.Reason.DEBT)
     rows = (
@@ -49,21 +60,17 @@ def _sums_by_year(year: int) -> dict[int, dict[str, Decimal]]:
             unsent=Sum(LEFT, filter=Q(due_on=None), default=ZERO),
         )
     )
-    return {row["year"]: dict(row) for row in rows}
+    return {fee_year: FeeSums(*sums) for fee_year, *sums in rows.values_list("year", *FeeSums._fields)}
 
 
-def _table(sums: dict[int, dict[str, Decimal]]) -> Listing:
+def _table(sums: dict[int, FeeSums]) -> Listing:
     """Return the table of sums, with a column for each year."""
-
-    def of_each_year(name: str) -> list[Decimal]:
-        """Return one of the sums for every column."""
-        return [of_year[name] for of_year in sums.values()]
-
-    rows = [ReportRow(_("Charged"), of_each_year("charged"))]
-    if any(of_each_year("entry")):
-        rows.append(ReportRow(_("of which entry fees"), of_each_year("entry"), is_detail=True))
-    rows.append(ReportRow(_("Received so far"), of_each_year("received")))
-    rows.append(ReportRow(_("Still owed"), of_each_year("owed")))
+    columns = sums.values()
+    rows = [ReportRow(_("Charged"), [column.charged for column in columns])]
+    if any(column.entry for column in columns):
+        rows.append(ReportRow(_("of which entry fees"), [column.entry for column in columns], is_detail=True))
+    rows.append(ReportRow(_("Received so far"), [column.received for column in columns]))
+    rows.append(ReportRow(_("Still owed"), [column.owed for column in columns]))
     return Listing(_("Fees"), _("Fees for the year"), [str(year) for year in sums], rows)
 
 

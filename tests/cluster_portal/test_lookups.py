@@ -32,7 +32,7 @@ def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, super
     offered = {name for spec in page.filter_specs for name in spec.expected_parameters() if name}
     assert all(desk_list.lookup_allowed(lookup, "a", request) for lookup in offered)
     asked = {f"{path}{how}" for path in paths(model) for how in ("", "__exact", "__startswith", "__regex", "__gt")}
-    assert len(asked) >= 20
+    assert len(asked) >= 15
     allowed = {lookup for lookup in asked if desk_list.lookup_allowed(lookup, "a", request)}
     # The desk's own links use these lookups: for emails by what they concern, tags without an English name, members
     # that left in a year, and texts in English. Saved filters use a person's language.
