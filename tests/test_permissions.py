@@ -34,7 +34,7 @@ from members.accounts.changes import stop_url
 from members.accounts.lost_factor import token_for
 from members.accounts.one_time_link import new_link
 from members.certificates import issue
-from members.models import AccountChange, Member, MemberInvitation, Representative, User, YearlyConfirmation
+from members.models import AccountChange, BankEntry, Member, MemberInvitation, Representative, User, YearlyConfirmation
 from members.organisation import confirming
 from members.people import invitations
 from members.people.invitations import ask_for_access, token_of
@@ -446,7 +446,8 @@ def create_records() -> World:
     fee_factories.fee_settings()
     fee = fee_factories.fee(member, year=YEAR)
     notice = fee_factories.notice(fee)
-    fee_factories.payment(fee, "100")
+    entry = BankEntry.objects.create(key="a", day=timezone.localdate(), amount=100, payer_name="Mokėtojas")
+    fee_factories.payment(fee, "100", bank_entry=entry)
     Authenticator.objects.create(user=owner, type="totp", data={})
     change = AccountChange.objects.create(user=owner, what="email_changed", old_address=owner.email)
     arguments: dict[str, list[Any]] = {
@@ -688,6 +689,31 @@ def test_a_coordinator_sees_only_what_they_work_on(client, world):
         assert re.findall(f".{{,80}}{words}.{{,40}}", pages + log) == []
     assert "Naujiena" in log
     assert client.get("/admin/search/?q=narys").context["groups"] == []
+
+
+def test_the_fees_are_for_those_who_work_on_them_and_open_nothing_else(client, world, blank_pages):
+    """Every page about fees is opened with a real record, so a 404 cannot pass for a refusal."""
+    paths = {one.path for one in addresses(get_resolver()) if one.name.startswith("admin:")}
+    about_fees = {path for path in paths if path.startswith(("/admin/fees/", "/admin/members/fee"))}
+    # Django's own forms would change a fee without the ledger.
+    assert {without_key(path) for path in about_fees if "/members/fee" in path} == {
+        "members/fee/",
+        "members/fee/…/",
+        "members/feesettings/",
+        "members/feesettings/…/change/",
+    }
+
+    other_areas = [area for area in DeskArea.values if area != DeskArea.FEES]
+    log_in(client, factories.person(is_staff=True, desk_areas=other_areas))
+    for ask in (client.get, client.post):
+        assert [path for path in about_fees if ask(path).status_code != 403] == []
+    assert client.get(reverse("admin:members_user_data", args=[world.people["owner"].pk])).status_code == 403
+
+    log_in(client, factories.person(is_staff=True, desk_areas=[DeskArea.FEES]))
+    assert [path for path in about_fees if client.get(path, follow=True).status_code != 200] == []
+    areas = ("members", "applications", "news", "mail", "identity", "reports", "figures", "retention")
+    foreign = [path for path in paths - about_fees if path.split("/")[2] in areas]
+    assert [path for path in foreign if client.get(path).status_code not in (302, 403, 405)] == []
 
 
 def without_key(path: str) -> str:

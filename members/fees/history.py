@@ -89,7 +89,7 @@ def describe_fee(row: FeeEvent, before: FeeEvent | None) -> Words:
     if row.reminded_at and (before.reminded_at is None or row.reminded_at > before.reminded_at):
         sentences.append(_("Reminder sent"))
     _sentence, changes = edited(row, before)
-    return ". ".join(sentences), [change for change in changes if change.field.name == "invoice_number"]
+    return ". ".join(sentences), [change for change in changes if change.field.name in ("kind", "invoice_number")]
 
 
 def describe_notice(notice: PaymentNotice, before: None) -> Words:
