@@ -6,7 +6,6 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from django.db.models import Max
-from django.db.models.functions import Lower
 from django.http import QueryDict
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -32,6 +31,28 @@ class Unanswered:
     refusing_emails: list[YearlyFigures] = field(default_factory=list)
     not_active: list[YearlyFigures] = field(default_factory=list)
 
+    @property
+    def unreached(self) -> list[tuple[str, list[YearlyFigures]]]:
+        """Return each group that cannot be emailed, after a sentence that says why and what to do."""
+        groups = [
+            (
+                _(
+                    "No main representative. Invite one on the member’s page and ask again, or type its figures"
+                    " yourself:"
+                ),
+                self.without_representative,
+            ),
+            (
+                _("Emails to the main representative do not arrive. Correct the address, or ask by phone:"),
+                self.refusing_emails,
+            ),
+            (
+                _("The membership is suspended or has ended. If you know the figures, type them yourself:"),
+                self.not_active,
+            ),
+        ]
+        return [(advice, rows) for advice, rows in groups if rows]
+
 
 def unanswered(rows: list[YearlyFigures]) -> Unanswered:
     """Sort the figures that have no answer. A member gets at most one email a day about them."""
@@ -39,7 +60,7 @@ def unanswered(rows: list[YearlyFigures]) -> Unanswered:
     roles = Representative.objects.filter(role=Representative.Role.OWNER, user__is_active=True)
     for role in roles.select_related("user").order_by("pk"):
         owners[role.member_id].append(role.user)
-    bad_addresses = set(BadAddress.objects.values_list(Lower("address"), flat=True))
+    bad_addresses = set(BadAddress.objects.values_list("address", flat=True))
 
     found = Unanswered()
     for figures in rows:
@@ -108,9 +129,9 @@ class AskForFigures(Step[Identity]):
             return []
         if self.waiting.emailed_today:
             return [_("The emails have been sent today. You can send a reminder from tomorrow.")]
-        if self.waiting == Unanswered():
-            return [_("No member’s answer is missing.")]
-        return [_("None of the members that have not answered can be emailed.")]
+        if self.waiting.unreached:
+            return [_("None of the members that have not answered can be emailed.")]
+        return [_("No member’s answer is missing.")]
 
     def preview(self) -> Preview:
         """Say how many members are asked and how many are reminded, and show the emails."""

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from django import forms
 from django.core.exceptions import ValidationError
 from django.utils import timezone
+from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -64,7 +65,7 @@ class FiguresForm(forms.Form):
     the form is refused once. For a submitted form, the caller must lock the members table before loading `figures`.
     """
 
-    employees = EmployeesField(label=gettext_lazy("Employees"), required=False)
+    employees = EmployeesField(label=capfirst(gettext_lazy("employees")), required=False)
     turnover = _amount_field(gettext_lazy("Turnover, €"))
     exports = _amount_field(gettext_lazy("Exports, €"))
     research = _amount_field(gettext_lazy("R&D spending, €"))
