@@ -42,8 +42,10 @@ def organisation_figures(request: HttpRequest, member: Member) -> HttpResponse:
     by_year = {str(figures.year): figures for figures in member.yearly_figures.order_by("-year")}
     typed_before = unsent.typed(request)
     submitted = typed_before or request.POST or None
-    # A submitted form names its year, so that it cannot be saved for another one that was opened meanwhile.
-    year = (submitted or {}).get("year") or request.GET.get("year") or next(iter(by_year), "")
+    year = request.GET.get("year") or next(iter(by_year), "")
+    if submitted:
+        # The form names its year, because the desk may have asked about a later one while the page was open.
+        year = submitted.get("year", year)
     if year not in by_year:
         raise Http404
     figures = by_year[year]

@@ -22,7 +22,7 @@ from members.models import Member, Representative, User, YearlyFigures
 
 
 @dataclass
-class Unanswered:
+class MissingFigures:
     """The figures that a year's members have not given yet, sorted by whether the member can be emailed now."""
 
     to_email: list[tuple[YearlyFigures, list[Recipient]]] = field(default_factory=list)
@@ -54,7 +54,7 @@ class Unanswered:
         return [(advice, rows) for advice, rows in groups if rows]
 
 
-def unanswered(rows: list[YearlyFigures]) -> Unanswered:
+def unanswered(rows: list[YearlyFigures]) -> MissingFigures:
     """Sort the figures that have no answer. A member gets at most one email a day about them."""
     owners: dict[int, list[User]] = defaultdict(list)
     roles = Representative.objects.filter(role=Representative.Role.OWNER, user__is_active=True)
@@ -62,7 +62,7 @@ def unanswered(rows: list[YearlyFigures]) -> Unanswered:
         owners[role.member_id].append(role.user)
     bad_addresses = set(BadAddress.objects.values_list("address", flat=True))
 
-    found = Unanswered()
+    found = MissingFigures()
     for figures in rows:
         if figures.answered_at:
             continue
@@ -114,7 +114,7 @@ class AskForFigures(Step[Identity]):
         super().__init__(data, record=identity())
 
     @cached_property
-    def waiting(self) -> Unanswered:
+    def waiting(self) -> MissingFigures:
         """Return the figures that have no answer."""
         return unanswered(figures_by_member(self.year))
 

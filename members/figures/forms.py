@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms.editing import SeenField
+from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.money import AmountField, read_amount, write_amount
 from members.figures.totals import write_figure
 from members.models import YearlyFigures
@@ -58,7 +59,7 @@ def _fingerprint(*figures: Figure) -> str:
     return SEPARATOR.join("" if figure is None else f"{Decimal(figure):.2f}" for figure in figures)
 
 
-class FiguresForm(forms.Form):
+class FiguresForm(Prompts, forms.Form):
     """A form that changes only the figures which its user has edited.
 
     A figure that somebody else has saved since the page was opened is kept. If the user has edited that same figure,
