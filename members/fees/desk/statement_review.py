@@ -12,7 +12,7 @@ from django.http import QueryDict
 from django.utils.translation import gettext as _
 
 from cluster_portal.desk.admin import parse_pk
-from members.fees.statements.findings import Booking, EntryFinding, Ground
+from members.fees.statements.findings import Booking, Doubt, EntryFinding, Ground
 from members.fees.statements.matching import match
 from members.fees.statements.reading import Statement
 from members.fees.statements.saving import Choice
@@ -57,6 +57,9 @@ class RowAnswer:
         """Return whether choosing the fee has said all that there is to say."""
         finding = self.finding
         if finding.ground is not Ground.ASSIGNED or len(finding.bookings) != 1:
+            return False
+        # The likeness may have shown only now that the member is known.
+        if finding.doubt is Doubt.LOOKS_RECORDED:
             return False
         return sum(amount for _fee, amount in finding.bookings[0].shares) == finding.amount
 

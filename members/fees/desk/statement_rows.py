@@ -144,7 +144,7 @@ class ReviewPage:
         elif part is self.questions:
             row.title = _question(finding, row.amount)
             if not answer.needs_no_tick:
-                row.options = self._options(answer)
+                row.options = self._options(answer, must_choose=bool(row.fee and finding.bookings))
         elif finding.preselected:
             row.title = self._shares(finding.preselected)
             if len(finding.bookings) > 1:
@@ -168,7 +168,9 @@ class ReviewPage:
             message = _("The bank has reversed the payment of %(day)s.")
             notes.append(message % {"day": self._day(finding.preselected.reverses.day)})
         elif len(finding.bookings) == 1 and (left := finding.bookings[0].left):
-            message = _("Left to pay after it: %(amount)s.") if left > 0 else _("Overpayment: %(amount)s.")
+            message = _("Left to pay after it: %(amount)s.")
+            if left < 0:
+                message = _("This is %(amount)s more than is left to pay.")
             notes.append(message % {"amount": euros(abs(left))})
         return " ".join(notes)
 
@@ -199,14 +201,20 @@ class ReviewPage:
             else:
                 message = _("It is what was recorded by hand (%(payments)s), but the bank’s amount is the right one")
             return message % {"payments": payments}
+        if finding.is_sure and len(finding.bookings) > 1:
+            return _("It is another payment")
         if len(finding.bookings) > 1 or finding.doubt is Doubt.LOOKS_RECORDED:
             return _("It is another payment: %(fee)s") % {"fee": self._shares(booking)}
         return _("Yes, record it: %(fee)s") % {"fee": self._shares(booking)}
 
     def _shares(self, booking: Booking) -> str:
         """Return the booking's fee, or each of its fees with its amount."""
+        first = booking.shares[0][0]
         if len(booking.shares) == 1:
-            return self._fee(booking.shares[0][0])
+            return self._fee(first)
+        if all(fee.member_id == first.member_id for fee, _amount in booking.shares):
+            titles = ", ".join(f"{fee.title} ({euros(amount)})" for fee, amount in booking.shares)
+            return f"{first.member} – {titles}"
         return "; ".join(f"{self._fee(fee)} ({euros(amount)})" for fee, amount in booking.shares)
 
     def _fees(self, fees: Iterable[Fee]) -> str:
@@ -219,6 +227,8 @@ def _question(finding: EntryFinding, amount: str) -> str:
     if finding.is_reversal:
         return _("The bank has reversed %(amount)s. Was that a fee?") % {"amount": euros(-finding.amount)}
     values = {"amount": amount, "member": ", ".join(dict.fromkeys(fee.member.name for fee in finding.fees))}
+    if finding.doubt is Doubt.LOOKS_RECORDED:
+        return _("Has %(member)s paid %(amount)s once more on this day?") % values
     if len(finding.bookings) > 1:
         return _("Has this %(amount)s of %(member)s already been recorded by hand?") % values
     return _("Is this %(amount)s the fee of %(member)s?") % values

@@ -3,6 +3,8 @@
 from collections import defaultdict
 from collections.abc import Hashable, Sequence
 from dataclasses import replace
+from datetime import date
+from decimal import Decimal
 
 from members.fees.statements.books import Books
 from members.fees.statements.findings import ClueIndex, Doubt, EntryFinding
@@ -70,18 +72,17 @@ def doubt_lookalikes(findings: Sequence[EntryFinding], absent: Sequence[BankEntr
     also show a batch as one sum in one kind, and payment by payment in another.
     """
     new = [finding for finding in findings if not finding.doubt]
-    days = {finding.entry.day for finding in new}
+    days = {finding.entry.day for finding in new} & {entry.day for entry in absent}
     stored: ClueIndex[BankEntry] = ClueIndex()
-    sums = defaultdict(list)
+    largest: dict[tuple[date, int], Decimal] = defaultdict(Decimal)
     for entry in absent:
-        if entry.day in days:
-            credit = recogniser.books.credits.get(entry.key)
-            fees = list(credit.standing) if credit else recogniser.numbers_in(plain(entry.purpose))[0]
-            stored.add(entry, _looks(entry, fees))
-            for fee in fees:
-                sums[entry.day, fee].append(entry.amount)
-    largest = {day_and_fee: max(amounts) for day_and_fee, amounts in sums.items()}
-    days = {entry.day for entry in absent}
+        if entry.day not in days:
+            continue
+        credit = recogniser.books.credits.get(entry.key)
+        fees = list(credit.standing) if credit else recogniser.numbers_in(plain(entry.purpose))[0]
+        stored.add(entry, _looks(entry, fees))
+        for fee in fees:
+            largest[entry.day, fee.member_id] = max(largest[entry.day, fee.member_id], entry.amount)
     for finding in new:
         day = finding.entry.day
         if day not in days:
@@ -89,15 +90,16 @@ def doubt_lookalikes(findings: Sequence[EntryFinding], absent: Sequence[BankEntr
         if lookalikes := stored.latest(_looks(finding.entry, finding.fees), 1):
             stored.remove(lookalikes[0])
             finding.doubt = Doubt.LOOKS_RECORDED
-        elif any(largest.get((day, fee), 0) > finding.amount > 0 for fee in finding.fees):
+        elif any(largest[day, fee.member_id] > finding.amount > 0 for fee in finding.fees):
             finding.doubt = Doubt.LOOKS_RECORDED
 
 
 def _looks(entry: BankEntry | StatementEntry, fees: Sequence[Fee]) -> list[Hashable]:
     """Return the ways to recognise an entry for these fees without its key, the most telling first.
 
-    The fee alone is enough, because one kind of statement may leave out the payer, and a stored payer may be erased.
+    The member alone is enough, because one kind of statement may leave out the payer, and a stored payer may be erased.
     """
     purpose = squeezed(entry.purpose)
     looks: list[Hashable] = [(purpose, payer) for payer in (entry.payer_iban, name_words(entry.payer_name)) if payer]
-    return [(entry.day, entry.amount, look) for look in [*looks, *fees]]
+    looks += [fee.member_id for fee in fees]
+    return [(entry.day, entry.amount, look) for look in looks]

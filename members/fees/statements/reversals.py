@@ -21,9 +21,12 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
     Return the reversals that need no row of their own, and how many of them had been recorded by hand before. The
     others of them have joined their credits in this file.
     """
-    reversals = [finding for finding in findings if finding.is_reversal and not finding.doubt]
-    # A reversal that the coordinator has assigned keeps its row, and so does one that may have been recorded.
-    reversals = [reversal for reversal in reversals if reversal.ground is not Ground.ASSIGNED]
+    # A doubtful reversal is left to the coordinator, and so is one that the coordinator has assigned.
+    reversals = [
+        finding
+        for finding in findings
+        if finding.is_reversal and not finding.doubt and finding.ground is not Ground.ASSIGNED
+    ]
     amounts = {-reversal.amount for reversal in reversals}
     in_file = {finding.entry.key: finding for finding in findings if not finding.is_reversal}
     waiting = [
@@ -31,6 +34,7 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
         for credit in _credits(findings, recogniser.books)
         if credit.entry and credit.entry.amount in amounts
     ]
+    # A reversal comes after its credit, so credits enter the index only as their days are reached.
     waiting.sort(key=lambda pair: pair[0].day)
     waiting.reverse()
     earlier: ClueIndex[Receipt] = ClueIndex()
@@ -41,7 +45,7 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
             credit, entry = waiting.pop()
             earlier.add(credit, _clues(entry, recogniser))
         candidates = earlier.latest(_clues(reversal.entry, recogniser), COMPARED)
-        if not _is_clear(reversal, candidates):
+        if not _is_clear(reversal, candidates, recogniser):
             if candidates and not reversal.fees:
                 reversal.fees = [fee for candidate in candidates for fee in candidate.standing]
             continue
@@ -110,16 +114,17 @@ def _clues(entry: BankEntry | StatementEntry, recogniser: Recogniser) -> list[Ha
     return [(abs(entry.amount), *clue) for clue in [*clues, (iban,)] if all(clue)]
 
 
-def _is_clear(reversal: EntryFinding, candidates: list[Receipt]) -> bool:
+def _is_clear(reversal: EntryFinding, candidates: list[Receipt], recogniser: Recogniser) -> bool:
     """Return whether the reversal takes back the latest of these credits, or one that comes to the same."""
     if not candidates:
         return False
     latest = candidates[0]
-    is_recent = reversal.entry.day - latest.day <= MONTH
-    if reversal.ground is Ground.NOTICE:
-        if set(reversal.fees).isdisjoint(latest.standing):
+    if reversal.ground is Ground.NOTICE and latest.entry:
+        # The credit may have been assigned to another fee than its purpose names.
+        named = recogniser.numbers_in(plain(latest.entry.purpose))[0]
+        if set(reversal.fees).isdisjoint([*named, *latest.standing]):
             return False
-    elif not is_recent:
+    elif reversal.entry.day - latest.day > MONTH:
         return False
     rivals = [credit for credit in candidates if latest.day - credit.day <= MONTH]
     return all(_effect(credit) == _effect(latest) for credit in rivals)

@@ -307,6 +307,14 @@ def test_a_reversal_takes_back_its_credit_once_and_for_good(first, is_same_file,
     assert owed(first, second) == [0, 0]
 
 
+def test_a_reversal_follows_a_credit_that_was_assigned_against_its_purpose(first):
+    second = asked()
+    credit = entry()
+    choose(*match([credit], {credit.key: second.pk}).preselected())
+    accept(entry("-600", days=1))
+    assert owed(first, second) == [600, 600]
+
+
 def test_a_reversal_never_takes_a_later_credit_or_one_of_another_notice(first):
     asked()
     accept(entry(days=5), entry(purpose="MP-2024-002"))

@@ -111,6 +111,14 @@ def test_a_credit_assigned_by_hand_is_first_offered_as_the_payment_recorded_by_h
     assert BankEntry.objects.count() == 2
 
 
+def test_a_credit_assigned_by_hand_is_asked_about_if_the_member_has_one_like_it(desk, fees):
+    desk.post(URL, form_of(upload(desk, MATCH)))
+    page = desk.post(URL, form_of(upload(desk, ExampleEntry(DAY, MATCH.amount))) | {"fee-0": fees[0].pk})
+    assert "One just like it is already recorded" in page.text
+    desk.post(URL, form_of(page) | {"answer-0": "no"})
+    assert owed(fees) == [0, 300, 450]
+
+
 def test_a_payment_recorded_meanwhile_refuses_the_page_once_and_keeps_the_other_choices(desk, fees):
     page = upload(desk, MATCH, SUGGESTION, UNMATCHED)
     data = form_of(page) | {"answer-1": values_of(page, "answer-1")[0], "fee-2": fees[2].pk}
