@@ -45,9 +45,9 @@ class Books:
             entry = entries.get(payment.bank_entry_id)
             if entry:
                 self.assigned[entry.key] += payment.amount
-            fee = self.fees.get(payment.fee_id)
-            if fee is None:
+            if payment.fee_id not in self.fees:
                 continue
+            fee = self.fees[payment.fee_id]
             if payment.reverses_id:
                 receipt = receipts[payment.reverses_id]
             elif entry:
