@@ -117,7 +117,7 @@ def settle(member_pks: Collection[int]) -> dict[int, Decimal]:
 
     The caller must hold the ledger's lock.
     """
-    covered = {}
+    covered: dict[int, Decimal] = {}
     changed = []
     for own_fees in _with_receipts(member_pks).values():
         covered |= _cover(own_fees)

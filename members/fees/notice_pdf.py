@@ -5,7 +5,7 @@ from pathlib import Path
 
 from csp.decorators import csp_exempt
 from django.conf import settings
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.utils import timezone, translation
 from django.utils.formats import date_format
 from django.utils.text import capfirst
@@ -29,7 +29,7 @@ def pdf_file(notices: Sequence[PaymentNotice], language: str) -> AttachedFile:
     return AttachedFile(f"{notices[0].number}.pdf", content)
 
 
-def pdf_response(request: HttpRequest, notice: PaymentNotice, language: str) -> HttpResponse:
+def pdf_response(request: HttpRequest, notice: PaymentNotice, language: str) -> HttpResponseBase:
     """Return the response that shows a notice's PDF in the browser."""
     file = pdf_file([notice], language)
     response = HttpResponse(file.content, content_type="application/pdf")

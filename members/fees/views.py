@@ -2,7 +2,7 @@
 
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import get_language
 from django.utils.translation import gettext as _
@@ -38,7 +38,7 @@ def organisation_fees(request: HttpRequest, member: Member) -> HttpResponse:
 
 
 @require_safe
-def organisation_notice(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
+def organisation_notice(request: HttpRequest, slug: str, pk: int) -> HttpResponseBase:
     """Serve the PDF of one of the member's notices to a main representative."""
     member = organisations_of(request.user).filter(addresses=slug).first()
     if member is None or not is_owner(signed_in(request), member):

@@ -78,6 +78,9 @@ def test_the_english_of_the_emails_is_spelled_right():
         "dmarc",
         "online",
         "cancelled",
+        "iban",
+        "pdf",
+        "recognise",
     }
     for template, kind in KINDS.items():
         text = NOT_PROSE.sub(" ", re.sub(r"\{\w+\}|\]\([^)]*\)", " ", " ".join(default_words(kind, "en"))))

@@ -6,7 +6,7 @@ from hashlib import sha256
 
 from django.conf import settings
 from django.contrib import messages
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponseBase
 from django.shortcuts import get_object_or_404
 from django.utils.formats import date_format
 from django.utils.functional import cached_property
@@ -195,7 +195,7 @@ class SendOneNotice(FeeStep):
         return sent.message
 
 
-def notice_pdf(fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
+def notice_pdf(fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponseBase:
     """Serve a notice's PDF in the language of the member's first recipient, for whom the coordinator may fetch it."""
     notice = get_object_or_404(PaymentNotice.objects.select_related("fee"), pk=pk, fee__in=Fee.objects.all())
     recipients = payer_of(notice.fee.member_id).recipients
