@@ -655,7 +655,9 @@ def test_the_desk_is_the_coordinators(client, world, blank_pages):
     for who, ask in (("newcomer", client.get), ("former coordinator", client.post)):
         log_in(client, world.people[who])
         assert [path for path in paths if ask(path).status_code != 403] == []
-    lists = {"/".join(path.split("/")[2:4]) for path in paths if path.endswith("/add/")}
+    # Adding a fee is a step, and no form of Django's.
+    add_forms = [path for path in paths if path.endswith("/add/") and not path.startswith("/admin/fees/")]
+    lists = {"/".join(path.split("/")[2:4]) for path in add_forms}
     nobodys = {f"{name}/add/" for name in lists - ADDED} | {f"{name}/…/delete/" for name in lists - REMOVED}
     log_in(client, world.people["coordinator"])
     refused = [path for path in paths if client.get(path).status_code == 403 and path != "/admin/autocomplete/"]

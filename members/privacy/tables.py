@@ -494,6 +494,7 @@ WITHOUT_PERSONAL_DATA = {
     "operations.RetentionPeriod": "The name is that of a retention rule.",
     "operations.RetentionPeriodEvent": "It is the history of operations.RetentionPeriod.",
     "operations.RetentionRun": "The name is that of a retention rule.",
+    "reports.ReportIntroduction": "It is the coordinator's text for the board. It has no history, so edits erase.",
     "auth.Group": "The name is that of a group.",
     "auth.Permission": "The name is that of a permission.",
 }

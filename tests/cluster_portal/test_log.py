@@ -21,6 +21,7 @@ from members.privacy.erasure import anonymise
 from news.models import Post
 from tests import factories
 from tests.markup import markup
+from tests.members.fees.factories import fee_settings
 
 pytestmark = pytest.mark.django_db
 LOG = "/admin/log/"
@@ -94,6 +95,7 @@ def test_the_pages_of_the_log_hold_every_row_once(client, coordinator, monkeypat
     """Pagination must work although all rows of a transaction have the same timestamp."""
     client.force_login(coordinator)
     everything(coordinator)
+    fee_settings()  # Without fees, the page would leave out their tables.
     monkeypatch.setattr(log, "SHOWN", 10000)
     places = [*log.log(pages())[0]]
     monkeypatch.setattr(log, "SHOWN", 7)
