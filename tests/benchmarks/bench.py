@@ -41,6 +41,7 @@ class Effort:
     delivered: tuple[int, int] = (1_000, 5_000)  # The first count measures speed, and the second memory.
     queued: tuple[int, ...] = (10, 1_000, 5_000)
     files: int = 1_000  # Each uploaded file has 1 MB.
+    entries: int = 5_000  # A year's bank statement has this many entries.
     soak: int = 600  # The soak test lasts this many seconds.
     quick: bool = False
 
@@ -57,6 +58,7 @@ QUICK = Effort(
     delivered=(60, 120),
     queued=(10,),
     files=2,
+    entries=100,
     soak=1,
     quick=True,
 )

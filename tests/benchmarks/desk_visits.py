@@ -43,7 +43,7 @@ def main(rounds: int, sizes: list[str]) -> None:
 
 
 def create_records(ballots: int):
-    """Create voters, an owner for every second member and open ballots. Return the coordinator."""
+    """Create voters, an owner for every second member, fees and open ballots. Return the coordinator."""
     from cluster_portal.identity.models import Identity, SecondFactor
     from members.models import Member, Representative, User
     from members.people.voters import create_voter
@@ -61,9 +61,31 @@ def create_records(ballots: int):
     applicant = factories.person("applicant@example.org")
     for _ in range(ballots):
         factories.voting(applicant, coordinator)
+    create_fees()
+    pay_some_fees()
     with connection.cursor() as cursor:
         cursor.execute("VACUUM (ANALYZE)")
     return coordinator
+
+
+def create_fees() -> None:
+    """Give every member this year's fee with a notice. Every second one is overdue."""
+    from members.models import Member
+    from tests.members.fees import factories
+
+    factories.fee_settings()
+    for number, member in enumerate(Member.objects.all()):
+        factories.notice(factories.fee(member), due_in=-10 if number % 2 else 10)
+
+
+def pay_some_fees() -> None:
+    """Pay a third of the fees in full, and another third in part."""
+    from members.models import Fee
+    from tests.members.fees import factories
+
+    for number, fee in enumerate(Fee.objects.all()):
+        if number % 3:
+            factories.payment(fee, fee.amount / (number % 3))
 
 
 def pages(coordinator) -> list[tuple[str, str]]:

@@ -22,6 +22,7 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.steps import StepRefused
+from members.fees.demo_statement import has_sample, sample_statement
 from members.fees.desk.statement_review import StatementReview
 from members.fees.desk.statement_rows import ReviewPage, result_in_words
 from members.fees.ledger import lock_ledger
@@ -88,8 +89,17 @@ def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         _("Upload a bank statement"),
         form=form,
         fee_settings=fee_settings,
+        has_sample=has_sample(),
         back=reverse("admin:fees"),
     )
+
+
+def download_sample(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """Serve the demo's sample statement."""
+    if not has_sample():
+        raise Http404
+    disposition = {"Content-Disposition": 'attachment; filename="pavyzdinis-israsas.xml"'}
+    return HttpResponse(sample_statement(), content_type="application/xml", headers=disposition)
 
 
 def _answer_review(fee_admin: DeskAdmin, request: HttpRequest, statement: Statement) -> HttpResponse:
