@@ -30,6 +30,7 @@ from members.models import Fee
 PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     ("", "fees", year.year_page),
     ("statement/", "fees-statement", statement.statement_page),
+    ("statement/sample/", "fees-sample-statement", statement.download_sample),
     ("<int:year>/propose/", "fees-propose", proposing.ProposeFees.serve),
     ("<int:year>/add/", "fees-add", proposing.AddFee.serve),
     ("settings/", "fees-settings", settings.settings_page),

@@ -133,7 +133,10 @@ class Story:
 
     def undo_a_credit(self):
         """Undo a credit as a mistake. It counts again once a statement has shown it again."""
-        if credits := [each for each in self.transfers.values() if each.is_counted and not each.is_settled]:
+        # The bank's reversal may have been recorded against any of several equal credits.
+        taken_back = {(each.fee, -each.entry.amount) for each in self.transfers.values() if each.entry.is_reversal}
+        credits = [each for each in self.transfers.values() if each.is_counted and not each.is_settled]
+        if credits := [each for each in credits if (each.fee, each.entry.amount) not in taken_back]:
             credit = self.random.choice(credits)
             payment = Payment.objects.get(bank_entry__payer_name=credit.entry.payer_name)
             ledger.record([ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=self.coordinator)])
