@@ -173,7 +173,7 @@ def test_no_page_has_a_fault(person):
     for language in ("lt", "en"):
         # These are downloads or unknown URLs.
         seen = {"", "my-data", "applications:attachment", "news:file", "admin:members_user_data"}
-        seen |= {"admin:fees-notice-pdf", "organisation-notice", "admin:fees-workbook", "admin:fees-sample-statement"}
+        seen |= {"admin:fees-workbook", "admin:fees-sample-statement"}
         with translation.override(language):
             everybody, members = beginnings(), reverse("members:list")
         for email, paths in everybody.items():

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from django.urls import reverse
 from django.utils import timezone
+from pytest_django.asserts import assertNotContains
 
 from applications.management.commands import seed_demo
 from cluster_portal.mail.models import OutgoingMail
@@ -99,12 +100,12 @@ def test_the_sample_counts_only_once_even_if_it_is_downloaded_again_next_year(cl
 
 
 @pytest.mark.parametrize("is_demo", [False, True])
-def test_the_sample_is_offered_only_in_a_demo_that_has_the_example_fees(is_demo, client, settings):
+def test_the_sample_is_offered_only_in_a_demo_that_has_the_example_fees(is_demo, client, coordinator, settings):
     settings.DEMO = is_demo
     if is_demo:
         fee_settings()
     create_demo()
-    client.force_login(staff_member())
+    client.force_login(coordinator)
     address = reverse("admin:fees-sample-statement")
-    assert address not in client.get(reverse("admin:fees-statement")).text
+    assertNotContains(client.get(reverse("admin:fees-statement")), address)
     assert client.get(address).status_code == 404

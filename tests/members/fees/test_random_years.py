@@ -11,11 +11,11 @@ from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 
 import pytest
-from members.fees.statements.matching import match
-from members.fees.statements.saving import save
 
 from members.fees import ledger
 from members.fees.statements.example import ExampleEntry, statement_xml
+from members.fees.statements.matching import match
+from members.fees.statements.saving import save
 from members.models import Fee, Payment
 from tests import factories
 from tests.fuzzing.values import MORE
@@ -172,8 +172,8 @@ class Story:
         """Return the booking that the coordinator chooses where none is preselected."""
         transfer = self.transfers[finding.entry.payer_name]
         if finding.is_reversal:
-            taken = [booking.reverses for _finding, booking in choices]
-            free = [each for each in finding.bookings if each.reverses not in taken]
+            used = [booking.reverses for _finding, booking in choices]
+            free = [each for each in finding.bookings if each.reverses not in used]
             return next(each for each in free if each.shares == [(transfer.fee, transfer.entry.amount)])
         same_money = [transfer.by_hand.pk] if transfer.by_hand else []
         return next(each for each in finding.bookings if [it.hand_payment_pk for it in each.replaces] == same_money)
@@ -188,11 +188,11 @@ class Story:
 
         balances, paid = {}, {}
         for member in self.members:
-            own = sorted((fee for fee in self.amounts if fee.member == member), key=lambda fee: (fee.year, fee.pk))
-            balances[member.pk] = sum(self.amounts[fee] - received[fee] for fee in own)
+            its_fees = sorted((fee for fee in self.amounts if fee.member == member), key=lambda fee: (fee.year, fee.pk))
+            balances[member.pk] = sum(self.amounts[fee] - received[fee] for fee in its_fees)
             # Overpayments cover the oldest fees, so what the member owes falls on the newest ones.
             owed = max(balances[member.pk], 0)
-            for fee in reversed(own):
+            for fee in reversed(its_fees):
                 left = min(owed, max(self.amounts[fee] - received[fee], 0))
                 paid[fee.pk] = self.amounts[fee] - left
                 owed -= left
