@@ -10,6 +10,7 @@ from django.utils import timezone
 from pytest_django.asserts import assertNotContains
 
 from applications.management.commands import seed_demo
+from cluster_portal.identity.models import Identity, SecondFactor
 from cluster_portal.mail.models import OutgoingMail
 from members.fees import demo, ledger
 from members.fees.demo_statement import sample_statement
@@ -102,6 +103,7 @@ def test_the_sample_counts_only_once_even_if_it_is_downloaded_again_next_year(cl
 @pytest.mark.parametrize("is_demo", [False, True])
 def test_the_sample_is_offered_only_in_a_demo_that_has_the_example_fees(is_demo, client, coordinator, settings):
     settings.DEMO = is_demo
+    Identity.objects.update(second_factor=SecondFactor.OFFERED)
     if is_demo:
         fee_settings()
     create_demo()

@@ -28,6 +28,8 @@ FIRST_DAY = date(2025, 1, 10)
 STEPS = 60
 # There are few amounts, so that equal payments on one day are common.
 AMOUNTS = [Decimal(text) for text in ("50", "150", "300.50", "600")]
+# Fees are small or large, so that an overpayment of one often covers only a part of the member's others.
+FEE_AMOUNTS = [Decimal(text) for text in ("50", "150", "1200.50", "3000")]
 
 
 @dataclass(eq=False)
@@ -54,7 +56,7 @@ class Story:
         self.amounts: dict[Fee, Decimal] = {}
         self.numbers: dict[Fee, str] = {}
         self.odd_cents = iter(range(1, 1000))
-        for _ in range(3):
+        for _ in range(9):
             self.charge()
 
     def any_fee(self):
@@ -70,7 +72,7 @@ class Story:
     def charge(self):
         member, year = self.random.choice(self.members), self.random.choice([2023, 2024, 2025])
         has_one = any((fee.member, fee.year) == (member, year) for fee in self.amounts)
-        amount = self.random.choice(AMOUNTS)
+        amount = self.random.choice(FEE_AMOUNTS)
         fee = fees.fee(member, amount, year=year, kind=Fee.Reason.DEBT if has_one else Fee.Reason.YEARLY)
         self.amounts[fee] = amount
         # A fee that an overpayment covers gets no notice, so the coordinator has to assign its payments.
@@ -78,7 +80,7 @@ class Story:
 
     def change_amount(self):
         fee = self.any_fee()
-        self.amounts[fee] = self.random.choice([Decimal(0), *AMOUNTS])
+        self.amounts[fee] = self.random.choice([Decimal(0), *FEE_AMOUNTS])
         ledger.change_amount(fee, self.amounts[fee])
 
     def record_by_hand(self, fee, amount):
