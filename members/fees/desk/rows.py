@@ -5,6 +5,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from django.utils import timezone
+from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, pgettext
 
@@ -68,7 +69,9 @@ class FeeRow:
         if self.fee.due_on is None:
             return Badge(_("No notice yet"), "neutral", "circle-dashed")
         if self.state == Fee.Standing.DUE:
-            return Badge(_("Due %(day)s") % {"day": day_in_words(self.fee.due_on)}, "neutral", "clock")
+            # The day lies ahead, so it is clear without its year.
+            day = date_format(self.fee.due_on, "MONTH_DAY_FORMAT")
+            return Badge(_("Due %(day)s") % {"day": day}, "neutral", "clock")
         days = (timezone.localdate() - self.fee.due_on).days
         word = ngettext("%(days)d day overdue", "%(days)d days overdue", days) % {"days": days}
         return Badge(word, "late", "triangle-alert")
