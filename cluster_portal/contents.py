@@ -353,7 +353,7 @@ def register_emails() -> None:
     }
     files.NEEDED_ELSEWHERE += [members.mailings.files_of_drafts]
     topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE
-    topics.RESTRICTED["fee"] = members.fees.permissions.sees_fees
+    topics.RESTRICTED["fee"] = lambda user: works_on(user, DeskArea.FEES)
     topics.TOPICS |= {
         **members.mail_kinds.TOPICS,
         **members.fees.mail_kinds.TOPICS,

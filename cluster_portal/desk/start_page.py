@@ -121,8 +121,13 @@ def checklist(person: Account) -> list[Item]:
 
 def figures(person: Account) -> list[Figure]:
     """Return the first FIGURES_SHOWN key figures that the person may see and that have something to count."""
-    shown = [source.figure() for source in FIGURES if works_on(person, source.area)]
-    return [figure for figure in shown if figure][:FIGURES_SHOWN]
+    shown = []
+    for source in FIGURES:
+        if works_on(person, source.area) and (figure := source.figure()):
+            shown.append(figure)
+        if len(shown) == FIGURES_SHOWN:
+            break
+    return shown
 
 
 def parts(person: Account) -> list[tuple[str, object]]:

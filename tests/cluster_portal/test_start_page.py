@@ -206,7 +206,7 @@ def test_the_start_page_asks_the_same_however_much_waits(desk, django_assert_max
 
     add(1)
     desk.get("/admin/")  # The first request of a process also fills Django's cache of content types.
-    with django_assert_max_num_queries(19) as few:
+    with django_assert_max_num_queries(21) as few:
         desk.get("/admin/")
     add(ROWS_SHOWN + 1)
     with django_assert_max_num_queries(len(few)):

@@ -62,6 +62,6 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
         protected = site.admin_view(partial(view, fee_admin), part_of=fee_admin)
         patterns.append(path(f"fees/{route}", protected, name=name))
     for name, step in STEPS.items():
-        protected = site.admin_view(partial(fee_admin.step_view, step=step))
-        patterns.append(path(f"fees/<int:pk>/{name}/", protected, name=f"fee-{name}"))
+        step_view = site.admin_view(partial(fee_admin.step_view, step=step))
+        patterns.append(path(f"fees/<int:pk>/{name}/", step_view, name=f"fee-{name}"))
     return patterns
