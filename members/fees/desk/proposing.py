@@ -27,7 +27,7 @@ class ProposeFees(YearStep):
     stale = gettext_lazy(
         "The list of members without a fee has changed, so nothing was saved. Check it and save again."
     )
-    template = "members/fees/propose.html"
+    template = "admin/members/fee/propose.html"
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Add a field with the proposed amount for each member."""
@@ -110,7 +110,7 @@ class AddFee(YearStep):
 
     title = gettext_lazy("Add a fee or a debt")
     button = gettext_lazy("Add")
-    template = "members/fees/add.html"
+    template = "admin/members/fee/add.html"
     from_address = ("member", "kind", "year")
 
     prompts = {

@@ -24,7 +24,7 @@ class RemindMembers(YearStep):
 
     title = gettext_lazy("Remind members of overdue fees")
     button = gettext_lazy("Send the reminders")
-    template = "admin/fees/remind.html"
+    template = "admin/members/fee/remind.html"
     prompts = {"members": gettext_lazy("Tick the members to remind.")}
 
     # Every member is a valid choice, because a ticked one may have paid while the page was open.

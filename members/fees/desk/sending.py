@@ -51,7 +51,7 @@ class SendNotices(YearStep):
     title = gettext_lazy("Send the payment notices")
     button = gettext_lazy("Send the notices")
     stale = gettext_lazy("The fees or their settings have just changed, so nothing was sent. Check the page again.")
-    template = "admin/fees/send_notices.html"
+    template = "admin/members/fee/send_notices.html"
 
     @cached_property
     def unsent(self) -> list[Fee]:
@@ -127,7 +127,7 @@ class SendOneNotice(FeeStep):
 
     title = gettext_lazy("Send the payment notice")
     stale = gettext_lazy("This fee has just been sent, paid or changed, so nothing more was sent. Check it again.")
-    template = "admin/fees/emailing.html"
+    template = "admin/members/fee/emailing.html"
 
     @cached_property
     def payer(self) -> Payer:
