@@ -16,7 +16,7 @@ from cluster_portal.base.required import required
 from members.fees import ledger
 from members.fees.proposals import proposals_for
 from members.fees.statements.keys import first_key
-from members.models import BankEntry, Fee, FeeClass, FeeSettings, Member, Payment, PaymentNotice, User
+from members.models import BankEntry, Billing, Fee, FeeClass, FeeSettings, Member, Payment, PaymentNotice, User
 
 IBAN = "LT121000011101001000"
 # "How to join" shows the classes in public, so their names say that they are not the cluster's own.
@@ -72,6 +72,10 @@ def example_fees(members: Mapping[str, Member], coordinator: User) -> None:
     FeeClass.objects.bulk_create(
         FeeClass(name_lt=name_lt, name_en=name_en, from_employees=employees, amount=Decimal(amount))
         for name_lt, name_en, employees, amount in CLASSES
+    )
+    # Most example members have no people, so their notices and reminders would have nowhere to go.
+    Billing.objects.bulk_create(
+        Billing(member=member, email=f"{slug}@example.org") for slug, member in members.items() if slug != DUE
     )
     books = ExampleBooks(account, coordinator, today)
     _last_year(books, members)

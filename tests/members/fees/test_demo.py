@@ -14,6 +14,7 @@ from cluster_portal.identity.models import Identity, SecondFactor
 from cluster_portal.mail.models import OutgoingMail
 from members.fees import demo, ledger
 from members.fees.demo_statement import sample_statement
+from members.fees.recipients import payers
 from members.fees.statements.findings import Ground
 from members.fees.statements.matching import match
 from members.fees.statements.saving import save
@@ -83,6 +84,15 @@ def test_on_any_day_only_the_example_members_have_fees_in_every_state_and_figure
     assert part.preselected.left > 0
     assert (suggested.ground, suggested.fees) == (Ground.IBAN, [yearly[demo.ALSO_DUE]])
     assert (unmatched.bookings, statement.other_currencies) == ([], 1)
+
+
+def test_notices_reach_the_example_members_that_have_no_representative():
+    members = create_demo()
+    # The demo's user represents this one, and reads its notices.
+    del members[demo.DUE]
+    found = payers([member.pk for member in members.values()])
+    for slug, member in members.items():
+        assert [recipient.email for recipient in found[member.pk].recipients] == [f"{slug}@example.org"]
 
 
 def test_the_sample_counts_only_once_even_if_it_is_downloaded_again_next_year(client, settings, monkeypatch):
