@@ -15,6 +15,7 @@ from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.reports.access import selectable_years
 from members.figures.asking import AskForFigures, unanswered
 from members.figures.forms import FiguresForm
+from members.figures.rows import stored_rows, submitted_rows
 from members.figures.totals import totals
 from members.figures.years import chosen_year, figures_by_member, table_url
 from members.models import Member, YearlyFigures
@@ -60,9 +61,9 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         if all(form.is_valid() for form in forms):
             _save(request, forms)
             return redirect(table_url(year))
+        table = submitted_rows(forms)
     else:
-        listed = missing if shows_missing else rows
-        forms = [FiguresForm(None, figures, prefix=str(figures.member_id)) for figures in listed]
+        table = stored_rows(missing if shows_missing else rows)
 
     waiting = unanswered(rows)
     return member_admin.show(
@@ -72,8 +73,8 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         year=year,
         years=selectable_years(),
         totals=totals(year),
-        forms=forms,
-        refused=[form for form in forms if form.errors],
+        rows=table,
+        refused=request.method == "POST",
         member_count=len(rows),
         missing_count=len(missing),
         shows_missing=shows_missing,

@@ -54,7 +54,7 @@ def _amount_field(label: "StrOrPromise") -> AmountField:
     return AmountField(label=label, max_digits=14, required=False, error_messages={"invalid": invalid})
 
 
-def _fingerprint(*figures: Figure) -> str:
+def fingerprint(*figures: Figure) -> str:
     """Return the figures as one text for a hidden field, which is the same in every language."""
     return SEPARATOR.join("" if figure is None else f"{Decimal(figure):.2f}" for figure in figures)
 
@@ -79,7 +79,7 @@ class FiguresForm(Prompts, forms.Form):
         """Create the form for `figures`, which need not have been stored yet."""
         self.figures = figures
         self.stored: dict[str, Figure] = {name: getattr(figures, name) for name in YearlyFigures.FIELDS}
-        super().__init__(data, prefix=prefix, initial={**self.stored, "seen": _fingerprint(*self.stored.values())})
+        super().__init__(data, prefix=prefix, initial={**self.stored, "seen": fingerprint(*self.stored.values())})
         self.edited: list[str] = []
         self.changed_meanwhile: list[str] = []
         self.entered: dict[str, object] = {}
@@ -96,7 +96,7 @@ class FiguresForm(Prompts, forms.Form):
             if self._is_edited(name, shown.get(name, "")):
                 values[name] = self[name].data
                 self.edited.append(name)
-            if shown.get(name, "") != _fingerprint(stored):
+            if shown.get(name, "") != fingerprint(stored):
                 self.changed_meanwhile.append(name)
         self.entered = {self.add_prefix(name): value for name, value in values.items()}
         self.data = self.entered
@@ -107,14 +107,9 @@ class FiguresForm(Prompts, forms.Form):
         if typed is None:
             return False
         try:
-            return _fingerprint(self.fields[name].clean(typed)) != shown
+            return fingerprint(self.fields[name].clean(typed)) != shown
         except ValidationError:
             return True
-
-    @property
-    def cells(self) -> list[forms.BoundField]:
-        """Return the fields of the four figures."""
-        return [self[name] for name in YearlyFigures.FIELDS]
 
     @property
     def changes(self) -> dict[str, Figure]:
@@ -131,8 +126,8 @@ class FiguresForm(Prompts, forms.Form):
         exports = self.cleaned_data.get("exports")
         is_doubtful = turnover is not None and exports is not None and exports > turnover
         is_new = "turnover" in self.changes or "exports" in self.changes
-        if is_doubtful and is_new and self.cleaned_data["questioned"] != _fingerprint(turnover, exports):
-            self.entered[self.add_prefix("questioned")] = _fingerprint(turnover, exports)
+        if is_doubtful and is_new and self.cleaned_data["questioned"] != fingerprint(turnover, exports):
+            self.entered[self.add_prefix("questioned")] = fingerprint(turnover, exports)
             self.add_error("exports", _("Exports are higher than turnover. Correct them, or save again to keep them."))
 
     def _about_newer_figure(self, name: str) -> str:

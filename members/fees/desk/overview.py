@@ -28,7 +28,7 @@ def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpRe
         "fee": row.fee,
         "member": row.fee.member,
         "payments": payments,
-        "notices": list(reversed(row.fee.notices.all())),
+        "notices": list(reversed(row.notices)),
         "recipients": payer_of(fee.member_id).recipients,
         "from_overpayment": max(fee.paid - received, ZERO),
         "timeline": Timeline(request, fee, fee_entries(fee)),

@@ -1,5 +1,6 @@
 """How the desk describes a fee: in the year's table, on the fee's overview and on the member's."""
 
+from collections import defaultdict
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
@@ -33,6 +34,9 @@ class FeeRow:
     """
 
     fee: Fee
+    # Both lists have the oldest first.
+    notices: list[PaymentNotice]
+    payments_and_reversals: list[Payment]
 
     @cached_property
     def state(self) -> Fee.Standing:
@@ -44,15 +48,15 @@ class FeeRow:
         """Return the number by which lists sort the fee. Overdue fees come first, and waived ones last."""
         return list(Fee.Standing).index(self.state)
 
-    @cached_property
+    @property
     def notice(self) -> PaymentNotice | None:
         """Return the latest notice."""
-        return self.fee.notice
+        return self.notices[-1] if self.notices else None
 
     @cached_property
     def payments(self) -> list[Payment]:
         """Return the payments that have not been undone in full, oldest first."""
-        rows = list(self.fee.payments.all())
+        rows = self.payments_and_reversals
         remaining = {row.pk: row.amount for row in rows if row.reverses_id is None}
         for row in rows:
             if row.reverses_id:
@@ -104,9 +108,10 @@ class FeeRow:
             return _("Received %(day)s") % {"day": day_in_words(self.payments[-1].day)}
 
         # Each step has the moment by which it is sorted, its text and the day that the text names.
-        steps = [(fee.created_at, _("Added %(day)s"), timezone.localdate(fee.created_at))]
         if self.notice:
             steps = [(self.notice.issued_at, _("Notice sent %(day)s"), timezone.localdate(self.notice.issued_at))]
+        else:
+            steps = [(fee.created_at, _("Added %(day)s"), timezone.localdate(fee.created_at))]
         if fee.reminded_at:
             steps.append((fee.reminded_at, _("Reminded %(day)s"), timezone.localdate(fee.reminded_at)))
         if self.payments:
@@ -155,5 +160,12 @@ class FeeRow:
 
 
 def rows_of(fees: FeeQuerySet) -> list[FeeRow]:
-    """Return a row for each fee, using three queries."""
-    return [FeeRow(fee) for fee in fees.prefetch_related("notices", "payments")]
+    """Return a row for each fee, using three queries. Prefetching would be slower, as it builds querysets per fee."""
+    pks = [fee.pk for fee in fees]
+    notices = defaultdict(list)
+    for notice in PaymentNotice.objects.filter(fee__in=pks):
+        notices[notice.fee_id].append(notice)
+    payments = defaultdict(list)
+    for payment in Payment.objects.filter(fee__in=pks):
+        payments[payment.fee_id].append(payment)
+    return [FeeRow(fee, notices[fee.pk], payments[fee.pk]) for fee in fees]

@@ -1,0 +1,62 @@
+"""The rows of the desk's table of figures.
+
+Only a submitted table has forms behind its rows, because building hundreds of forms takes longer than the whole page.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from django.forms.utils import ErrorList
+
+from cluster_portal.base.money import write_amount
+from members.figures.forms import FiguresForm, fingerprint
+from members.models import YearlyFigures
+
+
+class FigureCell(NamedTuple):
+    """One input of the table. `name` is that of its field in `FiguresForm`."""
+
+    name: str
+    label: str
+    value: str
+    errors: ErrorList | None = None
+
+
+@dataclass(frozen=True)
+class FiguresRow:
+    """One member's inputs. `seen` and `questioned` are the values of the hidden fields of `FiguresForm`."""
+
+    figures: YearlyFigures
+    cells: list[FigureCell]
+    seen: str
+    questioned: str = ""
+
+
+def stored_rows(listed: Sequence[YearlyFigures]) -> list[FiguresRow]:
+    """Return rows that show the figures as they are stored."""
+    labels = _labels()
+    rows = []
+    for figures in listed:
+        stored = {name: getattr(figures, name) for name in labels}
+        cells = [
+            FigureCell(name, labels[name], "" if figure is None else write_amount(figure))
+            for name, figure in stored.items()
+        ]
+        rows.append(FiguresRow(figures, cells, seen=fingerprint(*stored.values())))
+    return rows
+
+
+def submitted_rows(forms: Sequence[FiguresForm]) -> list[FiguresRow]:
+    """Return rows that show what was typed into these forms, with its errors."""
+    labels = _labels()
+    rows = []
+    for form in forms:
+        cells = [FigureCell(name, labels[name], form[name].value() or "", form.errors.get(name)) for name in labels]
+        rows.append(FiguresRow(form.figures, cells, form["seen"].value(), form["questioned"].value() or ""))
+    return rows
+
+
+def _labels() -> dict[str, str]:
+    """Return the translated label of each figure, by field name."""
+    return {name: str(FiguresForm.base_fields[name].label) for name in YearlyFigures.FIELDS}
