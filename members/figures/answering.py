@@ -12,6 +12,7 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.unsent import keeps_typed
 from members.figures.forms import FiguresForm
 from members.figures.totals import write_figure
+from members.figures.years import foremost_figures
 from members.models import Member, YearlyFigures
 from members.organisation.confirming import may_act_as_owner
 from members.organisation.views import for_its_people
@@ -33,16 +34,19 @@ def answer_url(member: Member, year: int) -> str:
 @keeps_typed
 @for_its_people
 def organisation_figures(request: HttpRequest, member: Member) -> HttpResponse:
-    """Show or save the member's figures for the year in the query parameter `year`, or else for the latest one.
+    """Show or save the member's figures for the year in the query parameter `year`, or else for the foremost one.
 
     The page exists only for the years that the desk has asked about or has entered figures for.
     """
     if not may_act_as_owner(request, signed_in(request), member):
         raise PermissionDenied
+    foremost = foremost_figures(member)
+    if foremost is None:
+        raise Http404
     by_year = {str(figures.year): figures for figures in member.yearly_figures.order_by("-year")}
     typed_before = unsent.typed(request)
     submitted = typed_before or request.POST or None
-    year = request.GET.get("year") or next(iter(by_year), "")
+    year = request.GET.get("year") or str(foremost.year)
     if submitted:
         # The form names its year, because the desk may have asked about a later one while the page was open.
         year = submitted.get("year", year)

@@ -35,8 +35,8 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     title = _("Members’ figures in total")
     parts.append(Listing(title, _("Indicator"), columns, rows))
 
-    if any(total.answers != earlier[total.name].answers for total in compared):
-        warning = _("Different numbers of members answered in the two years, so the totals are not comparable.")
+    if any(total.given_by != earlier[total.name].given_by for total in compared):
+        warning = _("The members that answered differ between the two years, so the totals are not comparable.")
         parts.append(Prose(warning))
     note = _("The figures come from the members. A total is shown only if at least four contribute to it.")
     return Chapter(title, parts, [note])

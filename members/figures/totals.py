@@ -16,12 +16,20 @@ FEWEST_ANSWERS = 4
 
 @dataclass(frozen=True)
 class Total:
-    """The sum of one figure over the members that gave it. `name` is the figure's field in `YearlyFigures`."""
+    """The sum of one figure over the members that gave it.
+
+    `name` is the figure's field in `YearlyFigures`, and `given_by` has the primary keys of those members.
+    """
 
     name: str
     value: int | Decimal
-    answers: int
+    given_by: frozenset[int]
     answers_above_zero: int
+
+    @property
+    def answers(self) -> int:
+        """Return how many members gave the figure."""
+        return len(self.given_by)
 
     @property
     def label(self) -> str:
@@ -61,13 +69,13 @@ def write_figure(value: int | Decimal) -> str:
 
 def totals(year: int) -> list[Total]:
     """Return the total of each figure that at least one of the year's members gave. These are for the desk only."""
-    answers = [figures.known for figures in figures_of_year(year)]
+    answers = {figures.member_id: figures.known for figures in figures_of_year(year)}
     found = []
     for name in YearlyFigures.FIELDS:
-        values = [answer[name] for answer in answers if name in answer]
+        values = {member_id: answer[name] for member_id, answer in answers.items() if name in answer}
         if values:
-            above_zero = [value for value in values if value > 0]
-            found.append(Total(name, sum(values), answers=len(values), answers_above_zero=len(above_zero)))
+            above_zero = [value for value in values.values() if value > 0]
+            found.append(Total(name, sum(values.values()), frozenset(values), answers_above_zero=len(above_zero)))
     return found
 
 

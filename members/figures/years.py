@@ -38,6 +38,18 @@ def figures_by_member(year: int) -> list[YearlyFigures]:
     return rows
 
 
+def foremost_figures(member: Member) -> YearlyFigures | None:
+    """Return the figures that the member's own pages lead to: its latest request if that is open, or else its latest.
+
+    Figures that the desk has typed for a later year must not hide the request.
+    """
+    rows = list(member.yearly_figures.order_by("-year"))
+    requests = [figures for figures in rows if figures.asked_at or not figures.answered_at]
+    if requests and not requests[0].answered_at:
+        return requests[0]
+    return next(iter(rows), None)
+
+
 def usual_year() -> int:
     """Return last year, whose accounts are closed, unless the cluster is younger or has asked for this year's."""
     this_year = timezone.localdate().year

@@ -3,6 +3,7 @@
 from django import template
 
 from members.figures.totals import label_of, write_figure
+from members.figures.years import foremost_figures
 from members.models import Member, User, YearlyFigures
 from members.permissions import is_owner
 
@@ -10,11 +11,11 @@ register = template.Library()
 
 
 @register.simple_tag
-def own_latest_figures(user: User, member: Member) -> YearlyFigures | None:
-    """Return the member's latest figures or open request, but only to one of its main representatives."""
-    latest = member.yearly_figures.order_by("year").last()
-    if latest and is_owner(user, member):
-        return latest
+def own_figures(user: User, member: Member) -> YearlyFigures | None:
+    """Return the member's open request or latest figures, but only to one of its main representatives."""
+    figures = foremost_figures(member)
+    if figures and is_owner(user, member):
+        return figures
     return None
 
 

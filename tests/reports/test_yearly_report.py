@@ -235,9 +235,9 @@ def test_totals_need_four_answers_and_say_when_the_years_differ_in_them(year):
         ["members that answered", 4, ""],
     ]
     assert sentences(year, title) == [f"There are no totals for {year} yet, so these are for {year - 1}."]
-    answer(year - 2, everybody[4:], employees=8)
+    YearlyFigures.objects.filter(year=year - 2, member=everybody[0]).update(member=everybody[4])
     [warning] = sentences(year - 1, title)
-    assert warning.startswith("Different numbers of members answered")
+    assert warning.startswith("The members that answered differ")
 
 
 def test_it_names_no_applicant_debtor_participant_or_vote(client, year, applicant, coordinator, founders):

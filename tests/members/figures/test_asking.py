@@ -100,6 +100,16 @@ def test_an_answer_goes_to_the_year_that_its_page_showed(client, alfa):
     assert client.get(f"{FORM}?year={YEAR - 1}").status_code == 404
 
 
+def test_figures_typed_for_a_later_year_do_not_hide_the_request(client, alfa):
+    answer(alfa, year=YEAR + 1, employees=8)
+    assert f"organizacijos {YEAR} m. rodiklius" in markup(client.get("/mano-organizacija/alfa/"))
+    assert client.get(FORM).context["figures"].year == YEAR
+
+
+def test_the_header_marks_my_organisation_on_its_further_pages(client, alfa):
+    assert '<a href="/mano-organizacija/" aria-current="true">' in markup(client.get(FORM))
+
+
 def test_an_editor_sees_neither_the_request_nor_the_tab(client, alfa):
     client.force_login(representative(alfa, "editor"))
     assert "rodikli" not in markup(client.get("/mano-organizacija/alfa/"))
