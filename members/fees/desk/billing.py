@@ -16,6 +16,7 @@ from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview, Step
 from members.fees.billing import ENTER_EMAIL, billing_of
 from members.fees.classes import described_classes
+from members.fees.desk.base import YEARS
 from members.fees.ledger import lock_ledger
 from members.models import Billing, Fee, FeeSettings, Member, User
 
@@ -67,7 +68,8 @@ class ChangeBilling(Step[Member]):
 
     def state(self) -> str:
         """Return the details that the page has shown."""
-        return f"{self.billing.email} {self.billing.fee_class_id}"
+        # The email may be empty, and the hidden field would strip a leading space.
+        return f"{self.billing.fee_class_id}:{self.billing.email}"
 
     def preview(self) -> Preview:
         """Say what the billing email is for."""
@@ -87,7 +89,13 @@ class ChangeBilling(Step[Member]):
 
 
 def _origin(request: HttpRequest, member: Member) -> str:
-    """Return the URL of the member's fee that the parameter `fee` names, or else of the member or of all fees."""
+    """Return the URL of the page that a parameter names, or else of the member or of all fees.
+
+    `fee` names one of the member's fees. `remind` and `notices` name the year of the step that lacked an address.
+    """
+    for step in ("remind", "notices"):
+        if request.GET.get(step) in map(str, YEARS):
+            return reverse(f"admin:fees-{step}", args=[request.GET[step]])
     for fee_pk in Fee.objects.filter(member=member).values_list("pk", flat=True):
         if str(fee_pk) == request.GET.get("fee"):
             return reverse("admin:members_fee_overview", args=[fee_pk])

@@ -248,6 +248,9 @@ def result_in_words(review: StatementReview) -> str:
     if credits:
         message = _("Payments recorded: %(count)d, in all %(amount)s.")
         sentences.append(message % {"count": len(credits), "amount": euros(sum(credits))})
+    if replacing := sum(1 for _finding, booking in review.choices if booking.replaces):
+        message = _("Of these, already recorded by hand and not counted twice: %(count)d.")
+        sentences.append(message % {"count": replacing})
     if reversals:
         sentences.append(_("Reversed by the bank: %(count)d.") % {"count": len(reversals)})
     if not saved:

@@ -132,6 +132,18 @@ def test_the_desk_sets_both_and_overwrites_nobodys_change_unseen(client, coordin
     assert "books@" not in repr(list(BillingEvent.objects.values()))
 
 
+@pytest.mark.parametrize("step", ["remind", "notices"])
+def test_the_desk_adds_a_first_billing_email_and_returns_to_the_step_that_lacked_it(client, coordinator, member, step):
+    fees.fee_settings()
+    client.force_login(coordinator)
+    url = reverse("admin:fees-billing", args=[member.pk], query={step: 2026})
+
+    saved = client.post(url, {**filled_in(client.get(url), "seen"), "email": "books@example.org"})
+
+    assert saved.url == reverse(f"admin:fees-{step}", args=[2026])
+    assert Billing.objects.get().email == "books@example.org"
+
+
 def test_the_billing_email_follows_its_person_and_goes_when_they_are_removed(client, member):
     person = log_in(client, member, "editor", email="new@example.org")
     Billing.objects.create(member=member, email="Old@example.org")
