@@ -5,6 +5,7 @@ something is ticked in it, and `fee-N` only if it shows the list of fees. N is t
 """
 
 from dataclasses import dataclass
+from datetime import date, timedelta
 from functools import cached_property
 from hashlib import sha256
 
@@ -16,7 +17,7 @@ from members.fees.statements.findings import Booking, Doubt, EntryFinding, Groun
 from members.fees.statements.matching import match
 from members.fees.statements.reading import Statement
 from members.fees.statements.saving import Choice
-from members.models import Fee
+from members.models import Fee, FeeSettings
 
 LEAVE_OUT = "no"
 # A request may have 5,000 fields. If there are more matches than this, they have no checkboxes and count as ticked.
@@ -92,6 +93,16 @@ class StatementReview:
     def choices(self) -> list[Choice]:
         """Return the entries to record, each with its booking."""
         return [(answer.finding, answer.booking) for answer in self.answers if answer.booking]
+
+    @cached_property
+    def gap(self) -> tuple[date, date] | None:
+        """Return the first and the last of the days between the earlier statements and this one, if there are any."""
+        covered = FeeSettings.objects.values_list("statement_until", flat=True).first()
+        start = self.statement.first_day
+        one_day = timedelta(days=1)
+        if covered is None or start is None or start <= covered + one_day:
+            return None
+        return covered + one_day, start - one_day
 
     def _assigned(self) -> dict[str, int]:
         """Return the primary keys of the fees that were chosen by hand, by the keys of their entries."""

@@ -21,19 +21,21 @@ HandPayments = tuple[Receipt, ...]
 
 def book_credits(credits: Sequence[EntryFinding], books: Books) -> None:
     """Give each of these credits, whose fees are known, its bookings. Preselect one where that is safe."""
-    offers = {credit: _offers(credit, books) for credit in credits}
-    clear = _clear_pairs(offers)
+    possible = {credit: _possible(credit, books) for credit in credits}
+    clear = _clear_pairs({credit: _offers(credit, payments) for credit, payments in possible.items()})
     used = {payment for payments in clear.values() for payment in payments}
     left = {fee: fee.left for fee in books.fees.values()}
     # A payment for several fees comes last, so that it is split by what the other credits leave to pay.
     for credit in sorted(credits, key=lambda credit: len(credit.fees)):
-        for payments in offers[credit]:
-            if payments == clear.get(credit) or used.isdisjoint(payments):
-                credit.bookings.append(_booking(credit, left, payments))
-                if len(payments) == 1 and payments[0].remaining > credit.amount:
-                    credit.bookings.append(_booking(credit, left, payments, is_part=True))
+        its_payments = clear.get(credit, ())
+        # The payments of other credits are taken out first, so that they hide none that this credit could be.
+        free = [payment for payment in possible[credit] if payment in its_payments or payment not in used]
+        for payments in _offers(credit, free):
+            credit.bookings.append(_booking(credit, left, payments))
+            if len(payments) == 1 and payments[0].remaining > credit.amount:
+                credit.bookings.append(_booking(credit, left, payments, is_part=True))
         credit.bookings.append(_booking(credit, left))
-        _preselect(credit, clear.get(credit, ()))
+        _preselect(credit, its_payments)
         if credit.preselected and not credit.preselected.replaces and not credit.reversal:
             for fee, amount in credit.preselected.shares:
                 left[fee] -= amount
@@ -56,15 +58,23 @@ def _preselect(credit: EntryFinding, clear: HandPayments) -> None:
         credit.preselected = booking
 
 
-def _offers(credit: EntryFinding, books: Books) -> list[HandPayments]:
-    """Return the payments recorded by hand that the credit could be, alone or together. Equal amounts come first."""
+def _possible(credit: EntryFinding, books: Books) -> list[Receipt]:
+    """Return the payments recorded by hand that the credit could be, the nearest in time first."""
     members = dict.fromkeys(fee.member_id for fee in credit.fees)
     possible = [payment for pk in members for payment in books.by_hand.get(pk, ()) if _could_be(credit, payment)]
-    nearest = sorted(possible, key=lambda payment: _distance(credit, payment))[:COMPARED]
+    return sorted(possible, key=lambda payment: _distance(credit, payment))
+
+
+def _offers(credit: EntryFinding, possible: Sequence[Receipt]) -> list[HandPayments]:
+    """Return the nearest of these payments, alone or together, as the credit could be them.
+
+    If some have the credit's amount, the only others that are offered are those of which it could be a part.
+    """
+    nearest = possible[:COMPARED]
     groups = [group for size in range(1, len(nearest) + 1) for group in combinations(nearest, size)]
     equal = [group for group in groups if _received(group) == credit.amount]
     if equal:
-        return equal
+        return equal + [(payment,) for payment in nearest if payment.remaining > credit.amount]
     return [group for group in groups if len(group) in (1, len(nearest))]
 
 

@@ -23,8 +23,9 @@ def unrecorded(entries: Sequence[StatementEntry], books: Books) -> list[EntryFin
             findings.append(EntryFinding(entry, position, entry.amount, doubt=Doubt.LUMP if entry.is_lump else None))
             continue
         free = entry.amount - books.assigned[entry.key]
+        # The books lack a credit that was only ever assigned to a record that has since been removed as a mistake.
         credit = books.credits.get(entry.key)
-        if free > 0 and credit and not credit.is_reversed_by_bank:
+        if free > 0 and not (credit and credit.is_reversed_by_bank):
             findings.append(EntryFinding(entry, position, free, doubt=Doubt.UNDONE))
         elif entry.is_ambiguous:
             key = entry.key
@@ -51,7 +52,11 @@ def _with_stored_keys(entries: Sequence[StatementEntry], books: Books) -> list[S
     for position in misplaced:
         positions_with[_facts(entries[position])].append(position)
     for key in [key for key in position_of if key in books.entries]:
-        if positions := positions_with[_facts(books.entries[key])]:
+        stored = books.entries[key]
+        # The key holds the account, so this payer was erased. The entry would pass for any equal one without a payer.
+        if stored.payer_iban != entries[position_of[key]].payer_iban:
+            continue
+        if positions := positions_with[_facts(stored)]:
             owner = positions.pop()
             holder = position_of[key]
             position_of[entries[owner].key] = holder

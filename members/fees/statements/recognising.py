@@ -21,8 +21,9 @@ _PREFIX = _GAP.join(NOTICE_PREFIX.lower())
 _START = rf"(?:(?<![a-z])|(?<=nr)|(?<=uz)|(?<=[a-z]{{4}})(?={NOTICE_PREFIX.lower()}))"
 _NOTICE = re.compile(rf"{_START}{_PREFIX}{_GAP}(?P<year>(?:[0-9] ?){{4}}){_GAP}(?P<digits>[0-9]+(?: [0-9]+){{0,3}})")
 _BARE_NUMBER = re.compile(r"(?<![0-9])(?P<year>20[0-9]{2})(?: ?[^\w\s] ?| ?(?=0))(?P<digits>[0-9]{3,4})(?![0-9])")
-# This is the second number in "MP-2027-010, 011".
-_FURTHER_NUMBER = re.compile(r"(?:[,;+/&]|\bir\b|\band\b) ?(?P<digits>[0-9]{3})(?![0-9])")
+# These are the numbers after the first in "MP-2027-010, 011 ir 012".
+_FURTHER_NUMBERS = re.compile(r"(?:\W{1,3}(?:ir |and )?[0-9]{3}(?![0-9]))+")
+_THREE_DIGITS = re.compile(r"(?<![0-9])(?P<digits>[0-9]{3})(?![0-9])")
 _END_OF_AN_AMOUNT = re.compile(r"[.,][0-9]{2}(?![0-9])| ?(?:€|eur)")
 _COMPANY_CODE = re.compile(r"(?<![0-9])(?:[0-9]{9}|[0-9]{7})(?![0-9])")
 _LEGAL_FORM = re.compile(LEGAL_FORMS.replace(r"\m", r"\b").replace(r"\M", r"\b"))
@@ -101,7 +102,8 @@ class Recogniser:
                 named += exact
             else:
                 similar += (exact or inexact)[:1]
-            if further := _FURTHER_NUMBER.search(purpose, found.end(), found.end() + 10):
+            listed = _FURTHER_NUMBERS.match(purpose, found.end()) or found
+            for further in _THREE_DIGITS.finditer(purpose, found.start("digits"), listed.end()):
                 similar += self._readings(year, further)[0]
         for found in _BARE_NUMBER.finditer(purpose):
             similar += self._readings(int(found["year"]), found)[0]

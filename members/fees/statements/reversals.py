@@ -124,10 +124,20 @@ def _is_clear(reversal: EntryFinding, candidates: list[Receipt], recogniser: Rec
         named = recogniser.numbers_in(plain(latest.entry.purpose))[0]
         if set(reversal.fees).isdisjoint([*named, *latest.standing]):
             return False
-    elif reversal.entry.day - latest.day > MONTH:
+    elif reversal.entry.day - latest.day > MONTH or _is_stored_for_another_purpose(latest, reversal.entry):
         return False
     rivals = [credit for credit in candidates if latest.day - credit.day <= MONTH]
     return all(_effect(credit) == _effect(latest) for credit in rivals)
+
+
+def _is_stored_for_another_purpose(credit: Receipt, reversal: StatementEntry) -> bool:
+    """Return whether the credit counts as paid, and shares no more than its account and amount with the reversal.
+
+    That is too little to undo a payment: the reversal may be of another credit of this payer, which was never stored.
+    """
+    if not credit.remaining or not isinstance(credit.entry, BankEntry):
+        return False
+    return squeezed(credit.entry.purpose) != squeezed(reversal.purpose)
 
 
 def _effect(credit: Receipt) -> set[int]:

@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from cluster_portal.desk.steps import StepRefused
 from members.fees import ledger
+from members.fees.payers import erase_payers
 from members.fees.statements.books import Books
 from members.fees.statements.findings import Doubt, Ground
 from members.fees.statements.keys import next_key
@@ -17,7 +18,7 @@ from members.fees.statements.matching import match, own_ibans
 from members.fees.statements.reading import StatementEntry
 from members.fees.statements.recognising import Recogniser
 from members.fees.statements.saving import save
-from members.models import BankEntry, FeeSettings, Payment
+from members.models import BankEntry, FeeSettings, Member, Payment
 from tests import factories
 from tests.members.fees.factories import IBAN, fee, fee_settings, notice, payment, staff_member
 
@@ -115,8 +116,9 @@ def test_only_the_whole_number_of_a_notice_is_sure(first):
     )
     recogniser = Recogniser(books)
     assert {purpose: recogniser.fees_for(entry(purpose=purpose)) for purpose in expected} == expected
-    for purpose in ("MP-2024-010, 011", "MP-2024-010 ir 2024-011"):
+    for purpose in ("MP-2024-010, 011", "MP-2024-010 ir 2024-011", "MP-2024-010 011", "MP-2024-010-011"):
         assert recogniser.fees_for(entry("1200", purpose)) == ([fees[10], fees[11]], Ground.LIKE_A_NOTICE)
+    assert recogniser.fees_for(entry("1800", "MP-2024-010, 011 ir 101"))[0] == [fees[10], fees[11], fees[101]]
 
 
 def test_other_clues_are_suggestions_that_are_not_preselected(first):
@@ -213,6 +215,24 @@ def test_two_credits_that_both_replace_one_payment_reverse_it_once(first):
     assert owed(first) == [0]
 
 
+@pytest.mark.parametrize("days", [0, -20], ids=["clear", "unclear"])
+def test_an_equal_payment_by_hand_does_not_hide_one_that_stands_for_the_other_instalments(first, days):
+    equal, rest = by_hand(first, "200", days=days), by_hand(first, "400", days=25)
+    findings = match([entry("200"), entry("200", days=10), entry("200", days=20)]).findings
+    assert [finding.preselected for finding in findings[1:]] == [None, None]
+    choices = [(findings[0], findings[0].bookings[0])]
+    choices += [(finding, booking) for finding in findings[1:] for booking in finding.bookings if booking.is_part]
+    choose(*choices)
+    assert (equal.remaining, rest.remaining, owed(first)) == (0, 0, [0])
+
+
+def test_many_instalments_that_were_recorded_by_hand_on_one_day_do_not_count_twice(first):
+    for _instalment in range(6):
+        by_hand(first, "100", days=200)
+    accept(*[entry("100", days=30 * month) for month in range(6)])
+    assert owed(first) == [0]
+
+
 def test_a_credit_long_after_a_payment_by_hand_is_a_question_only_if_it_overpays(first):
     by_hand(first, "300")
     assert only(entry("300", days=90)).is_sure
@@ -255,6 +275,24 @@ def test_what_was_undone_as_a_mistake_is_free_but_not_preselected(first, amount)
     assert match([credit]).findings == []
 
 
+def test_an_undone_credit_is_free_after_its_member_was_removed_as_a_mistake(first):
+    right = asked()
+    credit = entry()
+    accept(credit)
+    undo(Payment.objects.get(), Payment.Cause.MISTAKE)
+    Member.objects.filter(pk=first.member_id).update(status=Member.Status.MISTAKE)
+    finding = only(credit, assigned={credit.key: right.pk})
+    choose((finding, finding.bookings[0]))
+    assert owed(right) == [0]
+
+
+def test_a_credit_whose_payer_was_erased_is_not_taken_for_one_without_a_payer(first):
+    credit, nameless = entry(), entry(purpose="", payer_name="", payer_iban="")
+    accept(credit)
+    erase_payers(BankEntry.objects.all())
+    assert only(credit, nameless).entry == nameless
+
+
 def test_a_new_key_is_a_question_if_it_looks_like_a_stored_entry_that_the_file_lacks(first):
     asked()
     accept(entry())
@@ -292,8 +330,7 @@ def test_equal_payments_without_a_reference_may_change_their_order(first):
     assert owed(first, second) == [0, 0]
 
 
-@pytest.mark.parametrize("purpose", [BOTH, "Grąžinimas"])
-@pytest.mark.parametrize("is_same_file", [True, False])
+@pytest.mark.parametrize(("is_same_file", "purpose"), [(True, BOTH), (False, BOTH), (True, "Grąžinimas")])
 def test_a_reversal_takes_back_its_credit_once_and_for_good(first, is_same_file, purpose):
     second = asked()
     credit, reversal = entry("1200", BOTH), entry("-1200", purpose, days=2)
@@ -305,6 +342,14 @@ def test_a_reversal_takes_back_its_credit_once_and_for_good(first, is_same_file,
     assert only(entry("-1200", purpose, days=3)).bookings == []
     accept(credit, reversal, entry("1200", BOTH, days=4))
     assert owed(first, second) == [0, 0]
+
+
+def test_a_reversal_that_shares_only_the_account_with_a_stored_credit_is_a_question(first):
+    accept(entry(), entry(purpose="Už seminarą"))
+    (finding,) = accept(entry("-600", "Už seminarą", days=2)).findings
+    assert owed(first) == [0]
+    choose((finding, finding.bookings[0]))
+    assert owed(first) == [600]
 
 
 def test_a_reversal_follows_a_credit_that_was_assigned_against_its_purpose(first):

@@ -153,6 +153,16 @@ def test_a_statement_without_payments_still_moves_the_covered_day(desk):
     assert FeeSettings.current().statement_until == DAY
 
 
+def test_days_between_two_statements_are_pointed_out(desk):
+    assert "No statement covers" not in upload(desk, MATCH).text
+    FeeSettings.objects.update(statement_until=date(2024, 2, 29))
+    assert "No statement covers" not in upload(desk, MATCH).text
+    FeeSettings.objects.update(statement_until=date(2024, 1, 31))
+    page = upload(desk, MATCH)
+    assert "No statement covers" in page.text
+    assert page.context["review"].gap == (date(2024, 2, 1), date(2024, 2, 29))
+
+
 def test_a_changed_statement_or_one_of_another_user_is_refused(desk, fees, superuser):
     data = form_of(upload(desk, MATCH))
     assert desk.post(URL, data | {"statement": f"x{data['statement']}"}).url == URL
