@@ -108,6 +108,8 @@ def test_an_error_saves_nothing_keeps_what_was_typed_and_says_where_it_is(desk):
     assert not YearlyFigures.objects.exists()
     assert typed.items() <= inputs(refused).items()
     assert f'<a href="#id_{beta.pk}-turnover">Beta – Apyvarta, €</a>' in markup(refused)
+    assert f'id="id_{beta.pk}-turnover" aria-invalid="true"' in markup(refused)
+    assert f'id="id_{beta.pk}-turnover_error"' in markup(refused)
 
     save(desk, refused, beta, turnover="100")
     assert (known(alfa), known(beta)) == ({"employees": 5}, {"turnover": 100})
