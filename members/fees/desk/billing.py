@@ -94,7 +94,7 @@ def _origin(request: HttpRequest, member: Member) -> str:
     `fee` names one of the member's fees. `remind` and `notices` name the year of the step that lacked an address.
     """
     for step in ("remind", "notices"):
-        if request.GET.get(step) in map(str, YEARS):
+        if request.GET.get(step, "") in map(str, YEARS):
             return reverse(f"admin:fees-{step}", args=[request.GET[step]])
     for fee_pk in Fee.objects.filter(member=member).values_list("pk", flat=True):
         if str(fee_pk) == request.GET.get("fee"):
