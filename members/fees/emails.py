@@ -4,7 +4,6 @@ from collections.abc import Callable, Sequence
 from datetime import date
 from decimal import Decimal
 from functools import partial
-from uuid import uuid4
 
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
@@ -14,7 +13,7 @@ from cluster_portal.base.required import required
 from cluster_portal.mail.models import REMINDER
 from cluster_portal.mail.outbox import queue_mails
 from members.fees.notice_pdf import pdf_file, replacement_note
-from members.fees.recalling import NOTHING_LEFT, NOTICE, fee_topic
+from members.fees.recalling import NOTHING_LEFT, NOTICE, fee_topic, new_occasion
 from members.fees.recipients import Payer
 from members.models import Fee, FeeSettings, PaymentNotice
 
@@ -32,7 +31,8 @@ def email_notices(payer: Payer, notices: Sequence[PaymentNotice], put: Put = que
         "account": notices[0],
         "day": first_day,
     }
-    _queue("fee_notice", payer, notices[0].fee, context, kind=NOTICE, put=put, attach=partial(pdf_file, notices))
+    fees = [notice.fee for notice in notices]
+    _queue("fee_notice", payer, fees, context, kind=NOTICE, put=put, attach=partial(pdf_file, notices))
 
 
 def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
@@ -43,24 +43,26 @@ def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put:
         "amount": sum(fee.left for fee in fees),
         "account": account,
     }
-    _queue("fee_reminder", payer, fees[0], context, kind=REMINDER, put=put)
+    _queue("fee_reminder", payer, fees, context, kind=REMINDER, put=put)
 
 
 def email_nothing_left(payer: Payer, fee: Fee, balance: Decimal, put: Put = queue_mails) -> None:
     """Email a member that a fee's notice need not be paid, because the fee was waived or lowered to what is paid."""
     context = {"number": required(fee.notice).number, "fee": partial(_describe_settled, fee), "balance": balance}
-    _queue("fee_nothing_left", payer, fee, context, kind=NOTHING_LEFT, put=put)
+    _queue("fee_nothing_left", payer, [fee], context, kind=NOTHING_LEFT, put=put)
 
 
-def _queue(name: str, payer: Payer, fee: Fee, context: dict[str, object], *, put: Put, **options: object) -> None:
-    """Queue the email `members/emails/<name>` about the fee."""
+def _queue(
+    name: str, payer: Payer, fees: Sequence[Fee], context: dict[str, object], *, put: Put, **options: object
+) -> None:
+    """Queue the email `members/emails/<name>` about these fees of one member."""
     context = {"member": payer.member, "may_open_page": payer.may_open_page, **context}
     put(
-        key=f"{fee_topic(fee.pk)}:{name}:{uuid4()}",
+        key=new_occasion(fees),
         recipients=payer.recipients,
         template=f"members/emails/{name}",
         context=context,
-        topic=fee_topic(fee.pk),
+        topic=fee_topic(fees[0].pk),
         **options,
     )
 

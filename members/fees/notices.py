@@ -23,7 +23,7 @@ from cluster_portal.mail.outbox import Letter, MailPreview
 from members.fees import ledger
 from members.fees.account import account_of
 from members.fees.emails import email_nothing_left, email_notices
-from members.fees.recalling import NOTHING_LEFT, emails_about, fee_topic, recall_notices
+from members.fees.recalling import NOTHING_LEFT, emails_about, fee_topic, recall_reminders, unsent_notices
 from members.fees.recipients import Payer, payer_of, payers
 from members.models import Fee, FeeSettings, Member, PaymentNotice, User
 from members.models.fees import FeeQuerySet
@@ -137,17 +137,30 @@ def amount_changed(fee: Fee, by: User) -> SentNotices:
     payer = payer_of(fee.member_id)
     _email(payer, [], by)
     account = account_of(stored.member)
-    email_nothing_left(payer, stored, account.to_pay - account.overpaid)
+    # An overpayment beside an unpaid fee has gone to a proposal, so it does not lessen what the notices ask for.
+    email_nothing_left(payer, stored, account.to_pay or -account.overpaid)
     return SentNotices([], [])
 
 
 def renew_unsent(member: Member, by: User) -> None:
-    """Replace the member's emails with notices that still wait in the outbox with one that is up to date.
+    """Replace the member's notices that have gone out of date while their email waits in the outbox.
 
     The caller must hold the ledger's lock.
     """
     if emails_about([member.pk]).exists():
         _email(payer_of(member.pk), [], by)
+
+
+def account_changed(by: User) -> None:
+    """Keep the emails that still wait in the outbox from naming the old payee or account.
+
+    Their notices are replaced, and reminders are recalled. The caller must hold the ledger's lock.
+    """
+    member_pks = set(Fee.objects.unpaid().exclude(due_on=None).values_list("member", flat=True))
+    recall_reminders(member_pks)
+    with read_once():
+        for payer in payers(member_pks).values():
+            _email(payer, [], by)
 
 
 def preview_of_change(fee: Fee, amount: Decimal) -> Preview:
@@ -249,12 +262,23 @@ def _send(notices: list[PaymentNotice], by: User) -> SentNotices:
 
 
 def _email(payer: Payer, notices: list[PaymentNotice], by: User) -> None:
-    """Email a member these notices, if there are any, in place of any email with notices that is still unsent.
+    """Email a member these notices, if there are any, and recall its unsent emails that they repeat or that are wrong.
 
-    The recalled email may have had the notices of other fees too, so the new one then has those of all unpaid fees.
+    A recalled email may have had the notices of other unpaid fees too, so the new one takes those over.
     """
-    if recall_notices(payer.member.pk):
-        asked_for = Fee.objects.unpaid().filter(member=payer.member, due_on__isnull=False)
+    fee_pks = {notice.fee_id for notice in notices}
+    recalled_pks: set[int] = set()
+    for copies, carried_pks in unsent_notices(payer.member.pk):
+        if (carried_pks & fee_pks or _any_out_of_date(carried_pks)) and copies.recall():
+            recalled_pks |= carried_pks
+    if recalled_pks:
+        asked_for = Fee.objects.unpaid().filter(pk__in=fee_pks | recalled_pks)
         notices = [_true_notice(fee_pk, by) for fee_pk in asked_for.values_list("pk", flat=True)]
     if notices:
         email_notices(payer, notices)
+
+
+def _any_out_of_date(fee_pks: Iterable[int]) -> bool:
+    """Return whether the notice of any of these fees no longer says the truth. The fees must have been sent."""
+    fees = Fee.objects.filter(pk__in=fee_pks).select_related("member")
+    return any(notice_as_of_today(fee).pk is None for fee in fees)

@@ -3,7 +3,9 @@
 A recalled email is never sent, and the desk cannot resend it.
 """
 
+import re
 from collections.abc import Collection, Iterable
+from uuid import uuid4
 
 from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
 from members.models import Fee
@@ -20,6 +22,11 @@ def fee_topic(fee_pk: int) -> str:
     return f"fee:{fee_pk}"
 
 
+def new_occasion(fees: Iterable[Fee]) -> str:
+    """Return the key of a new email about these fees. It lists their topics, for `unsent_notices` to read."""
+    return " ".join([*(fee_topic(fee.pk) for fee in fees), str(uuid4())])
+
+
 def emails_about(member_pks: Collection[int]) -> OutgoingMailQuerySet:
     """Return the emails about any fee of these members."""
     fee_pks = Fee._base_manager.filter(member__in=member_pks).values_list("pk", flat=True)
@@ -33,9 +40,14 @@ def recall_emails(fees: Iterable[Fee]) -> None:
     emails_about(member_pks).recall()
 
 
-def recall_notices(member_pk: int) -> bool:
-    """Recall the member's emails with notices that have not been sent, and return whether there were any."""
-    return bool(emails_about([member_pk]).filter(kind=NOTICE, recalled=False).recall())
+def unsent_notices(member_pk: int) -> list[tuple[OutgoingMailQuerySet, set[int]]]:
+    """Return each unsent email with notices of the member: its copy for each recipient, and the keys of its fees."""
+    unsent = emails_about([member_pk]).filter(kind=NOTICE, recalled=False)
+    unsent = unsent.exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
+    return [
+        (unsent.filter(occasion=occasion), {int(pk) for pk in re.findall(r"fee:(\d+)", occasion)})
+        for occasion in set(unsent.values_list("occasion", flat=True))
+    ]
 
 
 def recall_reminders(member_pks: Collection[int]) -> None:

@@ -4,6 +4,7 @@ from decimal import Decimal
 from typing import Any
 
 from django import forms
+from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -65,6 +66,8 @@ class ChangeAmount(FeeStep):
             "A new notice replaces notice %(number)s. If nothing is left to pay, the member is told so instead."
         )
         sentences.append(message % {"number": fee.notice.number})
+        last_day = date_format(notices.last_day_to_pay(), "DATE_FORMAT")
+        sentences.append(_("The new notice has a new last day to pay: %(day)s") % {"day": last_day})
         recipients = payer_of(fee.member_id).recipients
         if not recipients:
             sentences.append(_("No email address is known for this member, so you have to tell it yourself."))

@@ -16,6 +16,7 @@ from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, facts
 from cluster_portal.desk.start_page import FigureSource
 from members.fees.notices import to_remind, to_send
+from members.fees.proposals import to_propose
 from members.fees.reminders import PAUSE_AFTER_REMINDER
 from members.models import Fee, FeeSettings, Member, PaymentNotice
 from members.models.fees import NOTICE_PREFIX
@@ -39,10 +40,13 @@ def unpaid_fees() -> Figure | None:
 
 
 def year_without_fees() -> QuerySet[FeeSettings]:
-    """Return the settings, annotated with the current year, if there are members and no yearly fees for it yet."""
+    """Return the settings, annotated with the current year, if its fees have not been proposed yet.
+
+    The fee of a member that joined during the year does not count, because its admission has proposed it.
+    """
     year = timezone.localdate().year
-    proposed = Fee._base_manager.filter(year=year, kind=Fee.Reason.YEARLY)
-    waiting = FeeSettings.objects.filter(~Exists(proposed), Exists(Member.objects.public()))
+    proposed = Fee._base_manager.filter(year=year, kind=Fee.Reason.YEARLY).exclude(member__joined_on__year=year)
+    waiting = FeeSettings.objects.filter(~Exists(proposed), Exists(to_propose(year)))
     return waiting.annotate(year=Value(year), since=Value(date(year, 1, 1), DateField()))
 
 

@@ -45,6 +45,7 @@ def test_changing_a_sent_amount_issues_one_new_notice_as_the_page_says(desk, fee
     first = fees.notice(fee)
     page = desk.get(reverse("admin:fee-amount", args=[fee.pk]))
     assert first.number in page.text
+    assert "naujas mokėjimo terminas" in page.text
     assert "narys@example.org" in page.text
     press(desk, "amount", fee, amount="450")
     assert "amount" in press(desk, "amount", fee, amount="450").context["step"].errors

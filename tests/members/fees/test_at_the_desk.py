@@ -98,6 +98,14 @@ def test_the_start_page_follows_a_years_fees_from_proposal_to_payment(desk):
     assert [url for url, _line in to_dos(desk)] == [reverse("admin:members_fee_overview", args=[due.pk])]
 
 
+def test_a_new_members_fee_does_not_pass_for_the_years_proposal(desk):
+    today = timezone.localdate()
+    payment(fee(factories.member(joined_on=today)))
+    assert to_dos(desk) == []
+    factories.member()
+    assert [url for url, _line in to_dos(desk)] == [reverse("admin:fees-propose", args=[today.year])]
+
+
 def test_a_years_item_is_snoozed_as_a_whole(desk):
     yearly = fee()
     until = timezone.localdate() + timedelta(days=3)

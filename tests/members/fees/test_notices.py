@@ -118,6 +118,39 @@ def test_the_other_notice_of_a_recalled_email_is_still_sent(staff, member):
     assert PaymentNotice.objects.count() == 2
 
 
+def test_a_replaced_email_does_not_repeat_a_notice_that_has_arrived(staff, member):
+    earlier = fees.fee(member, "300", year=YEAR - 1)
+    notices.send_notices([earlier], staff)
+    deliver()
+    fees.payment(earlier, "100")
+    fee = fees.fee(member, year=YEAR)
+    notices.send_notices([fee], staff)
+    change(fee, "450", staff)
+    [mail] = waiting()
+    assert "To pay: €450" in mail.text
+    assert earlier.notices.count() == 1
+
+
+def test_a_true_notice_that_is_just_leaving_is_not_sent_twice_with_that_of_another_fee(staff, member):
+    notices.send_notices([fees.fee(member, "300", year=YEAR - 1)], staff)
+    OutgoingMail.objects.update(status="sending")
+    notices.send_notices([fees.fee(member, year=YEAR)], staff)
+    [mail] = waiting()
+    assert "To pay: €600" in mail.text
+    assert not OutgoingMail.objects.filter(recalled=True).exists()
+
+
+def test_the_balance_in_an_email_is_not_lessened_by_money_that_went_to_a_proposal(staff, member):
+    entry, yearly = fees.fee(member, "100", kind="entry", year=YEAR), fees.fee(member, year=YEAR)
+    fees.notice(entry)
+    fees.notice(yearly)
+    fees.fee(member, "250", kind="debt", year=YEAR - 1)
+    fees.payment(entry)
+    change(entry, "0", staff)
+    [word] = waiting()
+    assert "Left to pay for other fees: €600." in word.text
+
+
 def test_a_fee_lowered_below_its_payment_tells_of_the_overpayment_until_it_is_raised_again(staff, member):
     fee = fees.fee(member, year=YEAR)
     fees.notice(fee)

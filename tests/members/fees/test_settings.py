@@ -9,9 +9,13 @@ from django.utils.translation import override
 from cluster_portal.desk import start_page
 from cluster_portal.desk.permissions import DeskArea, is_lead
 from cluster_portal.identity.models import Identity
+from cluster_portal.mail.models import OutgoingMail
 from members.fees.classes import class_for, described_classes
+from members.fees.notices import send_notices
+from members.fees.reminders import send_reminders
 from members.models import Billing, FeeClass, FeeSettings, User
 from tests import factories
+from tests.forms import filled_in
 from tests.markup import markup
 from tests.members.fees import factories as fees
 
@@ -174,3 +178,15 @@ def test_the_other_four_areas_make_a_lead_until_the_form_offers_fees(desk):
     assert 'value="fees"' in desk.get(url).text
     desk.post(url, {"email": "jonas@example.org", "areas": others})
     assert User.objects.get(email="jonas@example.org").desk_areas == others
+
+
+def test_no_waiting_email_names_the_old_account(desk):
+    fees.fee_settings()
+    late, waiting = (fees.fee(factories.member(contact_email=f"{name}@example.org")) for name in ("late", "waiting"))
+    fees.notice(late, due_in=-1)
+    assert send_reminders([late.member_id])
+    send_notices([waiting], fees.staff_member())
+    desk.post(URL, {**filled_in(desk.get(URL), "iban"), "iban": "LT601010012345678901"})
+    mail = OutgoingMail.objects.get(status="queued")
+    assert mail.to == "waiting@example.org"
+    assert "LT60 1010 0123 4567 8901" in mail.text
