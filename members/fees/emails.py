@@ -71,7 +71,8 @@ def _sums(title: str, amount: Decimal, left: Decimal) -> list[str]:
     """Return the lines that state a fee's amount, and what is paid if anything is."""
     lines = [f"{title}: {euros(amount)}"]
     if left < amount:
-        lines.append(f"{_('Already paid or covered by an overpayment')}: {euros(amount - left)}")
+        label = _("Already paid or covered by an overpayment")
+        lines.append(f"{label}: {euros(amount - left)}")
     return lines
 
 

@@ -31,6 +31,8 @@ class FiguresRow:
     cells: list[FigureCell]
     seen: str
     questioned: str = ""
+    # These errors belong to none of the visible inputs.
+    errors: ErrorList | None = None
 
 
 def stored_rows(listed: Sequence[YearlyFigures]) -> list[FiguresRow]:
@@ -53,7 +55,8 @@ def submitted_rows(forms: Sequence[FiguresForm]) -> list[FiguresRow]:
     rows = []
     for form in forms:
         cells = [FigureCell(name, labels[name], form[name].value() or "", form.errors.get(name)) for name in labels]
-        rows.append(FiguresRow(form.figures, cells, form["seen"].value(), form["questioned"].value() or ""))
+        questioned = form["questioned"].value() or ""
+        rows.append(FiguresRow(form.figures, cells, form["seen"].value(), questioned, form.non_field_errors()))
     return rows
 
 

@@ -14,7 +14,7 @@ from django.forms import BaseForm, BaseFormSet
 from django.forms.formsets import ManagementForm
 from django.urls import reverse
 
-from members.models import Member, User
+from members.models import Fee, FeeSettings, Member, User
 from news.models import Post
 from tests.fuzzing.robot import Page
 from tests.fuzzing.test_pages import name_of
@@ -51,7 +51,9 @@ def refused(monkeypatch) -> list[str]:
 def first_pages(person: User) -> Iterator[str]:
     """Yield the URLs to start from: the user's account, each model's forms, and pages that need a selection."""
     yield reverse("admin:members_user_change", args=[person.pk])
-    for model in site._registry:
+    # Fees have no forms of Django's, and the links of their own pages lead to all steps.
+    yield reverse("admin:fees")
+    for model in [model for model in site._registry if model not in (Fee, FeeSettings)]:
         page = f"admin:{model._meta.app_label}_{model._meta.model_name}"
         yield reverse(f"{page}_add")
         for record in model._base_manager.all()[:1]:

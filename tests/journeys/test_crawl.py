@@ -86,7 +86,7 @@ def beginnings() -> dict[str, list[str]]:
     members, applications = reverse("members:list"), Application.objects.order_by("pk")
     invitation = reverse("invitation", args=[token_of(MemberInvitation.objects.get())])
     owner = User.objects.get(email="member@example.org")
-    today, training, _seminar, visit = Post.objects.agenda()
+    today, training, _seminar, visit, *_earlier = Post.objects.agenda()
     attendee = Respondent(f"info@{ADDRESS}").token(training)
     call, for_members = Post.objects.open_calls().get(), Post.objects.get(members_only=True)
     return {

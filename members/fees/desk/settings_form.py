@@ -199,11 +199,12 @@ class FeeSettingsForm(SeenForm):
         """Say what somebody else has saved meanwhile."""
         if self.stored is None:
             return _("While you were writing, somebody switched fees off. Save again to switch them on.")
+        entry_fee = _("Entry fee")
         saved = [
             self.stored.payee,
             self.stored.iban_in_groups,
             f"{self['days_to_pay'].label} – {self.stored.days_to_pay}",
-            f"{_('Entry fee')} – {euros(self.stored.entry_fee)}",
+            f"{entry_fee} – {euros(self.stored.entry_fee)}",
             *(f"{one} – {euros(one.amount)}" for one in described_classes()),
         ]
         return _(
