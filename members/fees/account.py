@@ -46,6 +46,15 @@ class MemberAccount:
         return received - sum((fee.paid for fee in self.fees), ZERO)
 
     @property
+    def rows(self) -> list[tuple[Fee, Decimal]]:
+        """Return each fee with the part of it that an overpayment of another fee covers."""
+        rows = []
+        for fee in self.fees:
+            received = sum((movement.amount for movement in self.movements if movement.fee == fee), ZERO)
+            rows.append((fee, max(fee.paid - received, ZERO)))
+        return rows
+
+    @property
     def purpose(self) -> str:
         """Return what to write as the purpose of one payment for all the unpaid fees."""
         return ", ".join(fee.notice.number if fee.notice else fee.title for fee in self.unpaid)

@@ -13,11 +13,12 @@ from members.models import Departure, Fee, Member, User
 
 
 class OnLeaving(models.TextChoices):
-    """What the coordinator can decide about the open fees."""
+    """What the coordinator can decide about the open fees. Only KEEP_ALL keeps those of years after the membership."""
 
     KEEP = "keep"
     MONTHS = "months"
     WAIVE = "waive"
+    KEEP_ALL = "all"
 
 
 def last_day_of_membership(leaves_on: date) -> date:
@@ -42,10 +43,12 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
     A fee for a year after the membership is dropped, and what was paid for it becomes an overpayment. No other fee
     falls below what has been paid, because statutes differ on refunds.
     """
-    if choice == OnLeaving.KEEP:
+    if choice == OnLeaving.KEEP_ALL:
         return fee.amount
     if is_for_later_year(fee, leaves_on):
         return ZERO
+    if choice == OnLeaving.KEEP:
+        return fee.amount
     if choice == OnLeaving.WAIVE:
         return fee.paid
     last_day = last_day_of_membership(leaves_on)

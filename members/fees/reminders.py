@@ -17,7 +17,7 @@ from cluster_portal.base.required import required
 from cluster_portal.identity.current import read_once
 from members.fees.emails import email_reminder
 from members.fees.ledger import lock_ledger
-from members.fees.notices import by_member
+from members.fees.notices import by_member, to_remind
 from members.fees.recalling import recall_reminders
 from members.fees.recipients import Payer, payers
 from members.models import Fee, FeeSettings
@@ -60,6 +60,12 @@ class Debtor:
         if self.reminded_at and self.reminded_at > timezone.now() - PAUSE_AFTER_REMINDER:
             return False
         return self.can_be_reminded
+
+
+def not_reminded_lately(year: int | None = None) -> FeeQuerySet:
+    """Return the fees of `to_remind`, except those of members that have just had a reminder of one of them."""
+    reminded = Fee.objects.overdue().filter(reminded_at__gt=timezone.now() - PAUSE_AFTER_REMINDER)
+    return to_remind(year).exclude(member__in=reminded.values("member"))
 
 
 def debtors(overdue: FeeQuerySet) -> list[Debtor]:

@@ -25,8 +25,6 @@ from members.models import Departure, Fee, Member, MembershipStep, User
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
-LOWERING = (OnLeaving.MONTHS, OnLeaving.WAIVE)
-
 
 class TouchesFees(Step[Member]):
     """A step on a member that changes its fees. Only the staff who see fees are told so."""
@@ -67,7 +65,7 @@ class AsksAboutFees(DatedStep):
         if not self.open_fees:
             return
         initial = OnLeaving.KEEP
-        if self.announced and self.announced.about_fees:
+        if self.announced and self.announced.about_fees and self.announced.about_fees["choice"] in self._labels():
             initial = self.announced.about_fees["choice"]
         self.fields["open_fees"] = forms.ChoiceField(
             label=_("What happens to its open fees"),
@@ -79,22 +77,41 @@ class AsksAboutFees(DatedStep):
             error_messages={"invalid_choice": _("Choose what happens to the open fees.")},
         )
         self.fields["seen_fees"] = SeenField(label="", required=False)
-        self.initial["seen_fees"] = " ".join(f"{fee.pk}:{fee.amount}:{fee.paid}" for fee in self.open_fees)
+        self.initial["seen_fees"] = " ".join(self._fingerprint(choice) for choice in OnLeaving)
         self.order_fields(["day", "reason", "open_fees"])
 
-    def _choices(self) -> list[tuple[str, str]]:
-        """Return the three answers, each with what the member would then owe or have overpaid."""
+    def _has_later_years(self) -> bool:
+        """Return whether an open fee is for a year after the membership."""
+        return any(leaving.is_for_later_year(fee, self.typed_day) for fee in self.open_fees)
+
+    def _changes(self, choice: str) -> dict[Fee, Decimal]:
+        """Return the fees that this answer changes, with their new amounts."""
+        amounts = {fee: leaving.amount_on_leaving(fee, choice, self.typed_day) for fee in self.open_fees}
+        return {fee: amount for fee, amount in amounts.items() if amount != fee.amount}
+
+    def _fingerprint(self, choice: str) -> str:
+        """Return one word that differs as soon as this answer would do something else to the fees."""
+        changes = [f"{fee.pk}:{fee.amount}:{fee.paid}:{amount}" for fee, amount in self._changes(choice).items()]
+        return ",".join([choice, *changes])
+
+    def _labels(self) -> dict[OnLeaving, str]:
+        """Return the answers on offer. There is a fourth one if a fee is for a year after the membership."""
         labels = {
             OnLeaving.KEEP: _("Keep them owed"),
             OnLeaving.MONTHS: _("Charge only the months of membership"),
             OnLeaving.WAIVE: _("Waive what is unpaid"),
         }
+        if self._has_later_years():
+            labels[OnLeaving.KEEP] = _("Keep them owed, except for the years after it leaves")
+            labels[OnLeaving.KEEP_ALL] = _("Keep them owed, even for the years after it leaves")
+        return labels
+
+    def _choices(self) -> list[tuple[str, str]]:
+        """Return the answers, each with what the member would then owe or have overpaid."""
         balance = ledger.balance(self.record)
         choices = []
-        for choice, label in labels.items():
-            relief = sum(
-                (fee.amount - leaving.amount_on_leaving(fee, choice, self.typed_day) for fee in self.open_fees), ZERO
-            )
+        for choice, label in self._labels().items():
+            relief = sum((fee.amount - amount for fee, amount in self._changes(choice).items()), ZERO)
             choices.append((choice.value, f"{label} ({_balance_in_words(balance - relief)})"))
         return choices
 
@@ -102,14 +119,14 @@ class AsksAboutFees(DatedStep):
         """Return the day for which the amounts hold, what becomes of later years, and whether a change is emailed."""
         message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
         sentences = [message % {"day": short_date(self.typed_day)}]
-        if any(leaving.is_for_later_year(fee, self.typed_day) for fee in self.open_fees):
-            sentences.append(_("The last two choices drop the fees for the years after it leaves."))
+        if self._has_later_years():
+            sentences.append(_("All choices but the last drop the fees for the years after it leaves."))
         if any(fee.due_on for fee in self.open_fees):
             sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
         return " ".join(sentences)
 
     def clean(self) -> dict[str, Any]:
-        """Refuse once to lower the fees if they are no longer those that the page has shown."""
+        """Refuse an answer once if a new day or a change of the fees gives it other amounts than the page showed."""
         cleaned = super().clean()
         # If the day of joining is unknown, nothing else stops a mistyped year from making every fee a later one.
         if "day" in cleaned and cleaned["day"].year not in YEARS and self.record.fees.exists():
@@ -119,8 +136,9 @@ class AsksAboutFees(DatedStep):
         current = self.initial["seen_fees"]
         seen = self.data.get("seen_fees") or current
         self.data = {**dict(self.data.items()), "seen_fees": current}
-        if cleaned.get("open_fees") in LOWERING and seen != current:
-            self.add_error("open_fees", _("The open fees are not those that you saw. Check them and confirm again."))
+        choice = cleaned.get("open_fees")
+        if choice and self._fingerprint(choice) not in seen.split():
+            self.add_error("open_fees", _("The amounts are not those that you saw. Check them and confirm again."))
         return cleaned
 
     def preview(self) -> Preview:
@@ -145,7 +163,7 @@ class AsksAboutFees(DatedStep):
         if self.announced and day > timezone.localdate():
             if choice:
                 leaving.decide_ahead(self.announced, self.open_fees, choice)
-            if choice in LOWERING:
+            if choice and self._changes(choice):
                 return f"{message} " + _("The fees change on that day.")
             return message
         if choice:

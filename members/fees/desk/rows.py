@@ -109,7 +109,8 @@ class FeeRow:
 
         # Each step has the moment by which it is sorted, its text and the day that the text names.
         if self.notice:
-            steps = [(self.notice.issued_at, _("Notice sent %(day)s"), timezone.localdate(self.notice.issued_at))]
+            # The notice of a member without an address is issued but not sent.
+            steps = [(self.notice.issued_at, _("Notice issued %(day)s"), timezone.localdate(self.notice.issued_at))]
         else:
             steps = [(fee.created_at, _("Added %(day)s"), timezone.localdate(fee.created_at))]
         if fee.reminded_at:

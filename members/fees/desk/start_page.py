@@ -15,9 +15,9 @@ from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, facts
 from cluster_portal.desk.start_page import FigureSource
-from members.fees.notices import to_remind, to_send
+from members.fees.notices import to_send
 from members.fees.proposals import to_propose
-from members.fees.reminders import PAUSE_AFTER_REMINDER
+from members.fees.reminders import not_reminded_lately
 from members.models import Fee, FeeSettings, Member, PaymentNotice
 from members.models.fees import NOTICE_PREFIX
 
@@ -48,11 +48,6 @@ def year_without_fees() -> QuerySet[FeeSettings]:
     proposed = Fee._base_manager.filter(year=year, kind=Fee.Reason.YEARLY).exclude(member__joined_on__year=year)
     waiting = FeeSettings.objects.filter(~Exists(proposed), Exists(to_propose(year)))
     return waiting.annotate(year=Value(year), since=Value(date(year, 1, 1), DateField()))
-
-
-def not_reminded_lately() -> QuerySet[Fee]:
-    """Return the fees that call for a reminder, except those for which one has just been sent."""
-    return to_remind().exclude(reminded_at__gt=timezone.now() - PAUSE_AFTER_REMINDER)
 
 
 def newest_unsent_of_each_year() -> QuerySet[Fee]:

@@ -21,6 +21,7 @@ from members.fees.desk.base import YEARS, year_url
 from members.fees.desk.rows import FeeRow, rows_of
 from members.fees.notices import to_remind, to_send
 from members.fees.proposals import to_propose
+from members.fees.reminders import not_reminded_lately
 from members.models import Fee, FeeSettings, Member
 
 Standing = Fee.Standing
@@ -91,7 +92,7 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     counts = {
         "to_propose": to_propose(year).count(),
         "to_send": to_send(year).count(),
-        "to_remind": to_remind(year).values("member").distinct().count(),
+        "to_remind": not_reminded_lately(year).values("member").distinct().count(),
     }
     return fee_admin.show(
         request,
@@ -113,6 +114,7 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         overpayments=_overpayments(),
         statement_until=fee_settings.statement_until,
         awaits_money=any(row.fee.left for row in rows),
+        can_remind=to_remind(year).exists(),
         **counts,
     )
 

@@ -39,7 +39,9 @@ ENDING = {"day": APRIL, "reason": "Išeina"}
         ("months", APRIL, {"year": 2025, "paid": Decimal(50)}, "0"),
         ("waive", APRIL, {"kind": "debt", "paid": Decimal(50)}, "50"),
         ("waive", APRIL, {"year": 2025, "paid": Decimal(50)}, "0"),
-        ("keep", APRIL, {"year": 2025}, "600"),
+        ("keep", APRIL, {}, "600"),
+        ("keep", APRIL, {"year": 2025}, "0"),
+        ("all", APRIL, {"year": 2025}, "600"),
     ],
 )
 def test_the_amount_after_leaving(choice, leaves_on, facts, amount):
@@ -76,7 +78,31 @@ def test_charging_the_months_sends_a_new_notice_and_drops_later_years(client, fe
 
 
 def test_without_an_answer_the_fee_stays_owed(client, fee):
+    later = fees.fee(fee.member, year=2025)
     client.post(end_url(fee), ENDING)
+    assert outcome(fee) == outcome(later) == ("former", 600)
+
+
+def test_the_preselected_answer_drops_only_the_years_after_the_membership(client, fee):
+    later = fees.fee(fee.member, year=timezone.localdate().year + 1)
+    page = client.get(end_url(fee))
+    assert "Palikti kaip skolą, išskyrus vėlesnių metų mokesčius (liko sumokėti: 600" in page.text
+    client.post(end_url(fee), {**filled_in(page, "reason"), "reason": "Išeina"})
+    assert outcome(fee) == ("former", 600)
+    assert outcome(later) == ("former", 0)
+
+
+def test_a_retyped_day_that_changes_the_amounts_is_refused_once(client, fee):
+    data = {**filled_in(client.get(end_url(fee)), "reason"), **ENDING, "open_fees": "months"}
+    refusal = client.post(end_url(fee), data)
+    assert outcome(fee) == ("active", 600)
+    assert "(liko sumokėti: 150\N{NO-BREAK SPACE}€)" in refusal.text
+    client.post(end_url(fee), filled_in(refusal, "reason"))
+    assert outcome(fee) == ("former", 150)
+
+
+def test_a_retyped_day_that_changes_no_amount_is_accepted(client, fee):
+    client.post(end_url(fee), {**filled_in(client.get(end_url(fee)), "reason"), **ENDING})
     assert outcome(fee) == ("former", 600)
 
 

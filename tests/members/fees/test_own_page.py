@@ -92,6 +92,17 @@ def test_an_overpayment_shows_until_it_has_paid_a_whole_proposal(member):
     assert (account.fees, account.to_pay, account.overpaid) == ([proposal, paid], 0, 20)
 
 
+def test_a_fee_says_how_much_of_it_an_overpayment_covered(client, member):
+    fees.fee_settings()
+    fees.payment(fees.fee(member, year=2030), "650")
+    fee = fees.fee(member, year=2031)
+    fees.payment(fee, "100")
+    log_in(client, member)
+    page = markup(client.get(page_of(member)))
+    assert page.count("Padengta iš permokos") == 1
+    assert "Padengta iš permokos: 50\xa0€" in page
+
+
 def test_the_member_sees_returned_money_but_not_the_desks_corrections(member):
     fee = fees.fee(member)
     reverse_payment(fees.payment(fee, "6000"), Payment.Cause.MISTAKE)

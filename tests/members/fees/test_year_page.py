@@ -74,6 +74,21 @@ def test_the_filled_button_is_the_next_step(desk):
     assert filled_buttons(page(desk)) == []
 
 
+def test_the_button_counts_only_members_that_were_not_reminded_lately(desk):
+    first, second = fee(), fee()
+    for late in (first, second, fee(first.member, kind="entry")):
+        notice(late, due_in=-1)
+
+    def button() -> str:
+        return text(page(desk), reverse("admin:fees-remind", args=[2026]), "</a>")
+
+    assert button() == "Remind 2"
+    Fee.objects.filter(pk=first.pk).update(reminded_at=NOW)
+    assert button() == "Remind 1"
+    Fee.objects.filter(pk=second.pk).update(reminded_at=NOW)
+    assert button() == "Remind"
+
+
 def test_the_rows_the_filters_and_the_sums_agree(desk):
     paid, waived = fee(factories.member("Alfa")), fee(factories.member("Beta"), "0")
     due = fee(factories.member("Gama", status="suspended"), "300")
@@ -88,7 +103,9 @@ def test_the_rows_the_filters_and_the_sums_agree(desk):
     assert listed(html) == [late.pk, unsent.pk, due.pk, paid.pk, waived.pk]
     assert f"Zeta <b> €1,200.50 €1,000.50 left 9 days overdue Part received 9 February {late_number}" in row(html, late)
     assert "Alfa Entry fee €100 No notice yet Added 9 February – Send notice" in row(html, unsent)
-    assert re.search(f"Membership suspended €300 Due 9 February Notice sent .* {due_number} Mark paid", row(html, due))
+    assert re.search(
+        f"Membership suspended €300 Due 9 February Notice issued .* {due_number} Mark paid", row(html, due)
+    )
     assert row(html, paid).endswith("€600 Paid Received 9 February –")
     assert row(html, waived).endswith("€0 Waived –")
     assert text(html, "fee-figures", "</ul>") == (
