@@ -11,6 +11,7 @@ from django.http import HttpRequest
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
 from members.models import Member, Representative, User
+from members.people.represented import represented_by
 
 
 def signed_in(request: HttpRequest) -> User:
@@ -21,6 +22,16 @@ def signed_in(request: HttpRequest) -> User:
     if not request.user.is_authenticated:
         raise PermissionDenied
     return request.user
+
+
+def has_member_access(user: User | AnonymousUser) -> bool:
+    """Return whether the user has access to the pages for members on behalf of at least one active member."""
+    return user.is_authenticated and represented_by(user.email).exists()
+
+
+def may_read_for_members(user: User | AnonymousUser) -> bool:
+    """Return whether the user may read what is for members only: the people of active members and the desk's staff."""
+    return is_coordinator(user) or has_member_access(user)
 
 
 def founder_of(user: User | AnonymousUser) -> Member | None:
@@ -114,6 +125,11 @@ class Roles:
     def is_voter(self) -> bool:
         """Return whether the user votes for an active founder."""
         return founder_of(self.user) is not None
+
+    @cached_property
+    def has_member_access(self) -> bool:
+        """Return whether the user has access to the pages for members on behalf of an active member."""
+        return has_member_access(self.user)
 
     @cached_property
     def is_representative(self) -> bool:

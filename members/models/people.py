@@ -75,10 +75,12 @@ class User(AbstractBaseUser, PermissionsMixin):
 
     first_name = LineField(_("first name"), max_length=150, blank=True)
     last_name = LineField(_("last name"), max_length=150, blank=True)
-    # Only the person and the coordinator's staff see these two. Because they have a `default`, a model form leaves them
-    # unchanged if a request omits them.
+    # Only the person and the coordinator's staff see these two, unless the person is `in_contacts`. Because they have
+    # a `default`, a model form leaves them unchanged if a request omits them.
     job_title = LineField(_("job title"), max_length=100, blank=True, db_default="", default="")
     phone = PhoneNumberField(_("phone"), blank=True, db_default="", default="")
+    # Whether the person has agreed to be listed in the members' contacts. It is None until they have answered.
+    in_contacts = models.BooleanField(_("listed in the members’ contacts"), null=True, editable=False)
     is_staff = models.BooleanField(_("staff status"), default=False)
     desk_areas = ArrayField(
         models.CharField(max_length=12, choices=DeskArea), verbose_name=_("works on"), default=list, blank=True

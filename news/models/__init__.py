@@ -1,13 +1,24 @@
-"""The models of the news: posts with their files, registrations for events, and answers to calls."""
+"""The models of the news: posts with their files, proposals, registrations for events, and answers to calls."""
 
 from django.db.models import Model
 
 from news.models.answer import CallAnswer, CallPartner
 from news.models.document import Document
 from news.models.post import TEXTS, Picture, Post, PostQuerySet
+from news.models.proposal import Proposal
 from news.models.registration import Registration
 
 # pghistory creates the model of the posts' history and adds it to this module.
 PostEvent: type[Model]
 
-__all__ = ["TEXTS", "CallAnswer", "CallPartner", "Document", "Picture", "Post", "PostQuerySet", "Registration"]
+__all__ = [
+    "TEXTS",
+    "CallAnswer",
+    "CallPartner",
+    "Document",
+    "Picture",
+    "Post",
+    "PostQuerySet",
+    "Proposal",
+    "Registration",
+]

@@ -181,6 +181,7 @@ class PostQuerySet(SearchQuerySet):
         "search_vector",
         "search_title",
         "to_members_by",
+        "author",
         "waiting_list_of",
         "mailed_at",
         "sequence",
@@ -222,6 +223,10 @@ class Post(EventDetails, CallDetails):
     member = models.ForeignKey(
         Member, models.SET_NULL, null=True, blank=True, related_name="posts", verbose_name=_("about the member")
     )
+    # Whether `member` proposed the post. Its page then names the member as the source, even after `author` is erased.
+    is_from_member = models.BooleanField(_("proposed by the member"), default=False, db_default=False, editable=False)
+    # The person who proposed the post. The history leaves it out, so that it can be erased. See `acting_author`.
+    author = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, related_name="+")
     created_at = models.DateTimeField(_("created"), auto_now_add=True)
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
     # The full-text index of the titles (weight A), the summaries (B) and the texts (D).
@@ -376,6 +381,14 @@ class Post(EventDetails, CallDetails):
         if self.is_scheduled:
             return str(_("scheduled"))
         return self.get_status_display()
+
+    def acting_author(self) -> User | None:
+        """Return the person who proposed the post, or None unless they still have access on behalf of its member."""
+        if self.author is None or self.member_id is None or not self.author.is_active:
+            return None
+        if not represented_by(self.author.email).filter(pk=self.member_id).exists():
+            return None
+        return self.author
 
     def files(self) -> list[Document]:
         """Return the attached files. An unsaved post, as in a preview, has none."""
