@@ -21,6 +21,7 @@ from cluster_portal.mail.views import announcements, demo_mail, leave
 from cluster_portal.operations.health import urlpatterns as monitoring_urls
 from cluster_portal.pages import open_data, search, views
 from cluster_portal.pages.api import api
+from cluster_portal.pages.for_members.views import for_members
 from cluster_portal.pages.media import media
 from cluster_portal.pages.sitemaps import sitemap
 from members.accounts.changes import stop_change
@@ -49,6 +50,9 @@ from members.people.access_pages import access_request, invitation
 from members.privacy.download import my_data
 from members.privacy.erasure import ask_erasure
 
+for_members_urls = [
+    path("", for_members, name="for-members"),
+]
 organisation_urls = [
     path(pgettext_lazy("url", "record/"), organisation_record, name="organisation-record"),
     path(pgettext_lazy("url", "record/take-back/"), withdraw_change, name="take-change-back"),
@@ -91,6 +95,7 @@ urlpatterns = [
         path(pgettext_lazy("url", "embed/"), open_data.embed, name="embed"),
         path(pgettext_lazy("url", "embed/wall/"), open_data.embed_wall, name="embed-wall"),
         path(pgettext_lazy("url", "members/"), include("members.urls")),
+        path(pgettext_lazy("url", "for-members/"), include(for_members_urls)),
         path(pgettext_lazy("url", "my-organisation/"), my_organisation, name="my-organisation"),
         path(pgettext_lazy("url", "my-organisation/<slug:slug>/"), edit_organisation, name="edit-organisation"),
         path(pgettext_lazy("url", "my-organisation/tags/suggest/"), suggest_tags, name="suggest-tags"),

@@ -157,6 +157,7 @@ TABLE = {
     "events:link, of a guest": ALL,  # A guest's email address belongs to no account.
     "events:link, of a draft": dict.fromkeys(PEOPLE, 410),
     "mail-leave": ALL,
+    "for-members": only(*MEMBERS_PEOPLE),
     "my-organisation": only("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS, answer=302),
     "edit-organisation": only("owner", "editor"),
     "organisation-people": only("owner", "editor"),
