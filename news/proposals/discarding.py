@@ -1,0 +1,22 @@
+"""Deletes proposals together with their pictures."""
+
+from django.db import transaction
+
+from news.models import Picture, Proposal
+from news.models.proposal import ProposalQuerySet
+from news.pictures import remove_unshown
+
+
+@transaction.atomic
+def discard(proposals: ProposalQuerySet) -> int:
+    """Delete the proposals and those of their pictures that no post shows, and return the number of proposals.
+
+    When a proposal is accepted, save its post first, so that the picture stays.
+    """
+    # The lock waits for an author who is replacing the picture, so the picture that is read here is the last one.
+    locked = list(proposals.select_for_update(of=["self"]).order_by("pk"))
+    pictures = Picture.objects.filter(proposal__in=locked)
+    file_names = list(pictures.values_list("file", flat=True))
+    Proposal.objects.filter(pk__in=[proposal.pk for proposal in locked]).delete()
+    remove_unshown(file_names)
+    return len(locked)
