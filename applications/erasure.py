@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import Application, RecusalHistory, Revision, Status, VoteHistory
 from members.models import User
 from members.privacy.erasure import ErasureHook
-from members.privacy.tables import BY_NUMBER, Excerpt, PersonalDataTable, addressed, invited
+from members.privacy.excerpts import BY_NUMBER, Excerpt, PersonalDataTable, addressed, invited
 
 EFFECT = _(
     "Drafts and the contact data in applications are erased; what was submitted, votes and history stay on record, and"

@@ -74,6 +74,7 @@ import members.mailings
 import members.people.addresses
 import members.people.shutting_out
 import members.privacy.erasure
+import members.privacy.member_tables
 import members.privacy.tables
 import members.retention
 import news.admin
@@ -403,7 +404,7 @@ def register_personal_data() -> None:
     """Register the tables with personal data, for download and erasure, and the rules for how long it is stored."""
     members.privacy.erasure.HOOKS += applications.erasure.HOOKS
     members.privacy.tables.TABLES += [*members.fees.privacy.TABLES, *applications.erasure.TABLES, *news.erasure.TABLES]
-    members.privacy.tables.OF_MEMBER += [
+    members.privacy.member_tables.OF_MEMBER += [
         *members.fees.privacy.OF_MEMBER,
         applications.erasure.OF_MEMBER,
         *news.erasure.OF_MEMBER,

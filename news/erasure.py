@@ -12,7 +12,7 @@ from cluster_portal.mail.outbox import forget_mails
 from cluster_portal.operations.retention import Rule
 from members.models import Mailing
 from members.models.mailings import TO_MEMBERS
-from members.privacy.tables import Excerpt, PersonalDataTable, addressed, addresses
+from members.privacy.excerpts import Excerpt, PersonalDataTable, addressed, addresses
 from news.calls import upkeep
 from news.events import forgetting
 from news.events.registering import erase

@@ -9,7 +9,7 @@ from members.fees import payers
 from members.fees.account import visible_fees
 from members.models import Billing, FeeSettings, Payment, User
 from members.permissions import owning
-from members.privacy.tables import RECORD, Excerpt, PersonalDataTable, addressed
+from members.privacy.excerpts import RECORD, Excerpt, PersonalDataTable, addressed
 
 
 def forget_address(address: str) -> int:

@@ -28,7 +28,9 @@ from cluster_portal.desk.log import entry_words
 from cluster_portal.reports import documents
 from members.models import Member, User
 from members.permissions import owning, signed_in
-from members.privacy.tables import OF_MEMBER, TABLES, Excerpt
+from members.privacy.excerpts import Excerpt
+from members.privacy.member_tables import OF_MEMBER
+from members.privacy.tables import TABLES
 
 VERSION = 1  # The version of the JSON file's format.
 PDF_ROWS_MAX = 200  # The PDF shows this many rows of each table. The JSON file has all of them.

@@ -4,182 +4,16 @@
 are missing here.
 """
 
-import json
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
-from typing import Any
-
-from allauth.account.models import EmailAddress
-from allauth.usersessions.models import UserSession
-from django.apps import apps
-from django.contrib.admin.models import LogEntry
-from django.contrib.contenttypes.models import ContentType
 from django.contrib.postgres.aggregates import StringAgg
-from django.db.models import Case, Q, QuerySet, TextField, Value, When
+from django.db.models import Case, Q, TextField, Value, When
 from django.db.models.fields.json import KT
 from django.db.models.functions import Replace
-from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.erased import stand_in
-from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.desk.models import SavedFilter
-from cluster_portal.mail import outbox
 from cluster_portal.mail.models import LEAVE_MARK, Content
-from members.models import Member, User
-from members.people import shutting_out
-
-
-@dataclass(frozen=True)
-class Excerpt:
-    """The rows and columns of one table in the data download of a user or a member.
-
-    - `key` names the table in the JSON file and must never change.
-    - `model` is the model's label, and `title` is the heading in the PDF.
-    - `fields` lists the columns, separated by spaces. Each is a field, a lookup path or a key of `worked_out`.
-    - `of` selects the rows. It lists the fields that may refer to the user or member, separated by spaces. It can also
-      be a function that takes the user or member and returns a Q object.
-    - `worked_out` contains annotations for computed columns.
-    """
-
-    key: str
-    model: str
-    title: str | Promise
-    fields: str
-    of: str | Callable[[Any], Q] = "user"
-    worked_out: Mapping[str, Any] = field(default_factory=dict)
-
-    def rows(self, whose: User | Member) -> QuerySet:
-        """Return the table's rows that belong to this user or member, ordered by primary key."""
-        if callable(self.of):
-            condition = self.of(whose)
-        else:
-            condition = Q()
-            for name in self.of.split():
-                condition |= Q(**{name: whose.pk})
-        return apps.get_model(self.model)._base_manager.filter(condition).order_by("pk")
-
-
-@dataclass(frozen=True)
-class PersonalDataTable(Excerpt):
-    """A table with personal data, and what happens to its rows when the user is erased.
-
-    By default the rows are deleted. If `erase` is given, it is called instead. If `stays` is given, the rows are left
-    unchanged, and its text documents why. `effects` returns sentences for the preview of an erasure.
-    """
-
-    erase: Callable[[User], object] | None = None
-    stays: str = ""
-    effects: Callable[[User], list[str]] | None = None
-
-    def forget(self, user: User) -> None:
-        """Erase the user's personal data from this table.
-
-        If the table has an `erase` function, call it. Otherwise delete the user's rows, unless `stays` gives a reason
-        for keeping them.
-        """
-        if self.erase:
-            self.erase(user)
-        elif not self.stays:
-            self.rows(user).order_by().delete()
-
-
-def addresses(user: User) -> set[str]:
-    """Return the user's primary and verified email addresses, in lower case.
-
-    An additional address that was never verified may belong to a stranger, whose emails must not be shown or erased.
-    """
-    confirmed = EmailAddress.objects.filter(user=user, verified=True).values_list("email", flat=True)
-    return {address.lower() for address in (user.email, *confirmed)}
-
-
-def addressed(name: str) -> Callable[[User], Q]:
-    """Return a function that builds a filter for rows whose field `name` is one of a user's email addresses."""
-
-    def condition_for(user: User) -> Q:
-        """Return the filter for this user's email addresses, ignoring case."""
-        condition = Q()
-        for address in sorted(addresses(user)):
-            condition |= Q(**{f"{name}__iexact": address})
-        return condition
-
-    return condition_for
-
-
-def about(user: User) -> Q:
-    """Return a filter for the notes, tasks or admin log entries whose subject is the user."""
-    return Q(content_type=ContentType.objects.get_for_model(User), object_id=user.pk)
-
-
-def close_account(user: User) -> None:
-    """Anonymise and deactivate the account. The row remains, because records of past actions refer to it."""
-    user.email = stand_in(user.pk)
-    user.first_name = ""
-    user.last_name = ""
-    user.job_title = ""
-    user.phone = ""
-    user.is_active = False
-    user.last_login = None
-    user.set_unusable_password()
-    user.save()
-
-
-def forget_sessions(user: User) -> None:
-    """Delete the user's sessions. Django's session data also contain the email address used to log in."""
-    UserSession.objects.filter(user=user).delete()
-    end_sessions(user)
-
-
-def forget_mails(user: User) -> None:
-    """Erase the address and text of emails to the user, and cancel queued ones. Subjects and times remain."""
-    for address in addresses(user):
-        outbox.forget(address, stand_in(user.pk))
-
-
-def erase_from_log(user: User) -> None:
-    """Replace the user's name and email address with a placeholder in the admin log.
-
-    They can occur in `object_repr` and in the JSON of `change_message`.
-    """
-    placeholder = Value(f"person-{user.pk}")
-    LogEntry.objects.filter(about(user)).update(object_repr=placeholder)
-    for text in {user.get_full_name(), user.email}:
-        # A single name could also be another person's.
-        if " " not in text and "@" not in text:
-            continue
-        json_escaped = json.dumps(text)[1:-1]
-        for column, stored in (("object_repr", text), ("change_message", json_escaped)):
-            entries = LogEntry.objects.filter(**{f"{column}__contains": stored})
-            entries.update(**{column: Replace(column, Value(stored), placeholder)})
-
-
-def clear_contact(user: User) -> None:
-    """Clear the user's details from members' contact fields, and their address from members' public email field.
-
-    This is part of an erasure. The public address is cleared because it could otherwise give the erased person access
-    to members-only pages again (see `represented.py`).
-    """
-    shutting_out.clear_contact(shutting_out.with_contact_person(user))
-    Member.objects.filter(addressed("email")(user)).update(email="")
-
-
-def _contact_effects(user: User) -> list[str]:
-    """Return sentences that name the members whose contact person or public email an erasure of the user clears."""
-    sentences = [shutting_out.contact_cleared(member) for member in shutting_out.with_contact_person(user)]
-    message = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
-    for member in Member.objects.filter(addressed("email")(user)):
-        sentences.append(message % {"member": member})
-    return sentences
-
-
-def invited(user: User) -> Q:
-    """Return a filter for the invitations that were sent to the user or accepted by them."""
-    return addressed("email")(user) | Q(accepted_by=user)
-
-
-# Common values of `stays`.
-BY_NUMBER = "The rows refer to the account by its primary key, which identifies nobody once the account is erased."
-RECORD = "The cluster must be able to show who decided. The name is erased with the account."
+from members.privacy import forgetting
+from members.privacy.excerpts import BY_NUMBER, RECORD, PersonalDataTable, about, addressed, invited
 
 # The tables are listed in the order of the download. They are erased in reverse order, so that the account and its
 # email addresses are available until the end.
@@ -191,7 +25,7 @@ TABLES = [
         fields="email first_name last_name job_title phone language date_joined last_login is_active is_staff"
         " desk_areas desk_until",
         of="pk",
-        erase=close_account,
+        erase=forgetting.close_account,
     ),
     PersonalDataTable(
         key="addresses",
@@ -210,7 +44,7 @@ TABLES = [
         model="usersessions.UserSession",
         title=_("Where you are logged in"),
         fields="created_at last_seen_at ip user_agent",
-        erase=forget_sessions,
+        erase=forgetting.forget_sessions,
     ),
     PersonalDataTable(
         key="log_ins",
@@ -279,8 +113,8 @@ TABLES = [
         title=_("Members whose contact person you are"),
         fields="name contact_name contact_email contact_phone",
         of=addressed("contact_email"),
-        erase=clear_contact,
-        effects=_contact_effects,
+        erase=forgetting.clear_contact,
+        effects=forgetting.contact_effects,
     ),
     PersonalDataTable(
         key="emails",
@@ -298,7 +132,7 @@ TABLES = [
             ),
             "attachments": StringAgg("content__files__name", ", ", default=Value(""), output_field=TextField()),
         },
-        erase=forget_mails,
+        erase=forgetting.forget_mails,
     ),
     PersonalDataTable(
         key="answers_to",
@@ -342,7 +176,7 @@ TABLES = [
         title=_("What was done with your account at the desk"),
         fields="action_time change_message",
         of=about,
-        erase=erase_from_log,
+        erase=forgetting.erase_from_log,
     ),
     PersonalDataTable(
         key="changes",
@@ -498,66 +332,3 @@ WITHOUT_PERSONAL_DATA = {
     "auth.Group": "The name is that of a group.",
     "auth.Permission": "The name is that of a permission.",
 }
-
-# The data about a member that its main representatives get in addition to their personal data.
-OF_MEMBER = [
-    Excerpt(
-        key="record",
-        model="members.Member",
-        title=_("Organisation"),
-        fields="number name legal_name kind company_code vat_code status is_founder joined_on municipality__name_lt"
-        " address website email phone summary_lt summary_en description_lt description_en offers seeks founded"
-        " employees logo contact_name contact_email contact_phone created_at confirmed_on",
-        of="pk",
-    ),
-    Excerpt(
-        key="areas",
-        model="members.Member_areas",
-        title=_("Areas of activity"),
-        fields="area__name_lt area__name_en",
-        of="member",
-    ),
-    Excerpt(
-        key="people",
-        model="members.Representative",
-        title=_("Representatives"),
-        fields="user__first_name user__last_name user__email role",
-        of="member",
-    ),
-    Excerpt(
-        key="steps",
-        model="members.MembershipStep",
-        title=_("Steps of the membership"),
-        fields="day kind",
-        of="member",
-    ),
-    Excerpt(
-        key="certificates",
-        model="members.Certificate",
-        title=_("Membership certificates"),
-        fields="year sequence name issued_at revoked_at",
-        of="member",
-    ),
-    Excerpt(
-        key="yearly_figures",
-        model="members.YearlyFigures",
-        title=_("Yearly figures"),
-        fields="year employees turnover exports research answered_at",
-        of="member",
-    ),
-    Excerpt(
-        key="addresses",
-        model="members.MemberAddress",
-        title=_("Addresses in the directory"),
-        fields="slug",
-        of="member",
-    ),
-    Excerpt(
-        key="history",
-        model="members.MemberEvent",
-        title=_("History of the organisation’s page"),
-        fields="pgh_created_at name legal_name status address website email phone summary_lt summary_en description_lt"
-        " description_en offers seeks",
-        of="pgh_obj",
-    ),
-]

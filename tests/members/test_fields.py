@@ -17,7 +17,7 @@ from members.files.rows import Cells
 from members.models import Member
 from members.organisation.forms import ProfileForm, RecordForm
 from members.organisation.views import TEXTS
-from members.privacy.tables import OF_MEMBER
+from members.privacy.member_tables import OF_MEMBER
 
 # These fields are set by the portal, by the database or by a step.
 WORKED_OUT = {
@@ -100,8 +100,8 @@ def places() -> dict[str, tuple]:
             Cells(False).readers,
             {"legal_name", "address", "contact_name", *SUMMARIES, *DESCRIPTIONS, *NO_COLUMN},
         ),
-        "members/privacy/tables.py: OF_MEMBER, record": ([*download["record"], "areas"], {"takes_messages"}),
-        "members/privacy/tables.py: OF_MEMBER, history": (
+        "members/privacy/member_tables.py: OF_MEMBER, record": ([*download["record"], "areas"], {"takes_messages"}),
+        "members/privacy/member_tables.py: OF_MEMBER, history": (
             download["history"],
             {
                 "kind",

@@ -21,7 +21,8 @@ from members import emails
 from members.models import Representative, User
 from members.privacy import download
 from members.privacy.erasure import anonymise
-from members.privacy.tables import OF_MEMBER, TABLES, WITHOUT_PERSONAL_DATA
+from members.privacy.member_tables import OF_MEMBER
+from members.privacy.tables import TABLES, WITHOUT_PERSONAL_DATA
 from tests import factories
 
 FREE_NAMES = {"name", "first_name", "last_name", "full_name"}

@@ -1,0 +1,103 @@
+"""The classes that describe a table for the data download and the erasure, and the filters that find a user's rows."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from allauth.account.models import EmailAddress
+from django.apps import apps
+from django.contrib.contenttypes.models import ContentType
+from django.db.models import Q, QuerySet
+from django.utils.functional import Promise
+
+from members.models import Member, User
+
+# Common values of `PersonalDataTable.stays`.
+BY_NUMBER = "The rows refer to the account by its primary key, which identifies nobody once the account is erased."
+RECORD = "The cluster must be able to show who decided. The name is erased with the account."
+
+
+@dataclass(frozen=True)
+class Excerpt:
+    """The rows and columns of one table in the data download of a user or a member.
+
+    - `key` names the table in the JSON file and must never change.
+    - `model` is the model's label, and `title` is the heading in the PDF.
+    - `fields` lists the columns, separated by spaces. Each is a field, a lookup path or a key of `worked_out`.
+    - `of` selects the rows. It lists the fields that may refer to the user or member, separated by spaces. It can also
+      be a function that takes the user or member and returns a Q object.
+    - `worked_out` contains annotations for computed columns.
+    """
+
+    key: str
+    model: str
+    title: str | Promise
+    fields: str
+    of: str | Callable[[Any], Q] = "user"
+    worked_out: Mapping[str, Any] = field(default_factory=dict)
+
+    def rows(self, whose: User | Member) -> QuerySet:
+        """Return the table's rows that belong to this user or member, ordered by primary key."""
+        if callable(self.of):
+            condition = self.of(whose)
+        else:
+            condition = Q()
+            for name in self.of.split():
+                condition |= Q(**{name: whose.pk})
+        return apps.get_model(self.model)._base_manager.filter(condition).order_by("pk")
+
+
+@dataclass(frozen=True)
+class PersonalDataTable(Excerpt):
+    """A table with personal data, and what happens to its rows when the user is erased.
+
+    By default the rows are deleted. If `erase` is given, it is called instead. If `stays` is given, the rows are left
+    unchanged, and its text documents why. `effects` returns sentences for the preview of an erasure.
+    """
+
+    erase: Callable[[User], object] | None = None
+    stays: str = ""
+    effects: Callable[[User], list[str]] | None = None
+
+    def forget(self, user: User) -> None:
+        """Erase the user's personal data from this table.
+
+        If the table has an `erase` function, call it. Otherwise delete the user's rows, unless `stays` gives a reason
+        for keeping them.
+        """
+        if self.erase:
+            self.erase(user)
+        elif not self.stays:
+            self.rows(user).order_by().delete()
+
+
+def addresses(user: User) -> set[str]:
+    """Return the user's primary and verified email addresses, in lower case.
+
+    An additional address that was never verified may belong to a stranger, whose emails must not be shown or erased.
+    """
+    confirmed = EmailAddress.objects.filter(user=user, verified=True).values_list("email", flat=True)
+    return {address.lower() for address in (user.email, *confirmed)}
+
+
+def addressed(name: str) -> Callable[[User], Q]:
+    """Return a function that builds a filter for rows whose field `name` is one of a user's email addresses."""
+
+    def condition_for(user: User) -> Q:
+        """Return the filter for this user's email addresses, ignoring case."""
+        condition = Q()
+        for address in sorted(addresses(user)):
+            condition |= Q(**{f"{name}__iexact": address})
+        return condition
+
+    return condition_for
+
+
+def about(user: User) -> Q:
+    """Return a filter for the notes, tasks or admin log entries whose subject is the user."""
+    return Q(content_type=ContentType.objects.get_for_model(User), object_id=user.pk)
+
+
+def invited(user: User) -> Q:
+    """Return a filter for the invitations that were sent to the user or accepted by them."""
+    return addressed("email")(user) | Q(accepted_by=user)

@@ -1,0 +1,70 @@
+"""The list of tables about a member, which its main representatives download together with their personal data.
+
+`contents.py` adds the tables of the higher apps.
+"""
+
+from django.utils.translation import gettext_lazy as _
+
+from members.privacy.excerpts import Excerpt
+
+OF_MEMBER = [
+    Excerpt(
+        key="record",
+        model="members.Member",
+        title=_("Organisation"),
+        fields="number name legal_name kind company_code vat_code status is_founder joined_on municipality__name_lt"
+        " address website email phone summary_lt summary_en description_lt description_en offers seeks founded"
+        " employees logo contact_name contact_email contact_phone created_at confirmed_on",
+        of="pk",
+    ),
+    Excerpt(
+        key="areas",
+        model="members.Member_areas",
+        title=_("Areas of activity"),
+        fields="area__name_lt area__name_en",
+        of="member",
+    ),
+    Excerpt(
+        key="people",
+        model="members.Representative",
+        title=_("Representatives"),
+        fields="user__first_name user__last_name user__email role",
+        of="member",
+    ),
+    Excerpt(
+        key="steps",
+        model="members.MembershipStep",
+        title=_("Steps of the membership"),
+        fields="day kind",
+        of="member",
+    ),
+    Excerpt(
+        key="certificates",
+        model="members.Certificate",
+        title=_("Membership certificates"),
+        fields="year sequence name issued_at revoked_at",
+        of="member",
+    ),
+    Excerpt(
+        key="yearly_figures",
+        model="members.YearlyFigures",
+        title=_("Yearly figures"),
+        fields="year employees turnover exports research answered_at",
+        of="member",
+    ),
+    Excerpt(
+        key="addresses",
+        model="members.MemberAddress",
+        title=_("Addresses in the directory"),
+        fields="slug",
+        of="member",
+    ),
+    Excerpt(
+        key="history",
+        model="members.MemberEvent",
+        title=_("History of the organisation’s page"),
+        fields="pgh_created_at name legal_name status address website email phone summary_lt summary_en description_lt"
+        " description_en offers seeks",
+        of="pgh_obj",
+    ),
+]
