@@ -1,12 +1,15 @@
 """Who may do what with members. Access is denied by default, and each view checks one of these functions."""
 
+from collections.abc import Callable
 from datetime import datetime
-from functools import cached_property
+from functools import cached_property, wraps
+from http import HTTPStatus
 
 from django.contrib.auth.models import AnonymousUser
 from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
 
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
@@ -32,6 +35,21 @@ def has_member_access(user: User | AnonymousUser) -> bool:
 def may_read_for_members(user: User | AnonymousUser) -> bool:
     """Return whether the user may read what is for members only: the people of active members and the desk's staff."""
     return is_coordinator(user) or has_member_access(user)
+
+
+def members_only_page(view: Callable[..., HttpResponse]) -> Callable[..., HttpResponse]:
+    """Decorate a view so that it tells everybody who may not read for members whom the page is for, with status 403.
+
+    The view requires a log-in like any other, so the middleware sends strangers to the log-in page and forbids caching.
+    """
+
+    @wraps(view)
+    def guarded_view(request: HttpRequest, *args: object, **kwargs: object) -> HttpResponse:
+        if not may_read_for_members(request.user):
+            return render(request, "members/members_only.html", status=HTTPStatus.FORBIDDEN)
+        return view(request, *args, **kwargs)
+
+    return guarded_view
 
 
 def founder_of(user: User | AnonymousUser) -> Member | None:

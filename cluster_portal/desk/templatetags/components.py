@@ -1,4 +1,7 @@
-"""Template tags for the components that the desk's pages share. Their styles are in `static/css/components.css`."""
+"""Template tags for the components of the desk and of the pages for members.
+
+Their styles are in `static/css/cards.css` and `static/css/components.css`. The site styles a status in `portal.css`.
+"""
 
 from datetime import date, datetime
 from functools import cache
@@ -28,7 +31,7 @@ def icon(name: str) -> SafeString:
 def status(word: str | Promise, tone: str = "neutral", shape: str = "") -> dict[str, object]:
     """Render a record's state as a word, a shape and a colour.
 
-    `tone` is "good", "neutral", "late", or "decide" for a state that waits for the coordinator's decision. `shape`
+    `tone` is "good", "neutral", "late", or "decide" for a state that waits for the reader's decision. `shape`
     names an icon that replaces the tone's usual one.
     """
     return {"word": word, "tone": tone, "shape": shape or STATUS_ICONS[tone]}
