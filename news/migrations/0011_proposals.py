@@ -56,6 +56,11 @@ class Migration(migrations.Migration):
             name='delete_delete',
         ),
         migrations.AddField(
+            model_name='callanswer',
+            name='is_for_author',
+            field=models.BooleanField(db_default=False, default=False, verbose_name='the call’s author may see it'),
+        ),
+        migrations.AddField(
             model_name='post',
             name='author',
             field=models.ForeignKey(editable=False, null=True, on_delete=django.db.models.deletion.SET_NULL, related_name='+', to=settings.AUTH_USER_MODEL),

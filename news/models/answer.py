@@ -16,6 +16,10 @@ class CallAnswerQuerySet(models.QuerySet["CallAnswer"]):
         """Return the answers that have not been withdrawn."""
         return self.filter(is_withdrawn=False)
 
+    def for_author(self) -> "CallAnswerQuerySet":
+        """Return the standing answers of active members that the person who proposed the call may read."""
+        return self.standing().filter(is_for_author=True, member__status=Member.Status.ACTIVE)
+
 
 class CallAnswer(models.Model):
     """A member's answer to a call. Each member has at most one for each call.
@@ -30,6 +34,8 @@ class CallAnswer(models.Model):
     text = LongTextField(_("answer"), blank=True)
     # Whether the call shared its answers when this one was written. Changing the call later does not reveal it.
     is_shared = models.BooleanField(_("other members may see it"), default=False)
+    # Whether the writer was told that the person who proposed the call gets the answer. Only then does that happen.
+    is_for_author = models.BooleanField(_("the call’s author may see it"), default=False, db_default=False)
     is_withdrawn = models.BooleanField(_("answer withdrawn"), default=False)
     changed_at = models.DateTimeField(_("changed"), default=timezone.now)
 
@@ -44,6 +50,11 @@ class CallAnswer(models.Model):
     def __str__(self) -> str:
         """Return the name of the member that answered."""
         return self.member.name
+
+    @property
+    def topic(self) -> str:
+        """Return the label of the emails that bring this answer to the call's author, such as "answer:12"."""
+        return f"answer:{self.pk}"
 
 
 class CallPartner(models.Model):

@@ -7,7 +7,6 @@ from django.contrib.postgres.fields import ArrayField
 from django.db import models
 from django.db.models import CheckConstraint, Q
 from django.utils import timezone
-from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now
@@ -89,19 +88,14 @@ class CallDetails(models.Model):
             return None
         return datetime.combine(self.answer_by + timedelta(days=1), time(), timezone.get_default_timezone())
 
-    @property
-    def who_reads(self) -> str:
-        """Return the sentence that tells a member who will see its answer."""
-        if self.shares_answers:
-            return gettext("The coordinator and the other members will see your answer.")
-        return gettext("Only the coordinator and your organisation’s representatives will see your answer.")
-
-    def tags(self) -> list[Tag]:
+    def tags(self, known: dict[str, Tag] | None = None) -> list[Tag]:
         """Return the `Tag` for each product or service that the call seeks, following renamed tags.
 
-        A name that matches no tag becomes an unsaved tag.
+        A name that matches no tag becomes an unsaved tag. To save a query for each of many calls, pass the result of
+        `Tag.meant_by` for all their offers as `known`.
         """
-        known = Tag.meant_by(self.offers)
+        if known is None:
+            known = Tag.meant_by(self.offers)
         tags = (known.get(name, Tag(name_lt=name)) for name in self.offers)
         return list({tag.name_lt: tag for tag in tags}.values())
 

@@ -15,6 +15,7 @@ from django.db.models.functions import Concat, Greatest, Replace, StrIndex
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.safestring import SafeString, mark_safe
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_or_moment_to_come
@@ -389,6 +390,26 @@ class Post(EventDetails, CallDetails):
         if not represented_by(self.author.email).filter(pk=self.member_id).exists():
             return None
         return self.author
+
+    def is_proposed_by(self, member: Member) -> bool:
+        """Return whether this member proposed the post."""
+        return self.is_from_member and self.member_id == member.pk
+
+    @property
+    def who_reads(self) -> str:
+        """Return the sentences that tell a member who will see its answer to the call."""
+        if self.acting_author() is None:
+            if self.shares_answers:
+                return gettext("The coordinator and the other members will see your answer.")
+            return gettext("Only the coordinator and your organisation’s representatives will see your answer.")
+        to_author = gettext(
+            "Your answer, name and email address will go to the member that is looking for a partner: %(member)s"
+        )
+        to_others = gettext("The coordinator and your organisation’s representatives will see the answer too.")
+        if self.shares_answers:
+            to_others = gettext("The coordinator and the other members will see the answer too.")
+        # A name such as "Alfa Inc." brings its own full stop.
+        return (to_author % {"member": self.member}).removesuffix(".") + ". " + to_others
 
     def files(self) -> list[Document]:
         """Return the attached files. An unsaved post, as in a preview, has none."""
