@@ -31,6 +31,8 @@ from members.accounts.one_time_link import one_time_link
 from members.accounts.second_factor import put_off
 from members.accounts.views import confirm_address, log_in_again, log_ins, my_details
 from members.certificates import certificate, certificate_pdf
+from members.contacts.question import answer_question
+from members.contacts.views import contacts
 from members.directory.picture import picture
 from members.fees.views import organisation_fees, organisation_notice
 from members.figures.answering import organisation_figures
@@ -52,6 +54,8 @@ from members.privacy.erasure import ask_erasure
 
 for_members_urls = [
     path("", for_members, name="for-members"),
+    path(pgettext_lazy("url", "contacts/"), contacts, name="contacts"),
+    path(pgettext_lazy("url", "contacts/question/"), answer_question, name="contacts-question"),
 ]
 organisation_urls = [
     path(pgettext_lazy("url", "record/"), organisation_record, name="organisation-record"),

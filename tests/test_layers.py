@@ -79,6 +79,7 @@ MEMBERS_ROOMS = [
     "accounts",
     "organisation",
     "directory",
+    "contacts",
     "privacy",
     "people",
     "models",

@@ -25,8 +25,8 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, by_emailed_link, only_for
 from cluster_portal.base.requests.sessions import end_sessions
 from members.accounts.log_ins import browser
+from members.contacts.forms import DetailsAndListingForm
 from members.models import User
-from members.people.forms import DetailsForm
 from members.permissions import signed_in
 from members.privacy.erasure import open_request
 
@@ -39,7 +39,7 @@ def my_details(request: HttpRequest) -> HttpResponse:
     user = signed_in(request)
     if request.method == "POST":
         user = get_object_or_404(User.objects.select_for_update(), pk=user.pk, is_active=True)
-    form = DetailsForm(request.POST if request.method == "POST" else None, instance=user)
+    form = DetailsAndListingForm(request.POST if request.method == "POST" else None, instance=user)
     if form.is_valid():
         form.save()
         messages.success(request, _("Your details have been saved."))

@@ -26,6 +26,7 @@ from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.timeline import Timeline, logged_entries
 from cluster_portal.mail.models import BadAddress
 from members import emails
+from members.contacts.listing import is_listed
 from members.desk.account_steps import ErasePerson, GrantSuperuser, ResetSecondFactor, RevokeSuperuser
 from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
 from members.desk.representatives import RepresentativeInline, show_consequences
@@ -212,6 +213,9 @@ class UserAdmin(DeskAdmin):
         """
         if not change:
             obj.set_unusable_password()
+        if "email" in form.changed_data:
+            # The new address may be another person's, who has not agreed to be listed in the contacts.
+            obj.in_contacts = None
         super().save_model(request, obj, form, change)
         if "email" in form.changed_data:
             EmailAddress.objects.filter(user=obj).delete()
@@ -249,6 +253,7 @@ class UserAdmin(DeskAdmin):
         if person := self.get_object(request, unquote(object_id)):
             context["title"] = str(person)
             context["subtitle"] = None
+            context["is_listed"] = is_listed(person)
             context["timeline"] = Timeline(request, person, logged_entries(person))
         return super().change_view(request, object_id, form_url, context)
 

@@ -31,7 +31,10 @@ class DetailsForm(EditForm):
             "phone": forms.TextInput(attrs={"autocomplete": "tel", "inputmode": "tel"}),
         }
         help_texts = {
-            "phone": _("Only the coordinator’s staff see your job title and phone number."),
+            "phone": _(
+                "The coordinator’s staff see your job title and phone number. Members see them only if you"
+                " choose to be shown in their contacts."
+            ),
             "language": _("The portal writes its emails to you in this language."),
         }
 
@@ -182,7 +185,10 @@ class PersonForm(EditForm):
         fields = ("email", "first_name", "last_name", "job_title", "phone", "language", "is_active")
         labels = {"is_active": _("The account is active")}
         help_texts = {
-            "phone": _("Only the person and the coordinator’s staff see the job title and the phone number."),
+            "phone": _(
+                "Members see the job title and the phone number only if the person has chosen to be shown in their"
+                " contacts."
+            ),
             "is_active": _(
                 "Without it the person cannot log in, gets no email and loses the role of voter. They are no longer a "
                 "member’s contact person, and lose their places at coming events that admit no guests."
@@ -193,6 +199,15 @@ class PersonForm(EditForm):
         "email": _("Enter an email address, for example, vardas@example.org."),
         "language": _("Choose a language."),
     }
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Warn staff if the details that they enter here will not stay at the desk."""
+        super().__init__(*args, **kwargs)
+        if self.instance.in_contacts and "phone" in self.fields:
+            self.fields["phone"].help_text = _(
+                "The person has chosen to be shown in the members’ contacts. Ask them before you add a job title or a"
+                " phone number, because members will see it."
+            )
 
     def clean(self) -> dict[str, Any]:
         """Ask for confirmation if deactivating this account would leave a founder without a voter.

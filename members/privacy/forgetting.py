@@ -23,6 +23,7 @@ def close_account(user: User) -> None:
     user.last_name = ""
     user.job_title = ""
     user.phone = ""
+    user.in_contacts = None
     user.is_active = False
     user.last_login = None
     user.set_unusable_password()

@@ -22,8 +22,8 @@ TABLES = [
         key="account",
         model="members.User",
         title=_("Account"),
-        fields="email first_name last_name job_title phone language date_joined last_login is_active is_staff"
-        " desk_areas desk_until",
+        fields="email first_name last_name job_title phone in_contacts language date_joined last_login is_active"
+        " is_staff desk_areas desk_until",
         of="pk",
         erase=forgetting.close_account,
     ),

@@ -40,6 +40,16 @@ def sort_key_field(source: str, passed_over: Collection[str] = ()) -> models.Gen
     """Return a generated column with a key for sorting the field `source` by the Lithuanian alphabet.
 
     `passed_over` lists leading words to ignore, such as legal forms.
+    """
+    return models.GeneratedField(
+        expression=sort_key_expression(source, passed_over),
+        output_field=models.TextField(db_collation="C"),
+        db_persist=True,
+    )
+
+
+def sort_key_expression(source: str, passed_over: Collection[str] = ()) -> Func:
+    """Return the SQL expression of `sort_key_field`. To order a query by it, give it the "C" collation.
 
     The key reproduces ICU's lt-x-icu order under the "C" collation, because the embedded PostgreSQL server lacks ICU.
     Base letters are compared first, and letters of other alphabets sort like their unaccented forms. Diacritics and
@@ -55,8 +65,4 @@ def sort_key_field(source: str, passed_over: Collection[str] = ()) -> models.Gen
     plain: Func = TranslatedLetters(text, Value(marked + QUOTATION_MARKS), Value(plain_letters))
     for letter, key in OWN_LETTER.items():
         plain = Replace(plain, Value(letter), Value(key), output_field=TextField())
-    return models.GeneratedField(
-        expression=Joined(Func(plain, function="f_unaccent"), Value("\x01"), Lower(F(source))),
-        output_field=models.TextField(db_collation="C"),
-        db_persist=True,
-    )
+    return Joined(Func(plain, function="f_unaccent"), Value("\x01"), Lower(F(source)))

@@ -1,0 +1,90 @@
+"""The two forms in which people choose whether to be listed. Nothing else may set `User.in_contacts` to True."""
+
+from typing import Any
+
+from django import forms
+from django.utils.functional import cached_property
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.forms.prompts import Prompts
+from members.contacts.listing import ContactEntry, entries_of, may_be_listed
+from members.models import User
+from members.people.forms import DetailsForm
+
+
+class ListMeForm(Prompts, forms.ModelForm):
+    """The answer “yes” to the question on the start page. It has a field for each detail that the account lacks."""
+
+    prompts = DetailsForm.prompts
+
+    class Meta:
+        model = User
+        fields = ("first_name", "last_name", "job_title", "phone")
+        labels = DetailsForm.Meta.labels
+        widgets = DetailsForm.Meta.widgets
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Require a name, because nobody can be found without one, and leave out the details that are known."""
+        super().__init__(*args, **kwargs)
+        self.fields["first_name"].required = True
+        self.fields["last_name"].required = True
+        for name in self.Meta.fields:
+            if getattr(self.instance, name):
+                del self.fields[name]
+
+    @cached_property
+    def entry(self) -> ContactEntry:
+        """Return the entry that members would see."""
+        return entries_of([self.instance])[0]
+
+    @property
+    def invitation_to_add(self) -> str:
+        """Return the text that unfolds the fields. It names what is missing."""
+        if "first_name" in self.fields or "last_name" in self.fields:
+            return gettext("Add your name")
+        if "phone" not in self.fields:
+            return gettext("Add your job title")
+        if "job_title" not in self.fields:
+            return gettext("Add your phone number")
+        return gettext("Add your job title and phone number")
+
+    def save(self, commit: bool = True) -> User:
+        """List the person, save the details that they added, and return them. `commit` is ignored."""
+        self.instance.in_contacts = True
+        self.instance.save(update_fields=["in_contacts", *self.fields])
+        return self.instance
+
+
+class DetailsAndListingForm(DetailsForm):
+    """The form of “My details”, with the choice to be listed for those whom it concerns."""
+
+    # Radio buttons, unlike a checkbox, tell “no” from a request that lacks the field.
+    in_contacts = forms.NullBooleanField(
+        label=_("Show you in the members’ contacts?"),
+        help_text=_(
+            "Logged-in members would see your name, job title, organisation, email address and phone number. The"
+            " public would not."
+        ),
+        widget=forms.RadioSelect(choices=[(True, _("Yes, show me")), (False, _("No, do not show me"))]),
+    )
+
+    field_order = ["first_name", "last_name", "job_title", "phone", "in_contacts"]
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Offer the choice to those who could be listed.
+
+        A person who has agreed keeps it while they represent no active member, so that they can always withdraw.
+        """
+        super().__init__(*args, **kwargs)
+        if self.instance.in_contacts or may_be_listed(self.instance):
+            self.initial["in_contacts"] = self.instance.in_contacts
+        else:
+            del self.fields["in_contacts"]
+
+    def save(self, commit: bool = True) -> User:
+        """Save the details, and the choice if the request has one."""
+        choice = self.cleaned_data.get("in_contacts")
+        if choice is not None:
+            self.instance.in_contacts = choice
+        return super().save(commit)

@@ -1,0 +1,42 @@
+"""The question whether a person wants to be listed in the contacts. The start page asks it until it is answered."""
+
+from django.contrib import messages
+from django.core.exceptions import PermissionDenied
+from django.db import transaction
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.utils.translation import gettext as _
+
+from members.contacts.forms import ListMeForm
+from members.contacts.listing import may_be_listed
+from members.models import User
+from members.permissions import signed_in
+
+
+def question_for(user: User) -> ListMeForm | None:
+    """Return the form for `members/contacts/question.html`, or None if the user has answered or cannot be listed."""
+    if user.in_contacts is not None or not may_be_listed(user):
+        return None
+    return ListMeForm(instance=user)
+
+
+@transaction.atomic
+def answer_question(request: HttpRequest) -> HttpResponse:
+    """Save the user's answer and return to the start page. If an added detail is invalid, ask again on its own page."""
+    user = signed_in(request)
+    if request.method == "POST":
+        user = get_object_or_404(User.objects.select_for_update(), pk=user.pk, is_active=True)
+    if not may_be_listed(user):
+        raise PermissionDenied
+    answer = request.POST.get("answer")
+    if answer == "yes":
+        form = ListMeForm(request.POST, instance=user)
+        if not form.is_valid():
+            return render(request, "members/contacts/question_page.html", {"contacts_question": form})
+        form.save()
+        messages.success(request, _("Members now see you in the contacts. You can change this in “My details”."))
+    elif answer == "no":
+        user.in_contacts = False
+        user.save(update_fields=["in_contacts"])
+        messages.success(request, _("You are not shown in the contacts. You can change this in “My details”."))
+    return redirect("for-members")
