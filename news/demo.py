@@ -1,4 +1,4 @@
-"""Creates the demo's posts, events and calls from the entries in `seed_demo.toml`."""
+"""Creates the demo's posts, events, calls and proposals from the entries in `seed_demo.toml`."""
 
 from datetime import timedelta
 from typing import Any
@@ -8,12 +8,13 @@ from django.utils import timezone
 
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from cluster_portal.mail.models import MailFile
+from cluster_portal.reports.documents import record
 from members.files.downloads import workbook
 from members.mailings import send
-from members.models import Mailing, Member, User
+from members.models import Mailing, Member, Representative, User
 from news import audiences, emails
 from news.events.emails import key_of
-from news.models import CallAnswer, CallPartner, Document, Post, Registration
+from news.models import CallAnswer, CallPartner, Document, Post, Proposal, Registration
 
 ATTENDEES = (
     "Eglė Šilaitė",
@@ -37,22 +38,51 @@ ATTENDEES = (
 )
 
 
-def example_news(examples: dict[str, Any], members: dict[str, Member]) -> None:
-    """Create the demo's posts, events and calls from `examples`, the data in `seed_demo.toml`.
+def example_news(examples: dict[str, Any], members: dict[str, Member], owner: User) -> None:
+    """Create the demo's posts, events, calls and proposals from `examples`, the data in `seed_demo.toml`.
 
-    `members` maps slugs to members. Only the open call is emailed, so that its personal link can be tried out.
+    `members` maps slugs to members, and `owner` is the member's person as whom visitors log in. Only the open calls are
+    emailed, so that their personal links can be tried out.
     """
+    role = owner.representations.select_related("member").get()
     for slug, entry in examples["posts"].items():
         example_post(slug=slug, member=members.get(entry.pop("member", "")), **entry)
     for slug, entry in examples["events"].items():
-        example_event(slug, entry, list(members.values()))
+        example_event(slug, entry, list(members.values()), role)
     for slug, entry in examples["calls"].items():
         example_call(slug, entry, members)
-    entry = examples["for_members"]
-    file_name = entry.pop("file")
-    content = ContentFile(workbook(entry.pop("rows")))
-    post = example_post(members_only=True, **entry)
-    Document(post=post).keep(file_name, OFFICE_KINDS["xlsx"], content)
+    for slug, entry in examples["for_members"].items():
+        _post_with_files(slug, entry)
+    for entry in examples["proposals"]:
+        _proposal(entry, role)
+
+
+def _post_with_files(slug: str, entry: dict[str, Any]) -> None:
+    """Create a post for members only, with its workbooks and PDF files."""
+    workbooks = entry.pop("workbooks", {})
+    pdfs = entry.pop("pdfs", {})
+    post = example_post(slug=slug, members_only=True, **entry)
+    for name, rows in workbooks.items():
+        Document(post=post).keep(f"{name}.xlsx", OFFICE_KINDS["xlsx"], ContentFile(workbook(rows)))
+    for name, paragraphs in pdfs.items():
+        Document(post=post).keep(f"{name}.pdf", "application/pdf", ContentFile(_pdf(name, paragraphs)))
+    post.documents.update(uploaded_at=post.published_at)
+
+
+def _pdf(title: str, paragraphs: dict[str, str]) -> bytes:
+    """Return a PDF file with these paragraphs, each under its label."""
+    rows = [[{"label": label, "text": text, "long": True}] for label, text in paragraphs.items()]
+    section = {"title": "", "parts": [{"title": "Nutarimai", "rows": rows, "left": ""}]}
+    return record(title, "Tai pavyzdys: tokio susirinkimo nebuvo.", "", [section])
+
+
+def _proposal(entry: dict[str, Any], role: Representative) -> None:
+    """Create a proposal by this representative. One with a note was returned on the day after it was sent."""
+    sent_at = timezone.now() - timedelta(days=entry.pop("days_ago"))
+    proposal = Proposal(member=role.member, author=role.user, language="lt", sent_at=sent_at, **entry)
+    if proposal.note:
+        proposal.returned_at = sent_at + timedelta(days=1)
+    proposal.save()
 
 
 def example_letter(entry: dict[str, Any], author: User) -> None:
@@ -65,9 +95,15 @@ def example_letter(entry: dict[str, Any], author: User) -> None:
     send(mailing, author)
 
 
-def example_post(days_ago: int, **fields: Any) -> Post:
-    """Create a post that was published `days_ago` and is not emailed to subscribers."""
+def example_post(days_ago: int, proposed_by: str = "", **fields: Any) -> Post:
+    """Create a post that was published `days_ago` and is not emailed to subscribers.
+
+    `proposed_by` is the slug of the member whose representative proposed the post.
+    """
     moment = timezone.now() - timedelta(days=days_ago)
+    if proposed_by:
+        role = Representative.objects.select_related("member", "user").get(member__slug=proposed_by)
+        fields.update(member=role.member, author=role.user, is_from_member=True)
     return Post.objects.create(status=Post.Status.PUBLISHED, published_at=moment, is_mailed=False, **fields)
 
 
@@ -85,23 +121,25 @@ def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -
             post=post,
             member=members[member],
             text=text,
-            name=name,
+            name=members[member].contact_name,
             email=f"{member}@example.org",
             is_shared=post.shares_answers,
             changed_at=post.published_at,
         )
-        for name, (member, text) in zip(ATTENDEES, answers.items(), strict=False)
+        for member, text in answers.items()
     )
     if post.outcome:
         Post.objects.filter(pk=post.pk).update(outcome_on=last_day + timedelta(days=30))
         CallPartner.objects.bulk_create(CallPartner(post=post, member=members[member]) for member in answers)
 
 
-def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> None:
+def example_event(slug: str, entry: dict[str, Any], members: list[Member], role: Representative) -> None:
     """Create an event with registrations from one guest and from the people of `members`.
 
-    Those who exceed the number of places are on the waiting list, and those who have cancelled come last.
+    Those who exceed the number of places are on the waiting list, and those who have cancelled come last. If the entry
+    has an `own_position`, the representative `role` has the registration at that position.
     """
+    own_position = entry.pop("own_position", None)
     registered = entry.pop("registered")
     cancelled = entry.pop("cancelled", 0)
     present = entry.pop("present", 0)
@@ -123,7 +161,11 @@ def example_event(slug: str, entry: dict[str, Any], members: list[Member]) -> No
             created_at=post.published_at,
             changed_at=post.published_at,
         )
-        if position == 0:
+        if position == own_position:
+            registration.name = role.user.get_full_name()
+            registration.email = role.user.email
+            registration.member = role.member
+        elif position == 0:
             registration.organisation = "Pavyzdinė kolegija"
         else:
             registration.member = members[(position - 1) % len(members)]

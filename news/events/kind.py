@@ -16,6 +16,7 @@ from members.models import User
 from news import audiences
 from news.events import answering, calendar, checks, desk, overview, views
 from news.events.copying import CopyEvent
+from news.events.organisations import organisations_coming
 from news.events.outsiders import addresses_of_outsiders
 from news.events.steps import STEPS
 from news.kinds import PostKind
@@ -158,8 +159,8 @@ class EventKind(PostKind):
     panel_template = "news/events/post_panel.html"
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
-        """Return the context of the registration panel on the event's page."""
-        return answering.panel(self.post, person)
+        """Return the context of the registration panel on the event's page, and the organisations that are coming."""
+        return {**answering.panel(self.post, person), "organisations": organisations_coming(self.post, user)}
 
     def linked_data(self) -> list[dict[str, Any]]:
         """Return a list of one item: the event as a schema.org object for the page's JSON-LD."""

@@ -11,6 +11,11 @@ from members.people.represented import is_out, represented_by
 from news.models import Post, Registration
 
 
+def is_cut_off_from_member() -> Q:
+    """Return a condition on registrations: their member is not active, or has removed the person who made them."""
+    return ~Q(member__status=Member.Status.ACTIVE) | is_out("email", "member")
+
+
 def registrations_of_outsiders(post: Post) -> list[Registration]:
     """Return the event's registrations that were made for a member by people who have since lost member access.
 
@@ -20,7 +25,7 @@ def registrations_of_outsiders(post: Post) -> list[Registration]:
     if post.admits_guests:
         return []
     of_members = post.registrations.listed().filter(member__isnull=False)
-    doubtful = of_members.filter(~Q(member__status=Member.Status.ACTIVE) | is_out("email", "member"))
+    doubtful = of_members.filter(is_cut_off_from_member())
     return [row for row in doubtful if not represented_by(row.email).exists()]
 
 

@@ -14,6 +14,7 @@ from django.views.decorators.http import require_safe
 from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
 from news.events.calendar import for_everybody
+from news.events.marks import marked_events
 from news.models import Post
 from news.permissions import readable_posts
 
@@ -30,7 +31,8 @@ IN_CALENDAR = 200
 def event_list(request: HttpRequest) -> HttpResponse:
     """Show the public list of events: the coming ones, soonest first, then the past ones, latest first.
 
-    The first page also lists the open calls for partners and the latest closed ones.
+    The first page also lists the open calls for partners and the latest closed ones. A logged-in person sees
+    which events they are registered for, and which are full.
     """
     posts = readable_posts(request.user)
     page = Paginator(posts.agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
@@ -38,7 +40,12 @@ def event_list(request: HttpRequest) -> HttpResponse:
     if page.number == 1:
         calls = [*posts.open_calls(), *posts.closed_calls()[:CLOSED_SHOWN]]
     calendar_url = settings.SITE_URL + reverse("events:calendar")
-    context = {"page_obj": page, "calls": calls, "subscription": f"webcal://{calendar_url.partition('://')[2]}"}
+    context = {
+        "page_obj": page,
+        "events": marked_events(page, request.user),
+        "calls": calls,
+        "subscription": f"webcal://{calendar_url.partition('://')[2]}",
+    }
     return render(request, "news/events/list.html", context)
 
 

@@ -11,7 +11,7 @@ from cluster_portal.local_services.folder import log_ins_file
 from cluster_portal.local_services.prepare import seed
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, Tag, User
-from news.models import Post
+from news.models import Post, Proposal
 from news.tasks import mail_new_posts
 from tests.identity.test_second_cluster import FILE as SECOND
 
@@ -92,9 +92,9 @@ def test_the_demo_created_again_stays_as_people_have_made_it():
     Representative.objects.get(member=founders[4]).delete()
     Member.objects.filter(pk=founders[4].pk).update(is_founder=False)
     Member.objects.filter(slug="pavyzdine-gamykla").update(slug="kita-gamykla", name="Kita gamykla")
-    User.objects.filter(email="member@example.org").update(first_name="Ona")
+    User.objects.filter(email="member@example.org").update(first_name="Rasa")
     Application.objects.get(status=Status.DRAFT).delete()
-    models = (Member, User, Post, Application, Representative, OutgoingMail)
+    models = (Member, User, Post, Proposal, Application, Representative, OutgoingMail)
     before = [list(model.objects.order_by("pk").values()) for model in models]
     call_command("seed_demo")
     assert [list(model.objects.order_by("pk").values()) for model in models] == before

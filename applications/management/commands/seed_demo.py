@@ -12,7 +12,7 @@ from typing import Any
 
 from allauth.account.models import EmailAddress
 from django.conf import settings
-from django.contrib.auth.hashers import make_password
+from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX, make_password
 from django.core.files.base import ContentFile
 from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
@@ -103,7 +103,7 @@ def load(file: File) -> None:
     for number, (local_part, founder) in enumerate(zip(accounts.values(), founders, strict=True), start=1):
         language = "en" if number == ENGLISH else "lt"
         voters.append(demo_user(local_part, hashed, founder.name, language=language))
-    owner = demo_user("member", hashed, "Narys", job_title="Gamybos vadovas", phone=PHONE)
+    owner = demo_user("member", hashed, "Ona", job_title="Gamybos vadovė", phone=PHONE)
     applicants = [
         demo_user(f"example{number}", hashed, "Pavyzdys", job_title="Direktorius", phone=PHONE)
         for number in range(1, len(EXAMPLES) + 1)
@@ -125,9 +125,11 @@ def load(file: File) -> None:
 def log_ins() -> str:
     """Return the text that lists the demo accounts and their roles.
 
-    The applicants of the example applications are left out, because they have nothing to do.
+    The applicants of the example applications are left out, because they have nothing to do. So are the people in the
+    members' contacts, who have no password.
     """
     accounts = User.objects.filter(is_demo=True, is_active=True).exclude(email__startswith="example").order_by("pk")
+    accounts = accounts.exclude(password__startswith=UNUSABLE_PASSWORD_PREFIX)
     lines = [f"  {account.email:26} {position(account)}" for account in accounts]
     return "\n".join([f"Demo log-ins, all with the password {PASSWORD}:", *lines])
 
@@ -153,7 +155,7 @@ def demo_user(local_part: str, password_hash: str, first_name: str, **fields: An
 
 
 def example_members(owner: User, coordinator: User) -> None:
-    """Create the example members with their news, fees and figures, and the coordinator's emails and notes.
+    """Create the example members with their people, news, fees and figures, and the coordinator's emails and notes.
 
     `owner` becomes the main representative of the first member, with which `coordinator` has kept in touch.
     """
@@ -176,12 +178,26 @@ def example_members(owner: User, coordinator: User) -> None:
         member.areas.set(areas[first_area : first_area + 2])
     first = next(iter(members.values()))
     Representative.objects.create(member=first, user=owner, role=Representative.Role.OWNER)
-    example_news(examples, members)
+    example_contacts(examples["contacts"], members)
+    example_news(examples, members, owner)
     example_letter(examples["letter"], coordinator)
     ReportIntroduction.objects.get_or_create(year=timezone.localdate().year, defaults=examples["introduction"])
     example_dealings(examples["dealings"], first, coordinator)
     example_fees(members, coordinator)
     example_figures(list(members.values()))
+
+
+def example_contacts(contacts: dict[str, dict[str, str]], members: dict[str, Member]) -> None:
+    """Give some of the example `members` a main representative who has agreed to be listed in the contacts.
+
+    Both dictionaries are keyed by the members' slugs.
+    """
+    for slug, entry in contacts.items():
+        member = members[slug]
+        person = demo_user(slug, make_password(None), phone=member.contact_phone, in_contacts=True, **entry)
+        person.save()
+        EmailAddress.objects.create(user=person, email=person.email, verified=True, primary=True)
+        Representative.objects.create(member=member, user=person, role=Representative.Role.OWNER)
 
 
 def example_dealings(dealings: dict[str, Any], member: Member, coordinator: User) -> None:

@@ -7,6 +7,7 @@ from django.views.decorators.http import require_safe
 
 from members.people.represented import represented_by
 from members.permissions import signed_in
+from news.events.marks import coming_events
 
 
 @require_safe
@@ -18,5 +19,6 @@ def for_members(request: HttpRequest) -> HttpResponse:
         raise PermissionDenied
     context = {
         "members": members,
+        "coming_events": coming_events(user),
     }
     return render(request, "pages/for_members/start.html", context)

@@ -1,0 +1,135 @@
+"""What lists of events tell a logged-in person: whether they are registered or waiting, and whether they can register.
+
+The marks are personal, so an anonymous visitor gets none. Pages in the cache therefore do not depend on registrations.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+
+from django.contrib.auth.models import AnonymousUser
+from django.db.models import Count, Q
+from django.utils import timezone
+from django.utils.text import get_text_list
+from django.utils.translation import gettext, ngettext, pgettext
+
+from members.models import User
+from members.people.represented import represented_by
+from news.events.namesakes import is_same_name
+from news.events.outsiders import is_cut_off_from_member
+from news.models import Post, Registration
+from news.permissions import readable_posts
+from news.respondents import Respondent
+
+# The members' start page shows this many events. The list of events has the others.
+COMING_SHOWN = 5
+# A mark names this many people. More of them would not fit a phone, so they are counted.
+NAMED_MAX = 2
+
+
+@dataclass(frozen=True)
+class Mark:
+    """A state of an event for one person. The fields are the arguments of the template tag `status`."""
+
+    word: str
+    tone: str
+    shape: str
+
+
+@dataclass
+class MarkedEvent:
+    """An event with its marks. `invitation` is the label of the link to the registration form, or "" for no link."""
+
+    post: Post
+    marks: list[Mark] = field(default_factory=list)
+    invitation: str = ""
+
+
+def coming_events(user: User) -> list[MarkedEvent]:
+    """Return the next events that the user may read, soonest first, with their marks.
+
+    An event that is under way or was cancelled is included only if the user has a registration for it.
+    """
+    now = timezone.now()
+    is_ahead = Q(starts_at__gt=now, cancelled_at=None)
+    is_theirs = Q(pk__in=Registration.objects.listed().filter(email=user.email.lower()).values("post"))
+    events = readable_posts(user).agenda().filter(is_ahead | is_theirs, ends_at__gt=now)
+    return marked_events(events[:COMING_SHOWN], user)
+
+
+def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[MarkedEvent]:
+    """Return these events with their marks for the user. The number of queries does not depend on that of events.
+
+    Events that are over or were cancelled get no marks, because nobody goes to them.
+    """
+    events = [MarkedEvent(post) for post in posts]
+    current = [event for event in events if not event.post.is_over and not event.post.cancelled_at]
+    if not current or not user.is_authenticated:
+        return events
+
+    current_posts = [event.post for event in current]
+    person = Respondent(user.email.lower())
+    own_name = person.known_name()
+    members = list(represented_by(person.email).values_list("pk", flat=True))
+    registrations = _registrations_of(person.email, own_name, members, current_posts)
+    full = _full_events(current_posts)
+    for event in current:
+        post = event.post
+        if post.pk in registrations:
+            event.marks = _marks_of_people(registrations[post.pk], own_name)
+        elif not post.is_open:
+            event.marks = [Mark(pgettext("event", "Registration closed"), "neutral", "circle-minus")]
+        elif post.pk in full:
+            event.marks = [Mark(pgettext("event", "Full"), "neutral", "circle-minus")]
+            event.invitation = gettext("Join the waiting list")
+        else:
+            event.invitation = pgettext("event", "Register")
+        if not members and not post.admits_guests:
+            event.invitation = ""
+    return events
+
+
+def _registrations_of(
+    email: str, own_name: str, members: list[int], posts: list[Post]
+) -> dict[int, list[Registration]]:
+    """Return a person's registrations for these events, by the event's primary key.
+
+    They are those that the person made, and those that a colleague or the coordinator made in the person's name. The
+    event's own page shows the person all of them too. `members` are the primary keys of the person's organisations.
+    """
+    rows = Registration.objects.listed().filter(Q(email=email) | Q(member__in=members), post__in=posts)
+    if not members:
+        rows = rows.exclude(is_cut_off_from_member(), member__isnull=False, post__admits_guests=False)
+    by_event = defaultdict(list)
+    for row in rows:
+        if row.email == email or is_same_name(own_name, row.name):
+            by_event[row.post_id].append(row)
+    return by_event
+
+
+def _full_events(posts: list[Post]) -> set[int]:
+    """Return the primary keys of those of the events that have no free place."""
+    taken = dict(Registration.objects.coming().filter(post__in=posts).values_list("post").annotate(Count("pk")))
+    return {post.pk for post in posts if post.places and taken.get(post.pk, 0) >= post.places}
+
+
+def _marks_of_people(rows: list[Registration], own_name: str) -> list[Mark]:
+    """Return one mark for the people who have a place and one for those who wait, if there are any."""
+    marks = []
+    if with_place := [row for row in rows if row.has_place]:
+        word = gettext("Registered: %(people)s") % {"people": _people(with_place, own_name)}
+        marks.append(Mark(word, "good", "check"))
+    if waiting := [row for row in rows if not row.has_place]:
+        word = gettext("On the waiting list: %(people)s") % {"people": _people(waiting, own_name)}
+        marks.append(Mark(word, "neutral", "hourglass"))
+    return marks
+
+
+def _people(rows: list[Registration], own_name: str) -> str:
+    """Return whose registrations these are, such as "you and Tomas Beržinis", or "4 people"."""
+    if len(rows) > NAMED_MAX:
+        return ngettext("%(count)d person", "%(count)d people", len(rows)) % {"count": len(rows)}
+    names = [str(row) for row in rows if not is_same_name(own_name, row.name)]
+    if len(names) < len(rows):
+        names.insert(0, pgettext("registered person", "you"))
+    return get_text_list(names, gettext("and"))

@@ -1,0 +1,122 @@
+"""Tests of what the members' start page and the list of events tell a logged-in person about each event."""
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+from django.utils import translation
+
+from members.models import Member, Representative
+from news.events import registering
+from news.events.marks import COMING_SHOWN, coming_events, marked_events
+from tests import factories
+from tests.markup import markup
+from tests.news.events.moments import at
+from tests.news.events.people import register
+
+pytestmark = pytest.mark.django_db
+ONA = "Ona Onaitė"
+
+
+@pytest.fixture
+def ona():
+    """Create Ona, who represents a member together with Jonas."""
+    member = factories.member("Alfa")
+    ona = factories.person("ona@example.org", first_name="Ona", last_name="Onaitė")
+    Representative.objects.create(member=member, user=ona, role="owner")
+    Representative.objects.create(member=member, user=factories.person("jonas@example.org"), role="editor")
+    return ona
+
+
+def shown(post, user) -> tuple[list[str], str]:
+    with translation.override("en"):
+        (event,) = marked_events([post], user)
+    return [mark.word for mark in event.marks], event.invitation
+
+
+@pytest.mark.parametrize(
+    ("registrations", "marks", "invitation"),
+    [
+        ({}, [], "Register"),
+        ({"ona": [ONA]}, ["Registered: you"], ""),
+        ({"ona": ["Tomas"]}, ["Registered: Tomas"], ""),
+        ({"ona": ["Tomas", ONA]}, ["Registered: you and Tomas"], ""),
+        ({"ona": [ONA, "Tomas", "Ieva"]}, ["Registered: 3 people"], ""),
+        ({"guest": ["A", "B"], "ona": ["Tomas", ONA]}, ["Registered: Tomas", "On the waiting list: you"], ""),
+        ({"guest": ["A", "B", "C"]}, ["Full"], "Join the waiting list"),
+        ({"jonas": ["Jonas", "onaite ona"]}, ["Registered: you"], ""),
+        ({"jonas": ["Jonas"], "guest": [ONA]}, [], "Register"),
+    ],
+)
+def test_an_event_is_marked_with_her_own_registrations(ona, registrations, marks, invitation):
+    event = factories.event(places=3)
+    for who, names in registrations.items():
+        register(event, who, *names)
+    assert shown(event, ona) == (marks, invitation)
+
+
+def test_a_cancelled_registration_neither_counts_nor_fills_the_event(ona):
+    event = factories.event(places=1)
+    (row,) = register(event, "ona", ONA)
+    registering.cancel(event, row.pk)
+    assert shown(event, ona) == ([], "Register")
+
+
+def test_the_marks_follow_the_life_of_an_event(ona, clock):
+    hers = factories.event(last_day=at(10, 0).date())
+    other = factories.event("kitas", last_day=at(10, 0).date())
+    register(hers, "ona", ONA)
+    clock(at(11, 9))
+    assert (shown(hers, ona), shown(other, ona)) == ((["Registered: you"], ""), (["Registration closed"], ""))
+    clock(at(15, 9))
+    assert shown(hers, ona) == shown(other, ona) == ([], "")
+
+
+def test_a_person_without_access_is_invited_and_marked_only_where_guests_may_come(ona):
+    for_members = factories.event(admits_guests=False)
+    for_all = factories.event("visiems")
+    for event in (for_members, for_all):
+        register(event, "ona", ONA)
+    Member.objects.update(status="suspended")
+    assert shown(for_members, ona) == ([], "")
+    assert shown(for_all, ona) == (["Registered: you"], "")
+    assert shown(factories.event("kitas"), ona) == ([], "Register")
+
+
+def test_the_start_page_has_the_next_events_and_her_own_that_began_or_were_cancelled(ona, clock):
+    days = {"over": 5, "began": 6, "hers-began": 6, "cancelled": 7, "hers-cancelled": 7}
+    events = {slug: factories.event(slug, starts_at=at(day, 10)) for slug, day in days.items()}
+    for slug in ("over", "hers-began", "hers-cancelled"):
+        register(events[slug], "ona", ONA)
+    for slug in ("cancelled", "hers-cancelled"):
+        registering.call_off(events[slug], "Susirgo lektorius.")
+    factories.event("draft", starts_at=at(8, 10), status="draft")
+    for day in range(10, 10 + COMING_SHOWN):
+        factories.event(f"d{day}", starts_at=at(day, 10), members_only=True)
+    clock(at(6, 11))
+    assert [event.post.slug for event in coming_events(ona)] == ["hers-began", "hers-cancelled", "d10", "d11", "d12"]
+
+
+@pytest.mark.parametrize("path", ["/nariams/", "/renginiai/"])
+def test_both_pages_show_the_marks_in_a_constant_number_of_queries(client, ona, path):
+    def count_queries() -> int:
+        with CaptureQueriesContext(connection) as queries:
+            client.get(path)
+        return len(queries)
+
+    client.force_login(ona)
+    register(factories.event(), "ona", ONA)
+    client.get(path)
+    for_one = count_queries()
+    for number in range(3):
+        register(factories.event(f"pilnas-{number}", places=1), "guest")
+    assert count_queries() == for_one
+    page = markup(client.get(path))
+    assert ("Užregistruota: Jūs" in page, page.count("Laisvų vietų nėra")) == (True, 3)
+    assert 'href="/renginiai/pilnas-0/registracija/"' in page
+
+
+def test_the_list_for_anonymous_visitors_does_not_change_with_registrations(client, ona):
+    event = factories.event(places=1)
+    before = client.get("/renginiai/").text
+    register(event, "ona", ONA)
+    assert client.get("/renginiai/").text == before

@@ -1,0 +1,109 @@
+"""Tests of the organisations that an event's page shows to members, and of the forms that say so."""
+
+import pytest
+from django.db import connection
+from django.test import Client
+from django.test.utils import CaptureQueriesContext
+
+from members.models import Member, Representative
+from news.events import registering
+from news.events.organisations import organisations_coming
+from news.respondents import Respondent
+from tests import factories
+from tests.markup import markup
+from tests.news.events.moments import at
+from tests.news.events.people import register
+
+pytestmark = pytest.mark.django_db
+PAGE = "/naujienos/mokymai/"
+FORM = "/renginiai/mokymai/registracija/"
+
+
+def representative(name: str):
+    """Create the member `name`, and return its representative `name`@example.org."""
+    user = factories.person(f"{name}@example.org")
+    Representative.objects.create(member=factories.member(name.title()), user=user, role="owner")
+    return user
+
+
+def as_user(user) -> Client:
+    client = Client()
+    client.force_login(user)
+    return client
+
+
+def by_link(event, who: str) -> str:
+    token = Respondent(f"{who}@example.org").token(event)
+    return markup(Client().get(f"/renginiai/nuoroda/{token}/", follow=True))
+
+
+def test_only_active_members_whose_people_have_a_place_are_listed_once_each():
+    event = factories.event(places=7)
+    reader = representative("reader")
+    for name in ("beta", "alfa", "suspended", "former", "removed", "cancelled", "waiting"):
+        representative(name)
+    (cancelled,) = register(event, "cancelled")
+    registering.cancel(event, cancelled.pk)
+    register(event, "beta", "Ona", "Jonas")
+    for name in ("alfa", "suspended", "former", "removed"):
+        register(event, name)
+    registering.register(event, Respondent("guest@example.org"), ["Ieva"], "lt", "Ieva Ievaitė")
+    register(event, "waiting")
+    for status in ("suspended", "former"):
+        Member.objects.filter(name=status.title()).update(status=status)
+    Representative.objects.filter(user__email="removed@example.org").delete()
+    assert [member.name for member in organisations_coming(event, reader)] == ["Alfa", "Beta"]
+
+
+def test_nobody_is_listed_once_the_event_is_over_or_cancelled(clock):
+    event = factories.event()
+    reader = representative("alfa")
+    register(event, "alfa")
+    clock(at(14, 11))
+    assert len(organisations_coming(event, reader)) == 1
+    clock(at(14, 14))
+    assert organisations_coming(event, reader) == []
+    clock(at(5, 10))
+    event.cancelled_at = at(5, 9)
+    assert organisations_coming(event, reader) == []
+
+
+def test_only_logged_in_members_and_staff_see_the_organisations_and_nobody_the_names(client, desk):
+    event = factories.event()
+    representative("nepakartojama")
+    register(event, "nepakartojama", "Ona Onaitė")
+    guest = factories.person("guest@example.org")
+    register(event, "guest")
+    for reader in (as_user(representative("beta")), desk):
+        page = reader.get(PAGE).text
+        assert ("Nepakartojama" in page, "Onaitė" in page) == (True, False)
+    for page in (client.get(PAGE).text, as_user(guest).get(PAGE).text, by_link(event, "beta")):
+        assert "Nepakartojama" not in page
+
+
+def test_more_organisations_need_no_more_queries():
+    def count_queries() -> int:
+        with CaptureQueriesContext(connection) as queries:
+            reader.get(PAGE)
+        return len(queries)
+
+    event = factories.event()
+    reader = as_user(representative("reader"))
+    for name in ("alfa", "beta", "gama"):
+        representative(name)
+    register(event, "alfa")
+    reader.get(PAGE)
+    for_one = count_queries()
+    register(event, "beta")
+    register(event, "gama")
+    assert count_queries() == for_one
+
+
+def test_every_form_says_who_sees_the_registration(client):
+    event = factories.event()
+    member = as_user(representative("alfa"))
+    for page in (markup(member.get(PAGE)), markup(member.get(FORM)), by_link(event, "alfa")):
+        assert "Kiti nariai matys, kad dalyvaus Jūsų organizacija" in page
+    guest = as_user(factories.person())
+    for page in (markup(client.get(PAGE)), markup(guest.get(PAGE)), by_link(event, "guest")):
+        assert "Nariai mato, kurios klasterio organizacijos dalyvaus." in page
