@@ -14,7 +14,7 @@ from django.shortcuts import render
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
 from members.models import Member, Representative, User
-from members.people.represented import represented_by
+from members.people.represented import represented_by, suspended_members_of
 
 
 def signed_in(request: HttpRequest) -> User:
@@ -30,6 +30,16 @@ def signed_in(request: HttpRequest) -> User:
 def has_member_access(user: User | AnonymousUser) -> bool:
     """Return whether the user has access to the pages for members on behalf of at least one active member."""
     return user.is_authenticated and represented_by(user.email).exists()
+
+
+def has_start_page(user: User | AnonymousUser) -> bool:
+    """Return whether the members' start page opens for the user.
+
+    It also opens for the people of a suspended member, but shows them nothing that is for members only.
+    """
+    if not user.is_authenticated:
+        return False
+    return has_member_access(user) or suspended_members_of(user.email).exists()
 
 
 def may_read_for_members(user: User | AnonymousUser) -> bool:

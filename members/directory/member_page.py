@@ -2,34 +2,25 @@
 
 from collections.abc import Callable
 from typing import Any, NamedTuple
-from urllib.parse import quote, urlencode
 
 from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
 from django.db.models import Q
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
-from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.addresses import address
 from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
+from members.directory.partners import Partner, as_partner
 from members.directory.picture import SIZE
-from members.directory.tags import ShownTag, join_html, shown_tags
+from members.directory.tags import ShownTag, shown_tags
 from members.models import Member
 from members.permissions import organisations_of
 
 PARTNERS_SHOWN = 12
-
-
-class Partner(NamedTuple):
-    """Another member that seeks what this one offers, or offers what it seeks."""
-
-    member: Member
-    shared_tags: SafeString
-    write_url: str  # The URL for writing to the partner about the shared tags.
 
 
 class ExchangeSection(NamedTuple):
@@ -114,9 +105,7 @@ def sides(member: Member) -> list[ExchangeSection]:
         for other in others:
             names = getattr(other, side)
             if names:
-                query = urlencode({side: names}, doseq=True, quote_via=quote)
-                write_url = f"{address('members:write', other.slug)}?{query}"
-                result.append(Partner(other, join_html(tags[name] for name in names), write_url))
+                result.append(as_partner(other, side, [tags[name] for name in names]))
         return result
 
     return [

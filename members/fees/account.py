@@ -11,6 +11,7 @@ from django.db.models import F, Q, QuerySet, Sum
 
 from cluster_portal.base.money import ZERO
 from members.models import Fee, Member, Payment
+from members.models.fees import FeeQuerySet
 
 
 @dataclass(frozen=True)
@@ -60,10 +61,15 @@ class MemberAccount:
         return ", ".join(fee.notice.number if fee.notice else fee.title for fee in self.unpaid)
 
 
+def fees_shown_to_members() -> FeeQuerySet:
+    """Return the fees of all members, without those that only the desk knows about so far."""
+    fees = Fee.objects.alias(received=Sum("payments__amount", default=ZERO))
+    return fees.filter(Q(due_on__isnull=False) | Q(received__gt=0) | Q(amount__gt=0, paid=F("amount")))
+
+
 def visible_fees(member: Member) -> QuerySet[Fee]:
     """Return the fees that the member may see."""
-    fees = Fee.objects.filter(member=member).alias(received=Sum("payments__amount", default=ZERO))
-    return fees.filter(Q(due_on__isnull=False) | Q(received__gt=0) | Q(amount__gt=0, paid=F("amount")))
+    return fees_shown_to_members().filter(member=member)
 
 
 def account_of(member: Member) -> MemberAccount:

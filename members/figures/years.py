@@ -41,9 +41,10 @@ def figures_by_member(year: int) -> list[YearlyFigures]:
 def foremost_figures(member: Member) -> YearlyFigures | None:
     """Return the figures that the member's own pages lead to: its latest request if that is open, or else its latest.
 
-    Figures that the desk has typed for a later year must not hide the request.
+    Figures that the desk has typed for a later year must not hide the request. For many members, prefetch
+    `yearly_figures`.
     """
-    rows = list(member.yearly_figures.order_by("-year"))
+    rows = sorted(member.yearly_figures.all(), key=lambda figures: figures.year, reverse=True)
     requests = [figures for figures in rows if figures.asked_at or not figures.answered_at]
     if requests and not requests[0].answered_at:
         return requests[0]

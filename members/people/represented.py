@@ -24,9 +24,18 @@ def represented_by(address: str) -> QuerySet[Member]:
     An address has access if it is the primary address of an active representative. The member's contact address, or in
     some cases its public address, has access too (see `listed_address`).
     """
+    return _represented_among(Member.objects.public(), address)
+
+
+def suspended_members_of(address: str) -> QuerySet[Member]:
+    """Return the suspended members through which this email address would have access if they were active."""
+    return _represented_among(Member.objects.filter(status=Member.Status.SUSPENDED), address)
+
+
+def _represented_among(members: QuerySet[Member], address: str) -> QuerySet[Member]:
+    """Return those of the members for which the email address is a representative's or the listed one."""
     if not address:
         return Member.objects.none()
-    members = Member.objects.public()
     by_role = Q(pk__in=_open_roles().filter(user__email__iexact=address).values("member"))
     naming = members.filter(Q(contact_email__iexact=address) | Q(email__iexact=address)).exclude(by_role)
     # Most people have access through a role. Skip the query for listed addresses then, as it is slow to build.

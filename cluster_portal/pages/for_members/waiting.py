@@ -1,0 +1,177 @@
+"""The card “Waiting for you”: what a member's person is asked to do.
+
+An item is listed only for a person who can do it, and leads to the page on which it is done.
+"""
+
+from dataclasses import dataclass
+
+from django.db.models import QuerySet
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.formats import date_format
+from django.utils.text import Truncator
+from django.utils.translation import gettext as _
+
+from applications.ballot.waiting import waiting_for_vote_of
+from applications.models import Ballot
+from cluster_portal.base.money import ZERO, euros
+from members.fees.account import fees_shown_to_members
+from members.figures.answering import answer_url
+from members.figures.years import foremost_figures
+from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
+from members.permissions import organisations_of, owning, waits_until
+from news.proposals.permissions import own_proposals
+
+# The number of characters of the coordinator's note that are shown. The proposal's own page has all of it.
+NOTE_SHOWN = 120
+
+
+@dataclass(frozen=True)
+class WaitingItem:
+    """One row of the card."""
+
+    icon: str
+    title: str
+    detail: str
+    url: str
+    action: str  # The label of the button.
+    member: Member | None = None  # The row names it to a person who acts for several members.
+    overdue: str = ""  # A sentence about the last day, if that has passed.
+
+
+def waiting_for(user: User) -> list[WaitingItem]:
+    """Return everything that waits for the user. Items with a deadline come first."""
+    return [
+        *_ballots(user),
+        *unpaid_fees(user),
+        *_access_requests(user),
+        *_returned_proposals(user),
+        *_yearly_confirmations(user),
+        *_yearly_figures(user),
+    ]
+
+
+def unpaid_fees(user: User) -> list[WaitingItem]:
+    """Return one item for each member that has something to pay and whose main representative the user is."""
+    fees = fees_shown_to_members().unpaid().filter(member__in=_owned_by(user))
+    fees_by_member: dict[Member, list[Fee]] = {}
+    for fee in fees.select_related("member").order_by("member__sort_key", "year", "pk"):
+        fees_by_member.setdefault(fee.member, []).append(fee)
+    # Without the settings there is no account to pay to, and no page that says how to pay.
+    if not fees_by_member or not FeeSettings.objects.exists():
+        return []
+    return [_payment(member, unpaid) for member, unpaid in fees_by_member.items()]
+
+
+def _payment(member: Member, fees: list[Fee]) -> WaitingItem:
+    """Return the item that asks for one payment of all these fees, by the earliest of their last days."""
+    details = [fee.title for fee in fees]
+    overdue = ""
+    due_days = [fee.due_on for fee in fees if fee.due_on]
+    if any(fee.state == Fee.Standing.OVERDUE for fee in fees):
+        overdue = _("The last day to pay was %(day)s") % {"day": date_format(min(due_days))}
+    elif due_days:
+        details.append(_("Pay by %(day)s") % {"day": date_format(min(due_days))})
+    return WaitingItem(
+        icon="euro",
+        title=_("Pay %(amount)s") % {"amount": euros(sum((fee.left for fee in fees), ZERO))},
+        detail=" · ".join(details),
+        url=reverse("organisation-fees", args=[member.slug]),
+        action=_("How to pay"),
+        member=member,
+        overdue=overdue,
+    )
+
+
+def _ballots(user: User) -> list[WaitingItem]:
+    """Return the ballots that wait for the user's vote. A new voter has none until the waiting period is over."""
+    applications = waiting_for_vote_of(user)
+    if not applications or waits_until(user):
+        return []
+    return [
+        WaitingItem(
+            icon="vote",
+            title=_("Vote on an application: %(name)s") % {"name": application},
+            detail=_deadline(application.ballot),
+            url=reverse("ballots:detail", args=[application.pk]),
+            action=_("Read and vote"),
+        )
+        for application in applications
+    ]
+
+
+def _deadline(ballot: Ballot) -> str:
+    """Return the line that says until when founders can vote, with the time of day if the ballot ends early."""
+    if ballot.ends_early:
+        return _("Vote by %(day)s") % {"day": date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")}
+    return _("Vote by %(day)s") % {"day": date_format(ballot.last_day)}
+
+
+def _access_requests(user: User) -> list[WaitingItem]:
+    """Return the unanswered requests for access to the members whose main representative the user is."""
+    requests = MemberAccessRequest.objects.filter(organisation__in=_owned_by(user), answered_at=None)
+    return [
+        WaitingItem(
+            icon="user-plus",
+            title=_("Answer a request for access"),
+            detail=str(request.person),
+            url=request.get_absolute_url(),
+            action=_("Answer"),
+            member=request.organisation,
+        )
+        for request in requests.exclude(person=user).select_related("person", "organisation").order_by("asked_at", "pk")
+    ]
+
+
+def _returned_proposals(user: User) -> list[WaitingItem]:
+    """Return the user's proposals that the coordinator has returned, each with the start of the note."""
+    return [
+        WaitingItem(
+            icon="undo-2",
+            title=_("Correct or withdraw “%(title)s”") % {"title": proposal.title},
+            detail=_("The coordinator returned it: %(note)s") % {"note": Truncator(proposal.note).chars(NOTE_SHOWN)},
+            url=reverse("proposals:edit", args=[proposal.pk]),
+            action=_("Correct"),
+            member=proposal.member,
+        )
+        for proposal in own_proposals(user).returned().select_related("member")
+    ]
+
+
+def _yearly_confirmations(user: User) -> list[WaitingItem]:
+    """Return the active members that the user may edit and whose data nobody has confirmed for a year."""
+    members = Member.objects.public().lacking("confirmation").filter(pk__in=organisations_of(user))
+    return [
+        WaitingItem(
+            icon="building-2",
+            title=_("Confirm your organisation’s data"),
+            detail=_("We ask once a year."),
+            url=reverse("edit-organisation", args=[member.slug], fragment="confirmation"),
+            action=_("Check and confirm"),
+            member=member,
+        )
+        for member in members
+    ]
+
+
+def _yearly_figures(user: User) -> list[WaitingItem]:
+    """Return the open requests for the figures of the active members whose main representative the user is."""
+    items = []
+    for member in _owned_by(user).filter(status=Member.Status.ACTIVE).prefetch_related("yearly_figures"):
+        figures = foremost_figures(member)
+        if figures and not figures.answered_at:
+            item = WaitingItem(
+                icon="chart-column",
+                title=_("Give the figures for %(year)s") % {"year": figures.year},
+                detail=_("Employees, turnover, exports and R&D"),
+                url=answer_url(member, figures.year),
+                action=_("Give the figures"),
+                member=member,
+            )
+            items.append(item)
+    return items
+
+
+def _owned_by(user: User) -> QuerySet[Member]:
+    """Return the members whose main representative the user is, except former members."""
+    return organisations_of(user).filter(pk__in=owning(user).values("member"))
