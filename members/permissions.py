@@ -160,6 +160,11 @@ class Roles:
         return has_member_access(self.user)
 
     @cached_property
+    def has_start_page(self) -> bool:
+        """Return whether the members' start page opens for the user."""
+        return has_start_page(self.user)
+
+    @cached_property
     def is_representative(self) -> bool:
         """Return whether the user may edit the page of at least one member."""
         return organisations_of(self.user).exists()

@@ -90,11 +90,17 @@ class Access(models.Model):
 
     @property
     def work_page(self) -> tuple[str, str | int]:
-        """Return the URL name and argument of the page to open once the person has got the role.
+        """Return the URL name and argument of the page on which the person works in the new role.
 
         Subclasses implement this.
         """
         raise NotImplementedError
+
+    @property
+    def welcome_url(self) -> str:
+        """Return the URL path of the page to open once the person has got the role."""
+        url_name, argument = self.work_page
+        return reverse(url_name, args=[argument])
 
 
 class Invitation(Access):
@@ -302,13 +308,18 @@ class ForMember(Access):
 
     @property
     def work_page(self) -> tuple[str, str]:
-        """Return the URL name and argument of the page to open once the person has got the role.
+        """Return the URL name and argument of the page on which the person works in the new role.
 
         It is the member's People page for a voter, and the page that edits the member for anyone else.
         """
         if self.role == MemberRole.VOTER:
             return "organisation-people", self.organisation.slug
         return "edit-organisation", self.organisation.slug
+
+    @property
+    def welcome_url(self) -> str:
+        """Return the URL path of the members' start page, which shows a newcomer what is on and leads to the rest."""
+        return reverse("for-members")
 
 
 class MemberInvitation(ForMember, Invitation):

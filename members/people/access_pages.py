@@ -112,8 +112,7 @@ def invitation(request: HttpRequest, token: str) -> HttpResponse:
                 messages.success(
                     request, _("The invitation is accepted: “%(organisation)s”.") % {"organisation": found.organisation}
                 )
-                page, argument = found.work_page
-                return redirect(page, argument)
+                return redirect(found.welcome_url)
 
     accepted_by_me = person is not None and found.accepted_by_id == person.pk and found.revoked_at is None
     refusal = invitations.refusal(found)
@@ -136,7 +135,6 @@ def invitation(request: HttpRequest, token: str) -> HttpResponse:
         "form": form,
         "is_mine": is_mine,
         "accepted_by_me": accepted_by_me,
-        "work_page": found.work_page,
     }
     return render(request, "members/people/invitation.html", context, status=status)
 
@@ -165,10 +163,7 @@ def access_request(request: HttpRequest, pk: int, model: type[AccessRequest] = M
     asked = get_object_or_404(model._base_manager, pk=pk)
     person = signed_in(request)
     if asked.person == person:
-        page, argument = asked.work_page
-        return render(
-            request, "members/people/my_access_request.html", {"asked": asked, "page": page, "argument": argument}
-        )
+        return render(request, "members/people/my_access_request.html", {"asked": asked})
     if not invitations.may_answer(asked, person):
         raise Http404
     form = RoleAnswerForm(request.POST if request.method == "POST" else None, asked=asked)
