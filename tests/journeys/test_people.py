@@ -84,7 +84,7 @@ def test_an_organisation_is_handed_to_an_invited_person_who_logs_in_with_a_passk
     phone.get_by_label("Vardas").fill("Rasa")
     phone.get_by_label("Pavardė").fill("Raktė")
     phone.get_by_role("button", name="Priimti kvietimą").click()
-    phone.wait_for_url("**/mano-organizacija/alfa/")
+    phone.wait_for_url("**/nariams/")
     roles = set(member.representatives.values_list("user__email", "role"))
     assert roles == {("ona@example.org", "editor"), ("raktas@example.org", "owner")}
     page.goto("/mano-organizacija/alfa/zmones/")

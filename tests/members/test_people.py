@@ -82,7 +82,7 @@ def test_an_invited_person_opens_the_link_logs_in_and_accepts(alfa, owner):
     shown = visitor.get(place)
     assert "Priimti kvietimą" in shown.content.decode()
     assert list(shown.context["form"].fields) == []
-    assert visitor.post(place).url == "/mano-organizacija/alfa/"
+    assert visitor.post(place).url == "/nariams/"
     assert roles(alfa) == {("ona@example.org", "owner"), ("petras@example.org", "editor")}
     for recipient in ("ona@example.org", "petras@example.org"):
         [text] = notices(recipient)
@@ -101,7 +101,7 @@ def test_whoever_has_no_account_gets_one_on_the_way_without_typing_the_address_a
     sent = dict(re.findall(r'type="hidden" name="(email|next)" value="([^"]*)"', markup(opened)))
     assert sent == {"email": address, "next": page}
     by_code(sent["email"], visitor, sent["next"])
-    assert visitor.post(page, NAME).url == "/mano-organizacija/alfa/"
+    assert visitor.post(page, NAME).url == "/nariams/"
     assert (address, "editor") in roles(alfa)
 
 
@@ -114,7 +114,7 @@ def test_whoever_accepts_gives_a_name_where_the_portal_has_none(alfa, owner):
     assert refused.context["form"].errors == {"last_name": ["Įrašykite savo pavardę."]}
     assert 'value="Petras"' in refused.content.decode()
     assert roles(alfa) == {("ona@example.org", "owner")}
-    assert visitor.post(path, NAME).url == "/mano-organizacija/alfa/"
+    assert visitor.post(path, NAME).url == "/nariams/"
     assert "Petras Petraitis (petras@example.org): redaktorius" in notices("ona@example.org")[0]
     assert "Petras Petraitis" in browser(owner).get(PAGE).content.decode()
 
