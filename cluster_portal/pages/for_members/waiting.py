@@ -113,7 +113,7 @@ def _access_requests(user: User) -> list[WaitingItem]:
     return [
         WaitingItem(
             icon="user-plus",
-            title=_("Answer a request for access"),
+            title=_("Answer the request for access"),
             detail=str(request.person),
             url=request.get_absolute_url(),
             action=_("Answer"),
