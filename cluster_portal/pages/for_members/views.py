@@ -1,24 +1,58 @@
 """The view of the members' start page."""
 
-from django.core.exceptions import PermissionDenied
+from http import HTTPStatus
+
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
-from members.people.represented import represented_by
+from cluster_portal.pages.for_members.organisations import own_organisations
+from cluster_portal.pages.for_members.waiting import unpaid_fees, waiting_for
+from members.contacts.listing import contact_counts
+from members.contacts.question import question_for
+from members.directory.partners import demand_for
+from members.models import Member, User
+from members.people.represented import represented_by, suspended_members_of
 from members.permissions import signed_in
 from news.events.marks import coming_events
+from news.models import Post
+
+PARTNERS_SHOWN = 3
+NEWS_SHOWN = 3
 
 
 @require_safe
 def for_members(request: HttpRequest) -> HttpResponse:
-    """Show a member's person what waits for them, and what is on in the cluster."""
+    """Show a member's person what waits for them, and what is on in the cluster.
+
+    A person whose members are all suspended gets a page without anything that is for members only.
+    """
     user = signed_in(request)
-    members = list(represented_by(user.email))
+    active = list(represented_by(user.email))
+    suspended = list(suspended_members_of(user.email))
+    members = active + suspended
     if not members:
-        raise PermissionDenied
-    context = {
+        return render(request, "members/members_only.html", status=HTTPStatus.FORBIDDEN)
+    context: dict[str, object] = {
         "members": members,
-        "coming_events": coming_events(user),
+        "acts_for_several": len(members) > 1,
+        "coordinator": Member.objects.public().filter(is_coordinator=True).first(),
     }
+    if not active:
+        context["waiting"] = unpaid_fees(user)
+        return render(request, "pages/for_members/suspended.html", context)
+    context["organisations"] = own_organisations(user, members)
+    context |= _cards(user, active)
     return render(request, "pages/for_members/start.html", context)
+
+
+def _cards(user: User, members: list[Member]) -> dict[str, object]:
+    """Return the template variables of the cards for a user who has access on behalf of these active members."""
+    return {
+        "waiting": waiting_for(user),
+        "coming_events": coming_events(user),
+        "demand": demand_for(members, PARTNERS_SHOWN),
+        "news": Post.objects.visible_to(user).in_news()[:NEWS_SHOWN],
+        "contacts_question": question_for(user),
+        "contact_counts": contact_counts(),
+    }
