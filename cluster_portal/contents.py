@@ -78,6 +78,7 @@ import members.privacy.member_tables
 import members.privacy.tables
 import members.retention
 import news.admin
+import news.calls.forwarding
 import news.calls.mail_kinds
 import news.calls.reports
 import news.calls.start_page
@@ -353,13 +354,14 @@ def register_emails() -> None:
         MEMBERS_OF_EVENT: news.writing.AllMembers,
     }
     files.NEEDED_ELSEWHERE += [members.mailings.files_of_drafts]
-    topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE
+    topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE | news.calls.mail_kinds.KEPT_ON_FAILURE
     topics.RESTRICTED["fee"] = lambda user: works_on(user, DeskArea.FEES)
     topics.TOPICS |= {
         **members.mail_kinds.TOPICS,
         **members.fees.mail_kinds.TOPICS,
         **applications.mail_kinds.TOPICS,
         **news.mail_kinds.TOPICS,
+        **news.calls.mail_kinds.TOPICS,
         **cluster_portal.mail.mail_kinds.TOPICS,
         **cluster_portal.operations.mail_kinds.TOPICS,
     }
@@ -396,6 +398,7 @@ def register_account_hooks() -> None:
     members.people.shutting_out.CONSEQUENCES += [
         news.events.freeing.free_places,
         news.recalling.recall_mails_for_members,
+        news.calls.forwarding.recall_from_former_author,
         members.fees.billing.forget_removed_person,
     ]
 

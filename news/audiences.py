@@ -99,10 +99,18 @@ def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
         people_by_member(members),
         Announcement.MAILINGS,
         one_of_each=not goes_to_everybody(post),
-        excluded=dict.fromkeys(kind.responded_member_ids(), _("They have answered already:")),
+        excluded=members_not_to_invite(post),
         already_emailed=_emailed_addresses(key),
         also_refuse=lambda person: registered.get(person.email.lower(), ""),
     )
+
+
+def members_not_to_invite(post: Post) -> dict[int, str]:
+    """Return why a member is left out of the post's emails, by its primary key: it has answered, or it is asking."""
+    reasons = dict.fromkeys(post.kind.responded_member_ids(), _("They have answered already:"))
+    if asking := post.kind.asking_member():
+        reasons[asking.pk] = _("It is their own search:")
+    return reasons
 
 
 def registered_addresses(post: Post) -> set[str]:
@@ -114,6 +122,10 @@ def who_may_respond(post: Post, people: list[Recipient]) -> list[Recipient]:
     """Return those of the people who may register for the event or answer the call while it is open."""
     if post.kind.invites_guests and not post.members_only:
         return people
+    if asking := post.kind.asking_member():
+        # A person who also acts for another member may answer for that one.
+        others = addresses_of(Member.objects.public().exclude(pk=asking.pk))
+        people = [person for person in people if person.email.lower() in others]
     return _with_member_access(people)
 
 
@@ -174,6 +186,11 @@ def not_yet_emailed(key: str, people: list[Recipient]) -> list[Recipient]:
     """Return the people for whom no email with this deduplication key has been queued, each only once."""
     emailed = _emailed_addresses(key)
     return [person for person in without_repeats(people) if person.email.lower() not in emailed]
+
+
+def addresses_of(members: QuerySet[Member]) -> set[str]:
+    """Return the lower-case email addresses of the people of these members."""
+    return {person.email.lower() for people in people_by_member(members).values() for person in people}
 
 
 def _emailed_addresses(key: str) -> set[str]:

@@ -61,7 +61,7 @@ def latest_invitation_id(post: Post) -> int:
 
 def uninvited_subscribers(post: Post) -> list[Recipient]:
     """Return the news subscribers who have not been emailed about the post, and have not responded to it."""
-    responded = _addresses_of(Member.objects.filter(pk__in=post.kind.responded_member_ids()))
+    responded = audiences.addresses_of(Member.objects.filter(pk__in=audiences.members_not_to_invite(post)))
     subscribers = _wanting_news(post, audiences.subscribers(post).people, responded)
     invited, others = audiences.split_by_email(post, subscribers)
     return invited + others
@@ -78,7 +78,7 @@ def unanswered(post: Post, members: QuerySet[Member]) -> Unanswered:
     unsent = invitations(post).filter(status__in=[Status.QUEUED, Status.SENDING])
     on_the_way = set(unsent.values_list(Lower("to"), flat=True))
     registered = audiences.registered_addresses(post)
-    responded = dict.fromkeys(post.kind.responded_member_ids(), _("They have answered already:"))
+    responded = audiences.members_not_to_invite(post)
     on_the_list = post.registrations.listed().exclude(member=None).values_list("member", flat=True)
     responded |= dict.fromkeys(on_the_list, _("Somebody of theirs has registered:"))
 
@@ -97,7 +97,7 @@ def unanswered(post: Post, members: QuerySet[Member]) -> Unanswered:
             invited_people[member] = invited
     reach = reach_among(invited_people, Announcement.MAILINGS, excluded=responded, also_refuse=reason_to_skip)
 
-    skipped = on_the_way | _addresses_of(Member.objects.filter(pk__in=responded))
+    skipped = on_the_way | audiences.addresses_of(Member.objects.filter(pk__in=responded))
     others = audiences.subscribers(post).people
     if post.waiting_list_of:
         others += audiences.left_waiting(post.waiting_list_of)
@@ -116,8 +116,3 @@ def _wanting_news(post: Post, people: list[Recipient], skipped: set[str]) -> lis
     """Return the people who have neither opted out of the news nor registered, except the addresses `skipped`."""
     skipped = skipped | audiences.registered_addresses(post)
     return [one for one in deliverable_recipients(Announcement.NEWS, people) if one.email.lower() not in skipped]
-
-
-def _addresses_of(members: QuerySet[Member]) -> set[str]:
-    """Return the lower-case email addresses of the people of these members."""
-    return {person.email.lower() for people in people_by_member(members).values() for person in people}

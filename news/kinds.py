@@ -221,6 +221,10 @@ class PostKind:
         """Return the primary keys of the members that get no invitation because they have already responded."""
         return []
 
+    def asking_member(self) -> "Member | None":
+        """Return the member that gets no invitation because it is the one that asks for responses, if there is one."""
+        return None
+
     def expects_guest(self, email: str) -> bool:
         """Return whether a guest with this email address may still open the members-only post by their emailed link."""
         return False

@@ -151,6 +151,7 @@ TABLE = {
     "events:registration, for members": FOR_MEMBERS,
     "events:answer": SIGNED_IN,
     "events:answer, for members": {**FOR_MEMBERS, "stranger": 302},
+    "events:close": only("owner"),
     "events:link": OWNERS_LINK,
     "events:link, of a call": OWNERS_LINK,
     "events:link, of an outsider": dict.fromkeys(PEOPLE, 410),  # The event is for members only.
@@ -486,6 +487,7 @@ def create_records() -> World:
         "events:registration, for members": [inner_event.slug],
         "events:answer": [call.slug],
         "events:answer, for members": [inner_call.slug],
+        "events:close": [factories.call("nario", member=member, is_from_member=True, author=owner).slug],
         "events:link, of a call": [Respondent(owner.email).token(call)],
         "events:link, of an outsider": [Respondent("a@example.org").token(inner_call)],
         "events:link": [Respondent(owner.email).token(event)],

@@ -19,6 +19,8 @@ from cluster_portal.base.forms.editing import SeenForm, digests
 from cluster_portal.base.required import required
 from members.models import Member, User
 from members.people.represented import represented_by
+from news.calls import forwarding
+from news.calls.upkeep import withdraw
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.permissions import may_read_call_results, readable_posts
@@ -31,7 +33,7 @@ PAGE = "news/calls/answer.html"
 class CallAnswerForm(SeenForm):
     """The form for one member's answer to a call.
 
-    It is refused once if a colleague changed the answer, or the call's sharing setting changed, after the page was
+    It is refused once if a colleague changed the answer, or its readers changed, after the page was
     opened. So nobody overwrites or shares an answer unknowingly.
     """
 
@@ -51,14 +53,20 @@ class CallAnswerForm(SeenForm):
     def __init__(self, post: Post, member: Member, data: QueryDict | None = None) -> None:
         """Prefill the form with the member's stored answer to the call, even a withdrawn one.
 
-        The form also records the answer and the call's sharing setting, to detect a change while the page is open.
+        The form also records the answer and who will read it, to detect a change while the page is open.
         """
         self.member = member
         self.answer: CallAnswer | None = None
         stored = post.answers.filter(member=member).first()
         if stored and not stored.is_withdrawn:
             self.answer = stored
-        state = json.dumps(digests({"text": self.answer and self.answer.text, "is_shared": post.shares_answers}))
+        # The page's promise, its fingerprint and the saved answer must all rest on the same look-up of the author.
+        self.author = post.acting_author()
+        self.who_reads = post.readers_in_words(has_author=self.author is not None)
+        shown = {"text": self.answer and self.answer.text, "is_shared": post.shares_answers}
+        if self.author:
+            shown["goes_to"] = str(post.member_id)
+        state = json.dumps(digests(shown))
         # The text of a withdrawn answer is offered again.
         initial = {"text": stored.text if stored else ""}
         super().__init__(data, state=state, initial=initial, auto_id=f"id_%s_{member.pk}")
@@ -78,8 +86,9 @@ def panel(
 ) -> dict[str, Any]:
     """Return the context of `news/calls/panel.html`, with an answer form for each member that `person` represents.
 
-    `sent` is a submitted form to show again. The other members' answers and the call's outcome are included only if
-    `user` is logged in and may read them, because an emailed link can be forwarded.
+    The member that proposed the call gets no form. `sent` is a submitted form to show again. The other members' answers
+    and the call's outcome are included only if `user` is logged in and may read them, because an emailed link can be
+    forwarded.
     """
     members = []
     if person and post.pk:
@@ -87,6 +96,8 @@ def panel(
 
     answer_forms = []
     for member in members:
+        if member == post.source:
+            continue
         if sent and sent.member == member:
             answer_forms.append(sent)
         else:
@@ -96,14 +107,25 @@ def panel(
         "tags": post.tags(),
         "person": person,
         "answer_forms": answer_forms,
+        "is_own": post.source in members,
         "others": [],
         "outcome": "",
     }
+    received: list[CallAnswer] = []
+    if post.pk and post.acting_author() == user:
+        received = list(post.answers.for_author().select_related("member"))
+        context |= {
+            "is_own": True,
+            "is_author": True,
+            "received": received,
+            "has_unseen_answers": post.answers.standing().count() > len(received),
+        }
     if post.pk and may_read_call_results(user):
         context["outcome"] = post.outcome
         if post.shares_answers:
             shared = post.answers.standing().filter(is_shared=True, member__status=Member.Status.ACTIVE)
-            context["others"] = shared.exclude(member__in=members).select_related("member")
+            shown_already = [*members, *(answer.member for answer in received)]
+            context["others"] = shared.exclude(member__in=shown_already).select_related("member")
     return context
 
 
@@ -137,17 +159,19 @@ def answer(
         post = get_object_or_404(Post.objects.select_for_update(), pk=post.pk)
 
     form = None
-    if member:
+    if member and member != post.source:
         form = CallAnswerForm(post, member, data)
     if is_sent and form and post.takes_answers and not post.is_hidden:
         if "withdraw" in data:
-            post.answers.standing().filter(member=member).update(is_withdrawn=True, changed_at=timezone.now())
+            withdraw(post.answers.filter(member=member))
             messages.success(request, gettext("Your answer has been withdrawn."))
             return afterwards
-        if form.is_valid() or form.repeats(person):
-            if form.is_valid():
-                save_answer(post, form.member, form.cleaned_data["text"], person)
-            messages.success(request, gettext("Thank you. The coordinator has your answer."))
+        if form.is_valid():
+            saved = save_answer(post, form.member, form.cleaned_data["text"], person, author=form.author)
+            messages.success(request, _thanks(saved, form.author))
+            return afterwards
+        if form.repeats(person):
+            messages.success(request, _thanks(required(form.answer), form.author))
             return afterwards
 
     can_be_corrected = form is not None and post.takes_answers and bool(form.errors)
@@ -161,20 +185,38 @@ def answer(
     return render(request, PAGE, context, status=422 if is_sent else 200)
 
 
-def save_answer(post: Post, member: Member, text: str, person: Respondent | None = None) -> None:
-    """Create or replace the member's answer to a call. The caller must hold the post's row lock.
+def _thanks(saved: CallAnswer, author: User | None) -> str:
+    """Return the message that says who has the saved answer. `author` is the call's acting author."""
+    if saved.is_for_author and author:
+        return gettext("Thank you. The coordinator and the member that is looking for a partner have your answer.")
+    return gettext("Thank you. The coordinator has your answer.")
+
+
+def save_answer(
+    post: Post, member: Member, text: str, person: Respondent | None = None, *, author: User | None = None
+) -> CallAnswer:
+    """Create or replace the member's answer to a call, and return it. The caller must hold the post's row lock.
 
     Without a `person`, the coordinator is recording the answer. It is then never shared, because the member was not
-    warned that others would read it.
+    warned that others would read it. Pass the call's `author` only if `person` was told that the author gets the
+    answer. It is then emailed to them.
     """
     values = {
         "text": text,
         "name": "",
         "email": "",
         "is_shared": False,
+        "is_for_author": author is not None,
         "is_withdrawn": False,
         "changed_at": timezone.now(),
     }
     if person:
         values |= {"name": person.known_name(), "email": person.email, "is_shared": post.shares_answers}
-    CallAnswer.objects.update_or_create(post=post, member=member, defaults=values)
+    same = post.answers.filter(member=member, text=text, email=values["email"], is_for_author=True)
+    has_changed = not same.exists()
+    saved, _is_new = CallAnswer.objects.update_or_create(post=post, member=member, defaults=values)
+    if author:
+        forwarding.forward(saved, author, has_changed=has_changed)
+    else:
+        forwarding.recall([saved])
+    return saved

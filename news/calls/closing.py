@@ -1,4 +1,4 @@
-"""The coordinator's steps that end a call: closing or extending it, and recording its outcome."""
+"""Ending a call, and the coordinator's steps for it: closing or extending it, and recording its outcome."""
 
 import json
 from copy import copy
@@ -26,6 +26,24 @@ from news.models.call import OUTCOME_LENGTH
 CLOSE_BUTTON = "_close"
 
 
+def save_call(post: Post, **changes: object) -> None:
+    """Save these values on the call, and bring its calendar entry and its unsent emails up to date.
+
+    The caller must hold the post's row lock.
+    """
+    before = copy(post)
+    for name, value in changes.items():
+        setattr(post, name, value)
+    post.save()
+    post.raise_sequence()
+    keep_emails_true(post, before)
+
+
+def close_call(post: Post) -> None:
+    """Close the call before its last day, and cancel its unsent invitations. The caller must hold its row lock."""
+    save_call(post, is_closed_early=True)
+
+
 class CallStep(Step[Post]):
     """The base class of the steps that need a published call."""
 
@@ -35,15 +53,6 @@ class CallStep(Step[Post]):
         if record.is_hidden or not record.is_call:
             return gettext("This post is not a published call.")
         return ""
-
-    def save_call(self, **changes: object) -> None:
-        """Save these values on the call, and bring its calendar entry and its unsent emails up to date."""
-        before = copy(self.record)
-        for name, value in changes.items():
-            setattr(self.record, name, value)
-        self.record.save()
-        self.record.raise_sequence()
-        keep_emails_true(self.record, before)
 
 
 class ChangeDeadline(CallStep):
@@ -99,9 +108,9 @@ class ChangeDeadline(CallStep):
         """Close the call or save its new last day, and return the success message."""
         day = self.cleaned_data["answer_by"]
         if day is None:
-            self.save_call(is_closed_early=True)
+            close_call(self.record)
             return gettext("The call is closed.")
-        self.save_call(answer_by=day, is_closed_early=False)
+        save_call(self.record, answer_by=day, is_closed_early=False)
         return gettext("Members can answer until %(day)s.") % {"day": date_format(day, "DATE_FORMAT")}
 
 
@@ -189,7 +198,8 @@ class RecordOutcome(CallStep):
     def take(self, by: User) -> str:
         """Save the outcome and its members, and return the success message."""
         data = self.cleaned_data
-        self.save_call(
+        save_call(
+            self.record,
             outcome=data["outcome"],
             is_joint_project=data["is_joint_project"],
             outcome_on=data["outcome_on"],

@@ -22,10 +22,11 @@ from members.files.downloads import title, workbook
 from members.models import Member
 from members.organisation.forms import TagsField
 from news import emails
+from news.calls import forwarding
 from news.models import CallAnswer, Post
 
-# The fields of a call that its invitation email mentions.
-TERMS = ("answer_by", "offers", "shares_answers")
+# The attributes of a call that its invitation email mentions.
+TERMS = ("answer_by", "offers", "who_reads")
 
 
 def as_called(post: Post) -> list[str]:
@@ -38,6 +39,8 @@ def as_called(post: Post) -> list[str]:
         return [gettext("The call is closed, so nobody can answer. Check its last day.")]
     deadline = date_format(required(post.answer_by), "DATE_FORMAT")
     sentences = [gettext("Members can answer until %(day)s.") % {"day": deadline}]
+    if post.acting_author():
+        sentences.append(gettext("The answers will also go to the person who proposed the search."))
 
     matching = post.matching_members()
     if matching:
@@ -59,9 +62,12 @@ def _shortened_names(members: Iterable[Member]) -> str:
 def keep_emails_true(post: Post, before: Post) -> None:
     """Cancel or replace the unsent emails about a call for partners that an edit has made out of date.
 
-    Closing the call cancels its invitations. Changing its text, deadline, offers or sharing of answers queues them
-    again with the new details. `before` is the post as it was before the edit.
+    Closing the call cancels its invitations. Changing its text, deadline, offers or the readers of answers queues them
+    again with the new details. Answers are not sent to an author who does not act for the post's new member. `before`
+    is the post as it was before the edit.
     """
+    if post.member_id != before.member_id and post.acting_author() is None:
+        forwarding.recall(post.answers.all())
     if not post.takes_answers or post.answer_by != before.answer_by:
         OutgoingMail.objects.filter(topic=post.topic, kind="closes").recall()
     has_other_terms = any(getattr(post, name) != getattr(before, name) for name in TERMS)

@@ -90,8 +90,13 @@ class CallKind(PostKind):
         """Return the call's last day, its offers and who reads the answers, followed by the details of every post."""
         post = self.post
         who_reads = _("The coordinator only")
-        if post.shares_answers:
+        has_author = post.acting_author() is not None
+        if post.shares_answers and has_author:
+            who_reads = _("The coordinator, the search’s author and the members")
+        elif post.shares_answers:
             who_reads = _("The coordinator and the members")
+        elif has_author:
+            who_reads = _("The coordinator and the search’s author")
         return [
             (_("last day to answer"), date_format(required(post.answer_by), "DATE_FORMAT")),
             (_("offers that it concerns"), ", ".join(str(tag) for tag in post.tags())),
@@ -184,6 +189,10 @@ class CallKind(PostKind):
         if not self.post.takes_answers:
             return []
         return self.post.answers.values_list("member", flat=True)
+
+    def asking_member(self) -> Member | None:
+        """Return the member that proposed the call, if there is one."""
+        return self.post.source
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
         """Serve the page on which the person answers the call. `afterwards` is the response to return on success."""

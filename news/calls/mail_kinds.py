@@ -1,11 +1,14 @@
 """The kinds of email about calls for partners, with their titles at the desk and their placeholders."""
 
+from urllib.parse import quote
+
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.kinds import SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import link_placeholder, main_link, text_placeholder
+from cluster_portal.mail.topics import Topics
 from news.mail_kinds import LINK, WHOLE_TEXT, post_url
 
 ANSWERED = _("You received this email because your organisation responded to this partner search.")
@@ -27,6 +30,19 @@ def full_text_url(context: Context) -> object:
     if context["post"].members_only:
         return post_url(context)
     return LINK(context)
+
+
+def _writer(context: Context) -> str:
+    """Return the name and the email address of the person who wrote the answer."""
+    answer = context["answer"]
+    if answer.name:
+        return f"{answer.name} ({answer.email})"
+    return answer.email
+
+
+def _answers_url(context: Context) -> str:
+    """Return the path of the answers on the call's page. It leads through the log-in, without which they are hidden."""
+    return context["post"].url_by_log_in + quote("#answer")
 
 
 TITLE = text_placeholder("title", _("the call’s title"), _("A joint stand at the fair"), "post.title")
@@ -60,6 +76,24 @@ KINDS = [
         announcement=Announcement.NEWS,
     ),
     EmailKind(
+        "news/emails/call_answer",
+        _("Call for partners: an answer, to the person who proposed the call"),
+        (
+            TITLE,
+            text_placeholder("member", _("the member that answered"), "Alfa", "answer.member.name"),
+            text_placeholder("text", _("the answer"), _("We can weld the frames."), "answer.text", required=True),
+            Placeholder(
+                "person",
+                _("the name and email address of the person who answered"),
+                "Ona Jonaitė (ona@example.org)",
+                _writer,
+                required=True,
+            ),
+            main_link(_("link: the answers on the call’s page"), _answers_url),
+        ),
+        reason=_("You received this email because you proposed this partner search."),
+    ),
+    EmailKind(
         "news/emails/call_message",
         _("Call for partners: the coordinator writes to those who answered"),
         (
@@ -80,3 +114,5 @@ KINDS = [
         ),
     ),
 ]
+KEPT_ON_FAILURE = {"answer"}
+TOPICS: Topics = {"answer": (_("Answer to a partner search"), None)}

@@ -28,6 +28,7 @@ def context(request: HttpRequest, post: Post) -> dict[str, object]:
     has_list = bool(answers) or not post.is_hidden
     values: dict[str, object] = {
         "has_list": has_list,
+        "author": post.acting_author(),
         "standing": standing,
         "withdrawn": [(answer, contact) for answer, contact in rows if answer.is_withdrawn],
         "partners": list(post.partners.select_related("member").order_by("member__name")),

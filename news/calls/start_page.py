@@ -27,11 +27,15 @@ LAST_ANSWER_AT = Subquery(_ANSWERS.order_by("-changed_at").values("changed_at")[
 def calls_with_answers() -> QuerySet:
     """Return the published calls for partners that have answers but no recorded outcome.
 
-    Each is annotated with `moved_at`, the time of its latest answer or its passed deadline, whichever is later. The
-    admin's start page uses that to show a dismissed call again when something new has happened.
+    Each is annotated with `moved_at`, the time of its latest answer or its passed deadline, whichever is later. A
+    member can close its own call early, which counts like a deadline. The admin's start page uses that time to show a
+    dismissed call again when something new has happened.
     """
     end_of_last_day = Cast(F("answer_by") + timedelta(days=1), DateTimeField())
-    closed_at = Case(When(answer_by__lt=timezone.localdate(), then=end_of_last_day))
+    closed_at = Case(
+        When(is_from_member=True, is_closed_early=True, then="updated_at"),
+        When(answer_by__lt=timezone.localdate(), then=end_of_last_day),
+    )
     calls = Post.objects.live().filter(HAS_ANSWERS, is_call=True, outcome="")
     return calls.annotate(moved_at=Greatest(LAST_ANSWER_AT, closed_at))
 
@@ -45,7 +49,11 @@ def _answers(count: int) -> str:
 
 def _describe_answered(row: Row) -> str:
     """Say how many members have answered, and what ends the to-do item."""
-    return facts(_answers(row.details["answers"]), _("in the end, record what came of it"))
+    answers = _answers(row.details["answers"])
+    if row.details["proposer"]:
+        asking = gettext("proposed by %(member)s") % {"member": row.details["proposer"]}
+        return facts(answers, asking, _("in the end, ask what came of it and record that"))
+    return facts(answers, _("in the end, record what came of it"))
 
 
 WAITING = [
@@ -58,7 +66,7 @@ WAITING = [
         moment="moved_at",
         row_title=_("Read the answers to “%(name)s”"),
         describe=_describe_answered,
-        details={"answers": ANSWER_COUNT},
+        details={"answers": ANSWER_COUNT, "proposer": Case(When(is_from_member=True, then="member__name"))},
         icon="megaphone",
         button=pgettext_lazy("to do", "Read"),
     )

@@ -35,14 +35,22 @@ class AddAnswer(CallStep):
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Offer only the active members that have no current answer to the call."""
+        """Offer only the active members that have no current answer to the call and did not propose it."""
         super().__init__(*args, **kwargs)
         field = cast(forms.ModelChoiceField, self.fields["member"])
-        field.queryset = Member.objects.public().exclude(pk__in=self.record.answers.standing().values("member"))
+        members = Member.objects.public().exclude(pk__in=self.record.answers.standing().values("member"))
+        if self.record.source:
+            members = members.exclude(pk=self.record.source.pk)
+        field.queryset = members
 
     def preview(self) -> Preview:
         """Explain on the confirmation page who will see the answer, and that nobody is emailed."""
-        return Preview([_("The member’s representatives see the answer; other members do not. Nobody is emailed.")])
+        sentences = [_("The member’s representatives see the answer; other members do not. Nobody is emailed.")]
+        if self.record.acting_author():
+            sentences.append(
+                _("The search’s author does not see it either. If the member agrees, pass it on yourself.")
+            )
+        return Preview(sentences)
 
     def take(self, by: User) -> str:
         """Save the answer that the coordinator entered for the chosen member, and return the success message."""

@@ -1,13 +1,25 @@
-"""Updates of the answers to calls when a person is erased, an email address changes or members are merged."""
+"""Withdraws answers to calls, and updates them when a person is erased, an address changes or members are merged."""
 
 from django.db.models import QuerySet
+from django.utils import timezone
 
 from members.models import Member
+from news.calls import forwarding
 from news.models import CallAnswer
 
 
+def withdraw(answers: QuerySet[CallAnswer]) -> None:
+    """Mark these answers as withdrawn, and cancel their unsent emails to the calls' authors."""
+    forwarding.recall(answers)
+    answers.filter(is_withdrawn=False).update(is_withdrawn=True, changed_at=timezone.now())
+
+
 def erase(answers: QuerySet[CallAnswer]) -> int:
-    """Clear the author and text of these answers, and return their number. The member's interest stays on record."""
+    """Clear the writer and text of these answers, also in the outbox, and return their number.
+
+    The member's interest stays on record.
+    """
+    forwarding.erase(answers)
     return answers.update(name="", email="", text="")
 
 

@@ -5,6 +5,7 @@ from django.utils.translation import pgettext_lazy
 
 from news import links
 from news.calls import answering as calls
+from news.calls import author
 from news.events import answering, views
 
 app_name = "events"
@@ -14,4 +15,5 @@ urlpatterns = [
     path(pgettext_lazy("url", "link/<str:token>/"), links.by_link, name="link"),
     path(pgettext_lazy("url", "<slug:slug>/registration/"), answering.registration, name="registration"),
     path(pgettext_lazy("url", "<slug:slug>/answer/"), calls.from_page, name="answer"),
+    path(pgettext_lazy("url", "<slug:slug>/close/"), author.close, name="close"),
 ]

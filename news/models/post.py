@@ -391,14 +391,21 @@ class Post(EventDetails, CallDetails):
             return None
         return self.author
 
-    def is_proposed_by(self, member: Member) -> bool:
-        """Return whether this member proposed the post."""
-        return self.is_from_member and self.member_id == member.pk
+    @property
+    def source(self) -> Member | None:
+        """Return the member that proposed the post, or None for a post of the coordinator."""
+        if not self.is_from_member:
+            return None
+        return self.member
 
     @property
     def who_reads(self) -> str:
         """Return the sentences that tell a member who will see its answer to the call."""
-        if self.acting_author() is None:
+        return self.readers_in_words(has_author=self.acting_author() is not None)
+
+    def readers_in_words(self, *, has_author: bool) -> str:
+        """Return `who_reads` for a caller that has already looked up whether the call has an acting author."""
+        if not has_author:
             if self.shares_answers:
                 return gettext("The coordinator and the other members will see your answer.")
             return gettext("Only the coordinator and your organisation’s representatives will see your answer.")

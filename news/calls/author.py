@@ -1,0 +1,46 @@
+"""The page on which the person who proposed a call for partners closes it."""
+
+from django.contrib import messages
+from django.core.exceptions import PermissionDenied
+from django.db import transaction
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_http_methods
+
+from cluster_portal.base.database import lock_for_share
+from cluster_portal.base.required import required
+from cluster_portal.desk.permissions import keeps_rights
+from members.models import Member, User
+from members.permissions import signed_in
+from news.calls.closing import close_call
+from news.models import Post
+from news.permissions import readable_posts
+from news.slugs import find_post
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def close(request: HttpRequest, slug: str) -> HttpResponse:
+    """Ask the call's author to confirm that it should be closed, and on POST close it."""
+    user = signed_in(request)
+    post = find_post(readable_posts(user).filter(is_call=True), slug)
+    if post.acting_author() != user:
+        raise PermissionDenied
+    if request.method == "POST":
+        _close_as_author(post, user)
+    elif post.takes_answers:
+        return render(request, "news/calls/close.html", {"post": post})
+    messages.success(request, _("The call is closed."))
+    return redirect(post)
+
+
+@transaction.atomic
+def _close_as_author(post: Post, user: User) -> None:
+    """Close the call unless it is closed already. Raise PermissionDenied if the user has lost the right meanwhile."""
+    # Whatever ends the user's access locks the member's row first, so it has either finished or waits for this.
+    lock_for_share(Member.objects.filter(pk=required(post.member_id)))
+    post = get_object_or_404(Post.objects.live().select_for_update(), pk=post.pk)
+    if not keeps_rights(user) or post.acting_author() != user:
+        raise PermissionDenied
+    if post.takes_answers:
+        close_call(post)

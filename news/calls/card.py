@@ -1,0 +1,79 @@
+"""The card of open calls for partners on the members' start page."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from django.db.models import OuterRef
+
+from cluster_portal.base.database import count_of
+from members.models import Member, Tag, User
+from news.models import CallAnswer, Post
+from news.permissions import readable_posts
+
+SHOWN = 4
+
+
+@dataclass(frozen=True)
+class OpenCall:
+    """An open call as one person sees it."""
+
+    post: Post
+    # The member that proposed the call, or None for a call of the coordinator.
+    proposer: Member | None
+    # What the call seeks and the person's members offer.
+    offered: list[Tag]
+    has_answered: bool
+    # Whether one of the person's members proposed it.
+    is_own: bool
+    can_answer: bool
+    # The number of answers if the person is the call's author, or else None.
+    answer_count: int | None
+
+
+def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
+    """Return the first few open calls that the user may read, in a fixed number of queries.
+
+    `members` are those for which the user has access. Calls that match their offers come first, then their own calls,
+    then the rest. Each group is ordered by the last day.
+    """
+    calls = readable_posts(user).open_calls().select_related("member")
+    posts = list(calls.annotate(answer_count=count_of(CallAnswer.objects.for_author().filter(post=OuterRef("pk")))))
+    known_tags = Tag.meant_by({name for post in posts for name in post.offers})
+    answers = CallAnswer.objects.standing().filter(post__in=posts, member__in=members)
+    answered = set(answers.values_list("post", "member"))
+
+    rows = []
+    for post in posts:
+        tags = post.tags(known_tags)
+        candidates = [member for member in members if member != post.source]
+        matching = [member for member in candidates if _offered_by([member], tags)]
+        is_own = post.source in members
+        answer_count = None
+        if is_own and post.author_id == user.pk:
+            answer_count = post.answer_count
+        rows.append(
+            OpenCall(
+                post=post,
+                proposer=_proposer(post),
+                offered=_offered_by(matching, tags),
+                # An answer for another of the user's members does not settle a call that one of them matches.
+                has_answered=any((post.pk, member.pk) in answered for member in matching or candidates),
+                is_own=is_own,
+                can_answer=bool(candidates),
+                answer_count=answer_count,
+            )
+        )
+    rows.sort(key=lambda row: (not row.offered, not row.is_own))
+    return rows[:SHOWN]
+
+
+def _offered_by(members: list[Member], tags: list[Tag]) -> list[Tag]:
+    """Return those of the tags that any of the members offers, by the rule of `Post.matching_members`."""
+    return [tag for tag in tags if any(tag.name_lt in member.offers for member in members)]
+
+
+def _proposer(post: Post) -> Member | None:
+    """Return the member that proposed the call, if it is still active."""
+    if post.source and post.source.status == Member.Status.ACTIVE:
+        return post.source
+    return None

@@ -1,0 +1,92 @@
+"""The emails that bring each answer to the person who proposed a call for partners.
+
+Such an email is addressed to the call's author, but its text is the personal data of whoever answered. It is therefore
+confidential, which hides its body at the desk and deletes it after sending. Its topic names the answer, so that a body
+which is still stored can be deleted with the answer.
+"""
+
+from collections.abc import Iterable
+from datetime import timedelta
+
+from django.db.models.functions import Lower
+from django.db.models.signals import post_delete
+from django.dispatch import receiver
+from django.utils import timezone
+
+from cluster_portal.mail.models import Content, OutgoingMail, OutgoingMailQuerySet
+from cluster_portal.mail.outbox import queue_notification
+from members.emails import to_people
+from members.models import User
+from members.people.shutting_out import Loss
+from news.calls.emails import key_of
+from news.models import CallAnswer
+
+Status = OutgoingMail.Status
+# This many versions of one answer are emailed at once within `PERIOD`. Of further ones, only the last is sent, later.
+AT_ONCE = 3
+PERIOD = timedelta(days=1)
+
+
+def forward(answer: CallAnswer, author: User, *, has_changed: bool) -> None:
+    """Email the answer to the call's author, in place of an earlier version that is still unsent.
+
+    An unchanged answer is not emailed again, unless its last email was cancelled. The caller must hold the post's row
+    lock.
+    """
+    mails = _mails_with([answer])
+    latest = mails.order_by("pk").last()
+    if latest and not latest.recalled and not has_changed:
+        return
+    _cancel(mails)
+    recent = mails.exclude(status=Status.DISCARDED).filter(created_at__gt=timezone.now() - PERIOD).count()
+    queue_notification(
+        "news/emails/call_answer",
+        to_people([author]),
+        {"post": answer.post, "answer": answer},
+        topic=answer.topic,
+        series=key_of(answer.post),
+        reply_to=answer.email,
+        confidential=True,
+    )
+    if recent >= AT_ONCE:
+        mails.filter(status=Status.QUEUED).update(due_at=timezone.now() + PERIOD)
+
+
+def recall(answers: Iterable[CallAnswer]) -> None:
+    """Cancel the unsent emails with these answers."""
+    _cancel(_mails_with(answers))
+
+
+def erase(answers: Iterable[CallAnswer]) -> None:
+    """Cancel the unsent emails with these answers, and delete the bodies of all of them."""
+    mails = _mails_with(answers)
+    mails.recall()
+    _delete_bodies(mails)
+
+
+@receiver(post_delete, sender=CallAnswer)
+def _erase_with_answer(instance: CallAnswer, **kwargs: object) -> None:
+    """Erase the emails of an answer that the coordinator has removed, or that went with its post or in a merge."""
+    erase([instance])
+
+
+def recall_from_former_author(loss: Loss) -> None:
+    """Cancel the unsent answers to a member's calls that are addressed to people who lose their access to it."""
+    mails = _mails_with(CallAnswer.objects.filter(post__member=loss.member).only("pk"))
+    _cancel(mails.alias(address=Lower("to")).filter(address__in=loss.addresses))
+
+
+def _mails_with(answers: Iterable[CallAnswer]) -> OutgoingMailQuerySet:
+    """Return the emails that carry any version of these answers."""
+    return OutgoingMail.objects.filter(topic__in=[answer.topic for answer in answers])
+
+
+def _cancel(mails: OutgoingMailQuerySet) -> None:
+    """Cancel those of the emails that are unsent, and delete their bodies."""
+    mails.recall()
+    _delete_bodies(mails.filter(recalled=True))
+
+
+def _delete_bodies(mails: OutgoingMailQuerySet) -> None:
+    """Delete the bodies of the emails, with their Reply-To addresses. The rows stay as a log."""
+    Content.objects.filter(pk__in=mails.values("content")).only("pk").delete()
