@@ -13,12 +13,13 @@ from django.views.decorators.http import require_safe
 
 from cluster_portal.base.addresses import address
 from cluster_portal.page_cache.pages import public_page
+from members.contacts.listing import listed_people_of
 from members.directory import schema_org
 from members.directory.partners import Partner, as_partner
 from members.directory.picture import SIZE
 from members.directory.tags import ShownTag, shown_tags
 from members.models import Member
-from members.permissions import organisations_of
+from members.permissions import may_read_for_members, organisations_of
 
 PARTNERS_SHOWN = 12
 
@@ -66,7 +67,10 @@ def preview(request: HttpRequest, slug: str, template: str = "members/preview.ht
 
 
 def page(request: HttpRequest, member: Member, template: str = "members/detail.html") -> HttpResponse:
-    """Render the member's page. Users who may edit the member also get a link to do so."""
+    """Render the member's page. Users who may edit the member also get a link to do so.
+
+    Those who may see the contacts also see the member's listed people.
+    """
     context = {
         "member": member,
         "is_own": request.user.is_authenticated and organisations_of(request.user).filter(pk=member.pk).exists(),
@@ -78,6 +82,9 @@ def page(request: HttpRequest, member: Member, template: str = "members/detail.h
         "linked_data": linked_data(member),
         "shared_picture": (address("members:picture", member.slug), *SIZE),
     }
+    # The page cache neither stores nor serves the page of a logged-in user, so strangers never get these.
+    if may_read_for_members(request.user):
+        context["listed_people"] = listed_people_of(member)
     return render(request, template, context)
 
 
