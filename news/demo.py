@@ -124,6 +124,7 @@ def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -
             name=members[member].contact_name,
             email=f"{member}@example.org",
             is_shared=post.shares_answers,
+            is_for_author=post.is_from_member,
             changed_at=post.published_at,
         )
         for member, text in answers.items()

@@ -398,6 +398,13 @@ class Post(EventDetails, CallDetails):
             return None
         return self.member
 
+    def matching_members(self) -> models.QuerySet[Member]:
+        """Return the active members that offer something that the call seeks, except the one that proposed it."""
+        members = super().matching_members()
+        if self.source:
+            members = members.exclude(pk=self.source.pk)
+        return members
+
     @property
     def who_reads(self) -> str:
         """Return the sentences that tell a member who will see its answer to the call."""

@@ -14,6 +14,7 @@ from members.directory.partners import demand_for
 from members.models import Member, User
 from members.people.represented import represented_by, suspended_members_of
 from members.permissions import signed_in
+from news.calls.card import open_calls_for
 from news.events.marks import coming_events
 from news.models import Post
 
@@ -51,6 +52,7 @@ def _cards(user: User, members: list[Member]) -> dict[str, object]:
     return {
         "waiting": waiting_for(user),
         "coming_events": coming_events(user),
+        "open_calls": open_calls_for(user, members),
         "demand": demand_for(members, PARTNERS_SHOWN),
         "news": Post.objects.visible_to(user).in_news()[:NEWS_SHOWN],
         "contacts_question": question_for(user),
