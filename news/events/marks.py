@@ -117,19 +117,27 @@ def _marks_of_people(rows: list[Registration], own_name: str) -> list[Mark]:
     """Return one mark for the people who have a place and one for those who wait, if there are any."""
     marks = []
     if with_place := [row for row in rows if row.has_place]:
-        word = gettext("Registered: %(people)s") % {"people": _people(with_place, own_name)}
+        word = _say_who(with_place, own_name, gettext("You are registered"), gettext("Registered: %(people)s"))
         marks.append(Mark(word, "good", "check"))
     if waiting := [row for row in rows if not row.has_place]:
-        word = gettext("On the waiting list: %(people)s") % {"people": _people(waiting, own_name)}
+        word = _say_who(
+            waiting, own_name, gettext("You are on the waiting list"), gettext("On the waiting list: %(people)s")
+        )
         marks.append(Mark(word, "neutral", "hourglass"))
     return marks
 
 
-def _people(rows: list[Registration], own_name: str) -> str:
-    """Return whose registrations these are, such as "you and Tomas Beržinis", or "4 people"."""
-    if len(rows) > NAMED_MAX:
-        return ngettext("%(count)d person", "%(count)d people", len(rows)) % {"count": len(rows)}
+def _say_who(rows: list[Registration], own_name: str, if_alone: str, otherwise: str) -> str:
+    """Return `if_alone` if the only registration is the reader's own.
+
+    Else return `otherwise` with the people filled in, such as "you and Tomas Beržinis" or "4 people".
+    """
     names = [str(row) for row in rows if not is_same_name(own_name, row.name)]
+    if not names:
+        return if_alone
+    if len(rows) > NAMED_MAX:
+        counted = ngettext("%(count)d person", "%(count)d people", len(rows)) % {"count": len(rows)}
+        return otherwise % {"people": counted}
     if len(names) < len(rows):
         names.insert(0, pgettext("registered person", "you"))
-    return get_text_list(names, gettext("and"))
+    return otherwise % {"people": get_text_list(names, gettext("and"))}

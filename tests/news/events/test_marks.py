@@ -37,13 +37,13 @@ def shown(post, user) -> tuple[list[str], str]:
     ("registrations", "marks", "invitation"),
     [
         ({}, [], "Register"),
-        ({"ona": [ONA]}, ["Registered: you"], ""),
+        ({"ona": [ONA]}, ["You are registered"], ""),
         ({"ona": ["Tomas"]}, ["Registered: Tomas"], ""),
         ({"ona": ["Tomas", ONA]}, ["Registered: you and Tomas"], ""),
         ({"ona": [ONA, "Tomas", "Ieva"]}, ["Registered: 3 people"], ""),
-        ({"guest": ["A", "B"], "ona": ["Tomas", ONA]}, ["Registered: Tomas", "On the waiting list: you"], ""),
+        ({"guest": ["A", "B"], "ona": ["Tomas", ONA]}, ["Registered: Tomas", "You are on the waiting list"], ""),
         ({"guest": ["A", "B", "C"]}, ["Full"], "Join the waiting list"),
-        ({"jonas": ["Jonas", "onaite ona"]}, ["Registered: you"], ""),
+        ({"jonas": ["Jonas", "onaite ona"]}, ["You are registered"], ""),
         ({"jonas": ["Jonas"], "guest": [ONA]}, [], "Register"),
     ],
 )
@@ -66,7 +66,7 @@ def test_the_marks_follow_the_life_of_an_event(ona, clock):
     other = factories.event("kitas", last_day=at(10, 0).date())
     register(hers, "ona", ONA)
     clock(at(11, 9))
-    assert (shown(hers, ona), shown(other, ona)) == ((["Registered: you"], ""), (["Registration closed"], ""))
+    assert (shown(hers, ona), shown(other, ona)) == ((["You are registered"], ""), (["Registration closed"], ""))
     clock(at(15, 9))
     assert shown(hers, ona) == shown(other, ona) == ([], "")
 
@@ -78,7 +78,7 @@ def test_a_person_without_access_is_invited_and_marked_only_where_guests_may_com
         register(event, "ona", ONA)
     Member.objects.update(status="suspended")
     assert shown(for_members, ona) == ([], "")
-    assert shown(for_all, ona) == (["Registered: you"], "")
+    assert shown(for_all, ona) == (["You are registered"], "")
     assert shown(factories.event("kitas"), ona) == ([], "Register")
 
 
@@ -111,7 +111,7 @@ def test_both_pages_show_the_marks_in_a_constant_number_of_queries(client, ona, 
         register(factories.event(f"pilnas-{number}", places=1), "guest")
     assert count_queries() == for_one
     page = markup(client.get(path))
-    assert ("Užregistruota: Jūs" in page, page.count("Laisvų vietų nėra")) == (True, 3)
+    assert ("Jūs užsiregistravote" in page, page.count("Laisvų vietų nėra")) == (True, 3)
     assert 'href="/renginiai/pilnas-0/registracija/"' in page
 
 
