@@ -1,4 +1,4 @@
-"""The site-wide search over members and posts."""
+"""The site-wide search over members, posts and the names of their files."""
 
 from django.contrib.auth.decorators import login_not_required
 from django.core.paginator import Paginator
@@ -9,26 +9,32 @@ from django.views.decorators.http import require_safe
 from cluster_portal.country.lt.search import query_words, searched
 from members.directory.cards import cards
 from members.models import Member
+from news.document_list import readable_documents
 from news.models import Post
 
 FOUND_SHOWN = 9
+DOCUMENTS_SHOWN = 5
 
 
 @login_not_required
 @require_safe
 def search(request: HttpRequest) -> HttpResponse:
-    """Show the members and posts that match the query, best matches first, correcting misspelt words.
+    """Show the members, posts and documents that match the query, correcting misspelt words.
 
-    The posts are paginated. Only the first few members are shown, because the directory can list them all.
+    The posts are paginated. Only the first few members and documents are shown, because their own pages list them all.
     """
     q, too_long = searched(request.GET.get("q", ""))
     typed = query_words(q)
     members = Member.objects.public()
     posts = Post.objects.visible_to(request.user)
+    documents = readable_documents(request.user).select_related("post")
+    # The extra document tells whether there are more than the page shows.
+    found_documents = list(documents.named(typed)[: DOCUMENTS_SHOWN + 1])
 
-    member_words = []
+    member_words = typed
     post_words = typed
-    if typed:
+    # Spelling correction does not know the names of files, so words that find a document are left as they are.
+    if typed and not found_documents:
         member_words = members.corrected(typed)
         # Spelling correction knows only the public posts. It would replace a word that only a members-only post has.
         typed_words_match = request.user.is_authenticated and posts.search_words(typed).exists()
@@ -50,10 +56,12 @@ def search(request: HttpRequest) -> HttpResponse:
     did_you_mean = ""
     if words != typed and (found_members or found_posts):
         did_you_mean = " ".join(words)
-    # Later pages of posts do not repeat the members.
+        found_documents = list(documents.named(words)[: DOCUMENTS_SHOWN + 1])
+    # Later pages of posts do not repeat the members and the documents.
     shown_members = found_members
     if page.number != 1 and found_posts:
         shown_members = []
+        found_documents = []
     return render(
         request,
         "pages/search.html",
@@ -62,6 +70,8 @@ def search(request: HttpRequest) -> HttpResponse:
             "too_long": too_long,
             "cards": cards(shown_members, words),
             "has_more": len(found_members) == FOUND_SHOWN,
+            "documents": found_documents[:DOCUMENTS_SHOWN],
+            "has_more_documents": len(found_documents) > DOCUMENTS_SHOWN,
             "posts": found_posts,
             "page_obj": page,
             "words": words,
