@@ -9,6 +9,7 @@ from django.utils import translation
 from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
+from applications.models import Application
 from cluster_portal.base.addresses import address
 from cluster_portal.identity.current import cached_identity
 from members.directory.picture import SIZE
@@ -28,6 +29,7 @@ def portal(request: HttpRequest) -> dict:
         # This is the (path, width, height) of the picture for link previews. A view may override it.
         "shared_picture": (address("picture"), *SIZE),
         "has_events": SimpleLazyObject(lambda: _has_events(request)),
+        "has_applications": SimpleLazyObject(lambda: Application.objects.shown_to(request.user).exists()),
         "roles": SimpleLazyObject(lambda: Roles(request.user)),
     }
 

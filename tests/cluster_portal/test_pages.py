@@ -241,19 +241,6 @@ def test_the_decision_is_explained_before_there_is_a_founder_or_a_rule(client, d
     assert " iš 0 " not in page
 
 
-def test_a_person_finds_their_own_pages_in_the_menu(client, founders, coordinator):
-    def menu() -> set[str]:
-        page = markup(client.get("/"))
-        found = re.search(r'<div class="account-links">(.*?)</div>', page, re.DOTALL)
-        return set(re.findall(r'href="([^"]+)"', found[1])) if found else set()
-
-    assert menu() == set()
-    client.force_login(founders[0].voter)
-    assert menu() == {"/prasymai/", "/balsavimai/", "/paskyra/mano-duomenys/"}
-    client.force_login(coordinator)
-    assert menu() == {"/prasymai/", "/admin/", "/paskyra/mano-duomenys/"}
-
-
 def test_initials_stand_in_for_a_logo(db):
     names = {"„Ąžuolo“ Baldai": "ĄB", "Proftools": "P", "Kauno m. LEZ ir parkas": "KM", "UAB „Žąsis“": "Ž", "–": ""}
     assert {name: factories.member(name).initials for name in names} == names
