@@ -51,11 +51,13 @@ from members.organisation.views import (
 from members.people.access_pages import access_request, invitation
 from members.privacy.download import my_data
 from members.privacy.erasure import ask_erasure
+from news.document_list import documents
 
 for_members_urls = [
     path("", for_members, name="for-members"),
     path(pgettext_lazy("url", "contacts/"), contacts, name="contacts"),
     path(pgettext_lazy("url", "contacts/question/"), answer_question, name="contacts-question"),
+    path(pgettext_lazy("url", "documents/"), documents, name="documents"),
 ]
 organisation_urls = [
     path(pgettext_lazy("url", "record/"), organisation_record, name="organisation-record"),
