@@ -7,11 +7,12 @@ from http import HTTPStatus
 
 from django.contrib.auth.models import AnonymousUser
 from django.core.exceptions import PermissionDenied
-from django.db.models import QuerySet
-from django.http import HttpRequest, HttpResponse
+from django.db.models import Exists, QuerySet
+from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import render
 
 from cluster_portal.base.database import lock_for_share
+from cluster_portal.desk.entrance import asks_staff
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
 from members.models import Member, Representative, User
 from members.people.represented import represented_by, suspended_members_of
@@ -32,25 +33,16 @@ def has_member_access(user: User | AnonymousUser) -> bool:
     return user.is_authenticated and represented_by(user.email).exists()
 
 
-def has_start_page(user: User | AnonymousUser) -> bool:
-    """Return whether the members' start page opens for the user.
-
-    It also opens for the people of a suspended member, but shows them nothing that is for members only.
-    """
-    if not user.is_authenticated:
-        return False
-    return has_member_access(user) or suspended_members_of(user.email).exists()
-
-
 def may_read_for_members(user: User | AnonymousUser) -> bool:
     """Return whether the user may read what is for members only: the people of active members and the desk's staff."""
     return is_coordinator(user) or has_member_access(user)
 
 
-def members_only_page(view: Callable[..., HttpResponse]) -> Callable[..., HttpResponse]:
+def members_only_page(view: Callable[..., HttpResponse]) -> Callable[..., HttpResponseBase]:
     """Decorate a view so that it tells everybody who may not read for members whom the page is for, with status 403.
 
     The view requires a log-in like any other, so the middleware sends strangers to the log-in page and forbids caching.
+    Staff first pass the desk's checks, such as the second factor, because being staff is what lets them in.
     """
 
     @wraps(view)
@@ -59,15 +51,20 @@ def members_only_page(view: Callable[..., HttpResponse]) -> Callable[..., HttpRe
             return render(request, "members/members_only.html", status=HTTPStatus.FORBIDDEN)
         return view(request, *args, **kwargs)
 
-    return guarded_view
+    return asks_staff(guarded_view)
 
 
 def founder_of(user: User | AnonymousUser) -> Member | None:
     """Return the active founding member for which the user votes on membership applications, or None."""
     if not user.is_authenticated:
         return None
+    return _founders_of(user).first()
+
+
+def _founders_of(user: User) -> QuerySet[Member]:
+    """Return the active founding members for which the user votes."""
     votes = Representative.objects.filter(user=user, role=Representative.Role.VOTER)
-    return Member.objects.founders().filter(pk__in=votes.values("member")).first()
+    return Member.objects.founders().filter(pk__in=votes.values("member"))
 
 
 def waits_until(user: User | AnonymousUser) -> datetime | None:
@@ -138,33 +135,56 @@ def keeps_vote(user: User, founder: Member) -> bool:
 
 
 class Roles:
-    """The user's roles, as the site's menu needs them. Each is queried lazily and at most once per request."""
+    """The user's roles, as the site's menus need them. They are queried lazily and at most once per request."""
 
     def __init__(self, user: User | AnonymousUser) -> None:
         """Store the user whose roles are looked up on first use."""
         self.user = user
 
-    @cached_property
+    @property
     def is_coordinator(self) -> bool:
         """Return whether the user is staff with access to the desk, which is the portal's admin site."""
         return is_coordinator(self.user)
 
-    @cached_property
+    @property
     def is_voter(self) -> bool:
         """Return whether the user votes for an active founder."""
-        return founder_of(self.user) is not None
+        return "voter" in self._held
 
-    @cached_property
+    @property
+    def is_representative(self) -> bool:
+        """Return whether the user may edit the page of at least one member."""
+        return "representative" in self._held
+
+    @property
     def has_member_access(self) -> bool:
         """Return whether the user has access to the pages for members on behalf of an active member."""
-        return has_member_access(self.user)
+        return "access" in self._held
+
+    @property
+    def may_read_for_members(self) -> bool:
+        """Return whether the user may read what is for members only, as staff or on behalf of an active member."""
+        return self.is_coordinator or self.has_member_access
 
     @cached_property
     def has_start_page(self) -> bool:
-        """Return whether the members' start page opens for the user."""
-        return has_start_page(self.user)
+        """Return whether the members' start page opens for the user.
+
+        It also opens for the people of a suspended member, but shows them nothing that is for members only.
+        """
+        if not self.user.is_authenticated:
+            return False
+        return self.has_member_access or suspended_members_of(self.user.email).exists()
 
     @cached_property
-    def is_representative(self) -> bool:
-        """Return whether the user may edit the page of at least one member."""
-        return organisations_of(self.user).exists()
+    def _held(self) -> set[str]:
+        """Return the names of the user's roles at members. Every page needs them all, so one query reads them."""
+        if not self.user.is_authenticated:
+            return set()
+        conditions = {
+            "voter": Exists(_founders_of(self.user)),
+            "representative": Exists(organisations_of(self.user)),
+            "access": Exists(represented_by(self.user.email)),
+        }
+        answers = User.objects.filter(pk=self.user.pk).values(**conditions).first() or {}
+        return {name for name, is_held in answers.items() if is_held}

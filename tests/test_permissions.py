@@ -159,6 +159,7 @@ TABLE = {
     "events:link, of a draft": dict.fromkeys(PEOPLE, 410),
     "mail-leave": ALL,
     "for-members": only(*MEMBERS_PEOPLE),
+    "documents": only(*MEMBERS_PEOPLE, *STAFF, "news coordinator"),
     "contacts": only(*MEMBERS_PEOPLE, *STAFF, "news coordinator"),
     "contacts-question": only(*MEMBERS_PEOPLE, answer=302),  # Only a POST changes anything.
     "my-organisation": only("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS, answer=302),
