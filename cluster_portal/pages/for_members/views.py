@@ -15,6 +15,7 @@ from members.models import Member, User
 from members.people.represented import represented_by, suspended_members_of
 from members.permissions import signed_in
 from news.calls.card import open_calls_for
+from news.document_list import newest_documents
 from news.events.marks import coming_events
 from news.models import Post
 
@@ -55,6 +56,7 @@ def _cards(user: User, members: list[Member]) -> dict[str, object]:
         "open_calls": open_calls_for(user, members),
         "demand": demand_for(members, PARTNERS_SHOWN),
         "news": Post.objects.visible_to(user).in_news()[:NEWS_SHOWN],
+        "documents": newest_documents(user),
         "contacts_question": question_for(user),
         "contact_counts": contact_counts(),
     }
