@@ -80,7 +80,7 @@ def test_the_filter_appears_with_a_second_page_and_stays_while_it_is_used(client
     assert listed(client, page=2) == listed(client, q="protokolai") == ["Protokolas.pdf"]
     nothing = markup(client.get(PAGE, {"q": "%"}))
     assert 'name="q" value="%"' in nothing
-    assert "Nieko nerasta" in nothing
+    assert "Nieko neradome" in nothing
 
 
 def test_the_start_page_opens_the_newest_files_in_one_press(client, ona):
@@ -128,7 +128,7 @@ def test_a_word_of_a_file_name_is_not_corrected_to_a_similar_word(client):
     response = client.get(SEARCH, {"q": "planas"})
     assert [document.name for document in response.context["documents"]] == ["Planas.pdf"]
     assert response.context["did_you_mean"] == ""
-    assert "Nieko nerasta" not in markup(response)
+    assert "Nieko neradome" not in markup(response)
 
 
 def test_a_corrected_word_finds_files_too(client):
