@@ -95,6 +95,8 @@ import news.involvement
 import news.mail_kinds
 import news.mistakes
 import news.permissions
+import news.proposals.privacy
+import news.proposals.upkeep
 import news.recalling
 import news.scheduled_changes
 import news.start_page
@@ -299,6 +301,7 @@ def register_member_hooks() -> None:
     members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
     members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer, news.calls.upkeep.keep_one_partnership]
     members.desk.merging.PREPARATIONS += [members.figures.merging.keep_one_row_a_year]
+    members.desk.merging.PREPARATIONS += [news.proposals.upkeep.discard_if_merged_into_former]
     members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
     members.desk.mistakes.EFFECTS += [news.mistakes.effects]
     members.desk.mistakes.DETACHERS += [news.mistakes.detach]
@@ -381,7 +384,7 @@ def register_account_hooks() -> None:
     """Register the page that each role sees after logging in, and what happens when an account changes.
 
     Subscriptions, event registrations and answers to calls follow a changed email address. A person who loses access
-    also loses places at events and queued members-only emails.
+    also loses proposals, places at events and queued members-only emails.
     """
     members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
         "is_coordinator": "admin:index",
@@ -394,8 +397,10 @@ def register_account_hooks() -> None:
         news.events.registering.change_address,
         news.calls.upkeep.change_address,
     ]
-    members.people.shutting_out.PREVIEWS += [news.events.freeing.preview]
+    members.people.shutting_out.PREVIEWS += [news.proposals.upkeep.preview, news.events.freeing.preview]
     members.people.shutting_out.CONSEQUENCES += [
+        # Proposals are locked before posts.
+        news.proposals.upkeep.carry_out,
         news.events.freeing.free_places,
         news.recalling.recall_mails_for_members,
         news.calls.forwarding.recall_from_former_author,
@@ -406,17 +411,29 @@ def register_account_hooks() -> None:
 def register_personal_data() -> None:
     """Register the tables with personal data, for download and erasure, and the rules for how long it is stored."""
     members.privacy.erasure.HOOKS += applications.erasure.HOOKS
-    members.privacy.tables.TABLES += [*members.fees.privacy.TABLES, *applications.erasure.TABLES, *news.erasure.TABLES]
+    members.privacy.tables.TABLES += [
+        *members.fees.privacy.TABLES,
+        *applications.erasure.TABLES,
+        *news.erasure.TABLES,
+        *news.proposals.privacy.TABLES,
+    ]
     members.privacy.member_tables.OF_MEMBER += [
         *members.fees.privacy.OF_MEMBER,
         applications.erasure.OF_MEMBER,
         *news.erasure.OF_MEMBER,
+        *news.proposals.privacy.OF_MEMBER,
     ]
     members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
         **applications.erasure.WITHOUT_PERSONAL_DATA,
         **news.erasure.WITHOUT_PERSONAL_DATA,
     }
-    rules = [*applications.retention.RULES, *members.retention.RULES, *members.fees.privacy.RULES, *news.erasure.RULES]
+    rules = [
+        *applications.retention.RULES,
+        *members.retention.RULES,
+        *members.fees.privacy.RULES,
+        *news.erasure.RULES,
+        *news.proposals.privacy.RULES,
+    ]
     retention.RULES |= {rule.name: rule for rule in rules}
     retention.FORGET_ADDRESS += [news.erasure.forget, members.fees.privacy.forget_address]
 

@@ -82,7 +82,7 @@ TABLES = [
         key="call_answers",
         model="news.CallAnswer",
         title=_("Your answers to calls"),
-        fields="changed_at post__title_lt member__name name email text is_shared is_withdrawn",
+        fields="changed_at post__title_lt member__name name email text is_shared is_for_author is_withdrawn",
         of=addressed("email"),
         erase=lambda user: upkeep.erase(CallAnswer.objects.filter(addressed("email")(user))),
     ),
@@ -92,7 +92,7 @@ OF_MEMBER = [
         key="call_answers",
         model="news.CallAnswer",
         title=_("Answers to calls"),
-        fields="changed_at post__title_lt text is_shared is_withdrawn",
+        fields="changed_at post__title_lt text is_shared is_for_author is_withdrawn",
         of="member",
     ),
     Excerpt(
@@ -104,8 +104,7 @@ OF_MEMBER = [
     ),
 ]
 WITHOUT_PERSONAL_DATA = {
-    "news.Post": "`to_members_by` names a user only until the post has been emailed to the members.",
-    "news.PostEvent": "The history of posts does not record `to_members_by`.",
+    "news.PostEvent": "The history of posts records neither `author` nor `to_members_by`.",
     "news.Document": "The files belong to the coordinator, who can remove them from their post.",
 }
 RULES = [

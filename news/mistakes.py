@@ -27,7 +27,7 @@ def detach(member: Member) -> None:
     At events that admit guests, its registered people become guests.
     """
     now = timezone.now()
-    member.posts.update(member=None, updated_at=now)
+    member.posts.update(member=None, is_from_member=False, author=None, updated_at=now)
     # At events without guests the registrations keep their member, which is how its people are recognised as excluded.
     member.registrations.filter(post__admits_guests=True).update(member=None, organisation=member.name)
     member.call_answers.standing().update(is_withdrawn=True, changed_at=now)

@@ -72,7 +72,7 @@ class EnteredByMistake(TouchesFees):
         sentences.append(_("Its invitations and waiting requests end, and its contact person is erased."))
         for certificate in member.certificates.filter(revoked_at=None):
             sentences.append(_("Certificate no. %(number)s will be revoked.") % {"number": certificate.number})
-        sentences += shutting_out.preview(shutting_out.loss_of_membership(member))
+        sentences += shutting_out.preview(shutting_out.loss_of_membership(member, leaves=True))
         for effects in EFFECTS:
             sentences += effects(member)
         if self.shows_fees:
@@ -95,7 +95,7 @@ class EnteredByMistake(TouchesFees):
         _close_open_requests(member, by)
         for certificate in member.certificates.filter(revoked_at=None):
             revoke_certificate(certificate, by)
-        shutting_out.shut_out(shutting_out.loss_of_membership(member))
+        shutting_out.shut_out(shutting_out.loss_of_membership(member, leaves=True))
         member.representatives.all().delete()
         corrections.waive_all(member)
         _mark_as_mistake(member)

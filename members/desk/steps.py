@@ -129,7 +129,8 @@ class MemberStep(Step):
         """Describe the effects of this change of membership and the emails it sends, for the confirmation page."""
         sentences = self.effects(self.record)
         if self.ends_access:
-            sentences += shutting_out.preview(shutting_out.loss_of_membership(self.record))
+            loss = shutting_out.loss_of_membership(self.record, leaves=self.kind == Kind.END)
+            sentences += shutting_out.preview(loss)
         if self.announced:
             details = {
                 "person": self.announced.asked_by,
@@ -383,7 +384,7 @@ class StatusStep(MemberStep):
     @classmethod
     def _effects_of_deactivation(cls, member: Member) -> list[str]:
         """Return the sentences that tell the user what suspending or ending this membership will do."""
-        sentences = [_("The page disappears from the directory, the search and the open data; nothing is deleted.")]
+        sentences = [_("The page disappears from the directory, the search and the open data, but is not deleted.")]
         if cls.status == Status.SUSPENDED:
             sentences.append(_("Its representatives may still edit the page, but get no announcements."))
         else:
@@ -494,7 +495,7 @@ def take_step(
         else:
             step.save()
             # Collect the people who may lose access first, because the step may remove some of them.
-            loss = shutting_out.loss_of_membership(locked)
+            loss = shutting_out.loss_of_membership(locked, leaves=kind == Kind.END)
             STEPS[kind].make(locked, day)
             if locked.status != Status.ACTIVE:
                 shutting_out.shut_out(loss)

@@ -24,7 +24,7 @@ class FirstFees:
         """Work out the fees, without saving them."""
         self.member = member
         self.entry_fee: Fee | None = None
-        self.proposals: list[FeeProposal] = []
+        self.fee_proposals: list[FeeProposal] = []
         # A returning member can already have yearly fees for these years. They stay as they are.
         self.existing: list[Fee] = []
         fee_settings = FeeSettings.current()
@@ -43,12 +43,12 @@ class FirstFees:
             if existing := charged.filter(kind=Fee.Reason.YEARLY, year=year).first():
                 self.existing.append(existing)
             else:
-                self.proposals += proposals_for([member], year)
+                self.fee_proposals += proposals_for([member], year)
 
     @property
     def fees(self) -> list[Fee]:
         """Return the unsaved fees."""
-        yearly = [proposal.as_fee(proposal.amount) for proposal in self.proposals]
+        yearly = [proposal.as_fee(proposal.amount) for proposal in self.fee_proposals]
         if self.entry_fee:
             return [self.entry_fee, *yearly]
         return yearly
@@ -59,11 +59,11 @@ class FirstFees:
         proposed = _("Proposed: %(fee)s, %(amount)s.")
         if self.entry_fee:
             sentences.append(proposed % {"fee": self.entry_fee.title, "amount": euros(self.entry_fee.amount)})
-        for proposal in self.proposals:
+        for proposal in self.fee_proposals:
             fee = proposal.as_fee(proposal.amount)
             explained = f"{euros(fee.amount)} ({'; '.join(proposal.reasons)})"
             sentences.append(proposed % {"fee": fee.title, "amount": explained})
-        if any(proposal.is_guess for proposal in self.proposals):
+        if any(proposal.is_guess for proposal in self.fee_proposals):
             sentences.append(_("Its size or class is not known, so check the amount before you send the notice."))
         elif sentences:
             sentences.append(_("No payment notice is sent yet, and you can change the amounts under “Fees”."))

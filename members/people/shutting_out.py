@@ -1,7 +1,8 @@
 """The consequences when someone loses access for a member (see `represented.py`).
 
 That happens when a membership stops being active, a representative is removed, or the contact email address is
-replaced. Higher apps then free event places and recall emails, through the two lists of hooks that `contents.py` fills.
+replaced. Higher apps then free event places, delete proposed posts and recall emails, through the two lists of hooks
+that `contents.py` fills.
 
 Callers must lock the members table before they call a function here that changes data.
 """
@@ -20,7 +21,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_key
 from members.models import Member, MemberInvitation, Representative, User
 from members.people.addresses import addresses_ever
-from members.people.represented import represented_by
+from members.people.represented import listed_address
 
 
 @dataclass(frozen=True)
@@ -28,13 +29,15 @@ class Loss:
     """A loss of access: these email addresses, in lower case, lose their access for the member.
 
     The addresses belong to one person, called `name`, unless the whole membership stops being active. If that person
-    keeps access under a `new_address`, their event places move to it.
+    keeps access under a `new_address`, their event places move to it. `member_leaves` tells the end of a membership
+    from its suspension.
     """
 
     member: Member
     addresses: set[str]
     name: str = ""
     is_whole_membership: bool = False
+    member_leaves: bool = False
     new_address: str = ""
 
 
@@ -44,13 +47,15 @@ PREVIEWS: list[Callable[[Loss], list[str]]] = []
 CONSEQUENCES: list[Callable[[Loss], None]] = []
 
 
-def loss_of_membership(member: Member) -> Loss:
+def loss_of_membership(member: Member, *, leaves: bool = False) -> Loss:
     """Return a `Loss` that lists the email addresses that lose access if this membership stops being active.
 
-    They are the member's contact and public addresses and those of its representatives. Nothing is changed.
+    They are the member's contact and public addresses and those of its representatives. Pass `leaves` if the membership
+    ends and is not merely suspended. Nothing is changed.
     """
     named = [member.contact_email, member.email, *member.representatives.values_list("user__email", flat=True)]
-    return Loss(member, {address.lower() for address in named if address}, is_whole_membership=True)
+    addresses = {address.lower() for address in named if address}
+    return Loss(member, addresses, is_whole_membership=True, member_leaves=leaves)
 
 
 def loss_of_person(member: Member, person: User) -> Loss:
@@ -150,7 +155,7 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
     The list is empty in two further cases. If `address` still has access through the member, nothing happens. If only
     the address has changed and the name is the same, the places move to the new address.
     """
-    if not address or represented_by(address).filter(pk=member.pk).exists():
+    if not address or _still_belongs_to(member, address):
         return []
     is_same_person = name and member.contact_email and bare_words(name) == bare_words(member.contact_name)
     if is_same_person:
@@ -160,6 +165,13 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
     sentences = preview(loss)
     shut_out(loss)
     return sentences
+
+
+def _still_belongs_to(member: Member, address: str) -> bool:
+    """Return whether the email address has access through the member, or will have it again after a suspension."""
+    if member.representatives.filter(user__email__iexact=address, user__is_active=True).exists():
+        return True
+    return listed_address(member).lower() == address.lower()
 
 
 def with_contact_person(person: User) -> QuerySet[Member]:

@@ -66,6 +66,7 @@ COLUMN_LABELS = {
     "pgh_created_at": gettext_lazy("time"),
     "pgh_label": gettext_lazy("what"),
     "pgh_obj__name": gettext_lazy("application"),
+    "picture__alt_lt": gettext_lazy("what the picture shows"),
     "primary": gettext_lazy("Primary"),
     "public_status": gettext_lazy("status"),
     "revoked_at": gettext_lazy("revoked"),

@@ -88,3 +88,8 @@ class Proposal(models.Model):
     def __str__(self) -> str:
         """Return the title."""
         return self.title
+
+    @property
+    def topic(self) -> str:
+        """Return the label of the emails that return this proposal to its author, such as "proposal:12"."""
+        return f"proposal:{self.pk}"

@@ -1,7 +1,8 @@
-"""Deletes proposals together with their pictures."""
+"""Deletes proposals together with their pictures and the texts of the emails about them."""
 
 from django.db import transaction
 
+from cluster_portal.mail.models import Content, OutgoingMail
 from news.models import Picture, Proposal
 from news.models.proposal import ProposalQuerySet
 from news.pictures import remove_unshown
@@ -17,6 +18,14 @@ def discard(proposals: ProposalQuerySet) -> int:
     locked = list(proposals.select_for_update(of=["self"]).order_by("pk"))
     pictures = Picture.objects.filter(proposal__in=locked)
     file_names = list(pictures.values_list("file", flat=True))
+    _erase_mails(locked)
     Proposal.objects.filter(pk__in=[proposal.pk for proposal in locked]).delete()
     remove_unshown(file_names)
     return len(locked)
+
+
+def _erase_mails(proposals: list[Proposal]) -> None:
+    """Cancel the unsent emails that return these proposals, and delete the texts of all, which quote title and note."""
+    mails = OutgoingMail.objects.filter(topic__in=[proposal.topic for proposal in proposals])
+    mails.recall()
+    Content.objects.filter(pk__in=mails.values("content")).only("pk").delete()

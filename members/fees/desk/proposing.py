@@ -32,30 +32,30 @@ class ProposeFees(YearStep):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Add a field with the proposed amount for each member."""
         super().__init__(*args, **kwargs)
-        for proposal in self.proposals:
+        for proposal in self.fee_proposals:
             name = f"amount_{proposal.member.pk}"
             self.fields[name] = AmountField(label=str(proposal.member), initial=proposal.amount, required=False)
             # A screen reader then reads the reasons for the amount, and its error if it has one.
             self.fields[name].widget.attrs["aria-describedby"] = f"why-{proposal.member.pk} id_{name}_error"
 
     @cached_property
-    def proposals(self) -> list[FeeProposal]:
+    def fee_proposals(self) -> list[FeeProposal]:
         """Return a proposal for each member that still needs a fee."""
         return proposals_for(list(to_propose(self.year)), self.year)
 
     @property
     def rows(self) -> list[tuple[FeeProposal, forms.BoundField]]:
         """Return each proposal with the field for its amount."""
-        return [(proposal, self[f"amount_{proposal.member.pk}"]) for proposal in self.proposals]
+        return [(proposal, self[f"amount_{proposal.member.pk}"]) for proposal in self.fee_proposals]
 
     def state(self) -> str:
         """Return a checksum of the listed members, so that no typed amount is dropped without a word."""
-        listed = sorted(proposal.member.pk for proposal in self.proposals)
+        listed = sorted(proposal.member.pk for proposal in self.fee_proposals)
         return sha256(str(listed).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
         """Refuse the step if there is nothing to propose."""
-        if self.proposals:
+        if self.fee_proposals:
             return []
         if not FeeClass.objects.exists():
             return [_("Enter a yearly fee in the settings of fees first.")]
@@ -76,7 +76,7 @@ class ProposeFees(YearStep):
             _("You can change any amount. Enter 0 to waive a fee, or leave the field empty to decide later."),
             _("Saving sends nothing. You send the payment notices afterwards."),
         ]
-        guesses = [proposal for proposal in self.proposals if proposal.is_guess]
+        guesses = [proposal for proposal in self.fee_proposals if proposal.is_guess]
         if guesses:
             message = _("Members whose class is not known: %(count)d. They got the class “%(name)s”, so check them.")
             sentences.append(message % {"count": len(guesses), "name": guesses[0].fee_class})

@@ -1,0 +1,104 @@
+"""What happens to proposals when their author loses access, or when their member leaves or is merged.
+
+The proposals of a suspended member stay, because a suspension ends. Nobody sees them in the meantime.
+"""
+
+from django.db.models.functions import Lower
+from django.utils.translation import ngettext
+
+from cluster_portal.mail.models import OutgoingMail
+from members.models import Member, User
+from members.people.represented import was_removed
+from members.people.shutting_out import Loss
+from news.models import Post, Proposal
+from news.models.proposal import ProposalQuerySet
+from news.proposals.discarding import discard
+
+
+def preview(loss: Loss) -> list[str]:
+    """Return the sentence that says what a loss of access does to proposals, or no sentence if it affects none.
+
+    The sentence gives no titles, because it is also shown to colleagues and to staff who do not work on the news.
+    """
+    if not loss.is_whole_membership:
+        return describe_deletion_for_author(_concerned(loss))
+    count = _concerned(loss).count()
+    if not count:
+        return []
+    if loss.member_leaves:
+        sentence = ngettext(
+            "The member’s %(count)d proposed post that has not been published is deleted for good.",
+            "The member’s %(count)d proposed posts that have not been published are deleted for good.",
+            count,
+        )
+    else:
+        sentence = ngettext(
+            "The member’s %(count)d proposed post is hidden until the suspension ends.",
+            "The member’s %(count)d proposed posts are hidden until the suspension ends.",
+            count,
+        )
+    return [sentence % {"count": count}]
+
+
+def describe_deletion_for_author(proposals: ProposalQuerySet) -> list[str]:
+    """Return the sentence that says that these proposals of one person are deleted, or no sentence without any."""
+    count = proposals.count()
+    if not count:
+        return []
+    sentence = ngettext(
+        "This person’s %(count)d proposed post that has not been published is deleted for good.",
+        "This person’s %(count)d proposed posts that have not been published are deleted for good.",
+        count,
+    )
+    return [sentence % {"count": count}]
+
+
+def carry_out(loss: Loss) -> None:
+    """Delete the proposals of those who lose access for good, and cancel the unsent emails about their proposals.
+
+    If a contact person only gets a new email address, their proposals and posts follow them instead.
+    """
+    if loss.new_address:
+        _move_to_new_account(loss)
+    elif loss.member_leaves or not loss.is_whole_membership:
+        discard(_concerned(loss))
+    _recall_mails(loss)
+
+
+def discard_if_merged_into_former(kept: Member, other: Member) -> None:
+    """Before two members are merged, delete the proposals that would otherwise move to a member that has left."""
+    if kept.status == Member.Status.FORMER:
+        discard(Proposal.objects.filter(member=other))
+
+
+def _concerned(loss: Loss) -> ProposalQuerySet:
+    """Return the member's proposals whose authors lose access."""
+    proposals = Proposal.objects.filter(member=loss.member)
+    if loss.is_whole_membership:
+        return proposals
+    return proposals.filter(author__in=_accounts_with(loss.addresses))
+
+
+def _accounts_with(addresses: set[str]) -> list[User]:
+    """Return the users whose primary email address is one of these, which must be in lower case."""
+    return list(User.objects.alias(address=Lower("email")).filter(address__in=addresses))
+
+
+def _move_to_new_account(loss: Loss) -> None:
+    """Make the account with the contact person's new address the author of their proposals and posts.
+
+    If there is no such account, the present one stays the author. It regains access when it takes the new address.
+    """
+    new_account = User.objects.filter(email__iexact=loss.new_address).first()
+    if new_account is None or was_removed(loss.new_address, loss.member):
+        return
+    _concerned(loss).update(author=new_account)
+    Post.objects.filter(member=loss.member, author__in=_accounts_with(loss.addresses)).update(author=new_account)
+
+
+def _recall_mails(loss: Loss) -> None:
+    """Cancel the unsent emails that tell those who lose access about the decisions on the member's proposals."""
+    topics = [proposal.topic for proposal in Proposal.objects.filter(member=loss.member).only("pk")]
+    topics += [f"proposal:{post.topic}" for post in Post.objects.filter(member=loss.member).only("pk")]
+    decisions = OutgoingMail.objects.filter(topic__in=topics)
+    decisions.alias(address=Lower("to")).filter(address__in=loss.addresses).recall()
