@@ -81,7 +81,7 @@ def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[Mar
             event.marks = [Mark(pgettext("event", "Registration closed"), "neutral", "circle-minus")]
         elif post.pk in full:
             event.marks = [Mark(pgettext("event", "Full"), "neutral", "circle-minus")]
-            event.invitation = gettext("Join the waiting list")
+            event.invitation = pgettext("short label", "Join waiting list")
         else:
             event.invitation = pgettext("event", "Register")
         if not members and not post.admits_guests:

@@ -42,7 +42,7 @@ def shown(post, user) -> tuple[list[str], str]:
         ({"ona": ["Tomas", ONA]}, ["Registered: you and Tomas"], ""),
         ({"ona": [ONA, "Tomas", "Ieva"]}, ["Registered: 3 people"], ""),
         ({"guest": ["A", "B"], "ona": ["Tomas", ONA]}, ["Registered: Tomas", "You are on the waiting list"], ""),
-        ({"guest": ["A", "B", "C"]}, ["Full"], "Join the waiting list"),
+        ({"guest": ["A", "B", "C"]}, ["Full"], "Join waiting list"),
         ({"jonas": ["Jonas", "onaite ona"]}, ["You are registered"], ""),
         ({"jonas": ["Jonas"], "guest": [ONA]}, [], "Register"),
     ],
