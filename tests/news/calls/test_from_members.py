@@ -1,0 +1,230 @@
+"""Tests of a call that a member proposed: its answers reach the author, who can close it."""
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from cluster_portal.desk.models import Snooze
+from cluster_portal.mail.models import Content, OutgoingMail, Subscription
+from members.desk.merging import merge
+from members.models import Representative, User
+from members.people.roles import set_roles
+from members.privacy.erasure import anonymise
+from news import erasure, inviting, mistakes
+from news.calls import forwarding
+from news.models import Post
+from news.tasks import mail_new_posts
+from tests import desk_pages, factories
+from tests.forms import filled_in
+from tests.markup import markup
+from tests.news.calls.answers import answer, link, logged_in, said
+from tests.news.events.moments import at
+from tests.news.events.people import edit, mails
+from tests.processes import after
+
+pytestmark = pytest.mark.django_db
+PAGE = "/naujienos/stendas/"
+FORM = "/renginiai/stendas/atsakymas/"
+CLOSE = "/renginiai/stendas/baigti/"
+WARNING = "el. pašto adresą gaus partnerio ieškantis narys – Gama."
+
+
+@pytest.fixture
+def author(members):
+    """Create an editor of Gama, who reads English."""
+    user = factories.person("author@example.org", language="en")
+    Representative.objects.create(member=members["Gama"], user=user, role="editor")
+    return user
+
+
+@pytest.fixture
+def call(members, author):
+    return factories.call(member=members["Gama"], is_from_member=True, author=author, offers=["pjovimas"])
+
+
+def forwarded() -> list[str]:
+    """Return the quoted text of each email to the author that has not been cancelled."""
+    return [mail.text.split("> ")[1].splitlines()[0] for mail in mails("author")]
+
+
+def deliver() -> None:
+    """Mark the due emails as sent. Their bodies stay, as they do in a demo."""
+    OutgoingMail.objects.filter(status="queued", due_at__lte=timezone.now()).update(
+        status="sent", sent_at=timezone.now()
+    )
+
+
+def remove_author(call: Post) -> None:
+    set_roles(call.member, call.author, [], by=call.author)
+
+
+def test_the_author_gets_the_answer_in_her_language_and_can_reply_to_it(call):
+    beta = logged_in("beta")
+    thanks = beta.post(FORM, {**filled_in(beta.get(PAGE), "text"), "text": "<b>{title}</b>"}, follow=True)
+    assert "atsakymą gavo koordinatorius ir partnerio ieškantis narys" in thanks.text
+    [mail] = mails("author")
+    assert (mail.subject, mail.content.reply_to) == ("Beta has answered your partner search", "beta@example.org")
+    assert ("Ona Beta (beta@example.org)" in mail.text, "&lt;b&gt;{title}" in mail.html) == (True, True)
+    assert mail.confidential
+
+
+def test_both_forms_and_the_invitation_say_first_that_the_author_gets_the_answer(client, call):
+    mail_new_posts()
+    assert WARNING in mails("alfa")[0].text
+    for page in (logged_in("alfa").get(PAGE), client.get(link(call, "alfa"), follow=True)):
+        assert page.text.index(WARNING) < page.text.index("<textarea")
+
+
+def test_only_a_changed_answer_is_emailed_again_and_an_unsent_one_is_replaced_or_recalled(call):
+    answer(call, "beta", "Klaida")
+    answer(call, "beta", "Pirmas")
+    answer(call, "beta", withdraw="")
+    assert (forwarded(), Content.objects.count()) == ([], 0)
+    answer(call, "beta", "Pirmas")
+    deliver()
+    answer(call, "beta", "Pirmas")
+    answer(call, "beta", withdraw="")
+    answer(call, "beta", "Pirmas")
+    assert forwarded() == ["Pirmas"]
+    answer(call, "beta", "Antras")
+    assert forwarded() == ["Pirmas", "Antras"]
+
+
+def test_of_many_changes_in_a_day_the_last_is_sent_a_day_later(call, clock):
+    for number in range(7):
+        answer(call, "beta", str(number))
+        deliver()
+    assert [mail.status for mail in mails("author")] == ["sent"] * forwarding.AT_ONCE + ["queued"]
+    clock(timezone.now() + forwarding.PERIOD)
+    deliver()
+    assert (forwarded(), mails("author")[-1].status) == (["0", "1", "2", "6"], "sent")
+
+
+def test_only_the_author_reads_the_answers_and_only_when_logged_in(client, call):
+    answer(call, "beta", "Nepakartojama")
+    page = logged_in("author").get(PAGE).text
+    assert ("Nepakartojama" in page, "mailto:beta@example.org" in page, CLOSE in page) == (True, True, True)
+    others = [client.get(link(call, "author"), follow=True), logged_in("gama").get(PAGE), logged_in("alfa").get(PAGE)]
+    assert [("Nepakartojama" in page.text, CLOSE in page.text) for page in others] == [(False, False)] * 3
+    answer(call, "beta", withdraw="")
+    assert "Nepakartojama" not in logged_in("author").get(PAGE).text
+
+
+def test_an_answer_that_the_coordinator_records_does_not_reach_the_author(desk, call, members):
+    answer(call, "beta", "Pirmas")
+    answer(call, "beta", withdraw="")
+    desk.post(f"/admin/news/post/{call.pk}/add-answer/", {"member": members["Beta"].pk, "text": "Telefonu"})
+    page = logged_in("author").get(PAGE).text
+    assert (said(call), forwarded(), "Telefonu" in page) == ({"Beta": "Telefonu"}, [], False)
+    assert "Koordinatorius turi atsakymų, kurie čia nerodomi" in page
+    overview = markup(desk.get(f"/admin/news/post/{call.pk}/overview/"))
+    assert ("Atsakymus gauna ir paiešką gali baigti" in overview, "utorius jo nemato" in overview) == (True, True)
+
+
+def test_answers_written_while_the_author_had_no_access_never_reach_her(desk, call, author):
+    answer(call, "alfa", "Ankstesnis")
+    remove_author(call)
+    assert not [mail for mail in mails("author") if mail.kind == "call_answer"]
+    assert "Ankstesnis" not in logged_in("author").get(PAGE).text
+    assert "atsakymus gaunate tik Jūs" in desk.get(f"/admin/news/post/{call.pk}/overview/").text
+    beta = logged_in("beta")
+    thanks = beta.post(FORM, {**filled_in(beta.get(PAGE), "text"), "text": "Slaptas"}, follow=True)
+    assert "ieškantis narys" not in thanks.text
+
+    Representative.objects.create(member=call.member, user=author, role="editor")
+    page = logged_in("author").get(PAGE).text
+    assert ("Ankstesnis" in page, "Slaptas" in page) == (True, False)
+    assert not [mail for mail in mails("author") if mail.kind == "call_answer"]
+
+
+def test_a_form_that_did_not_name_the_author_is_shown_again_before_she_gets_the_answer(call, author):
+    author.representations.all().delete()
+    beta = logged_in("beta")
+    typed = {**filled_in(beta.get(PAGE), "text"), "text": "Dažysime"}
+    Representative.objects.create(member=call.member, user=author, role="editor")
+    warned = beta.post(FORM, typed)
+    assert (warned.status_code, WARNING in warned.text, forwarded()) == (422, True, [])
+    beta.post(FORM, filled_in(warned, "text"))
+    assert forwarded() == ["Dažysime"]
+
+
+def test_another_member_on_the_post_ends_the_forwarding_and_corrects_the_unsent_invitations(desk, call):
+    mail_new_posts()
+    answer(call, "beta", "Nepakartojama")
+    edit(desk, call, member=factories.member("Delta").pk)
+    assert (forwarded(), "Nepakartojama" in logged_in("author").get(PAGE).text) == ([], False)
+    assert ["ieškantis narys" in mail.text for mail in mails("alfa")] == [False]
+
+
+def test_the_proposing_member_cannot_answer_but_its_person_can_for_another_member(desk, call, members, author):
+    assert "<textarea" not in logged_in("gama").get(PAGE).text
+    assert answer(call, "gama").status_code == 422
+    desk.post(f"/admin/news/post/{call.pk}/add-answer/", {"member": members["Gama"].pk})
+    assert said(call) == {}
+    Representative.objects.create(member=members["Beta"], user=author, role="editor")
+    assert logged_in("author").get(PAGE).text.count("<textarea") == 1
+
+
+def test_the_proposing_member_is_not_invited(call, members, coordinator):
+    members["Gama"].offers = ["pjovimas"]
+    members["Gama"].save()
+    Subscription.objects.create(address="gama@example.org", announcement="news", wanted=True, language="lt")
+    Post.objects.update(is_mailed=True, to_members_by=coordinator)
+    mail_new_posts()
+    assert sorted(inviting.invitations(call).values_list("to", flat=True)) == ["alfa@example.org", "beta@example.org"]
+    assert list(call.matching_members()) == [members["Alfa"]]
+
+
+@pytest.mark.parametrize("how", ["account", "address", "age", "removal", "merge", "post", "mistake"])
+def test_the_text_leaves_the_outbox_with_the_answer(desk, call, members, coordinator, clock, how):
+    answer(call, "beta", "Nepakartojama")
+    OutgoingMail.objects.update(status="failed")
+    if how == "account":
+        Representative.objects.filter(member=members["Beta"]).update(role="editor")
+        anonymise(User.objects.get(email="beta@example.org"))
+    elif how == "address":
+        erasure.forget("beta@example.org")
+    elif how == "age":
+        clock(at(15, 9) + timedelta(days=730))
+        erasure.erase_old(timedelta(days=730))
+    elif how == "removal":
+        who = call.answers.get().pk
+        desk.post(f"/admin/news/post/{call.pk}/remove-answer/?who={who}", {"who": who})
+    elif how == "merge":
+        answer(call, "alfa", "Vėlesnis")
+        merge(members["Alfa"], members["Beta"], {}, coordinator)
+    elif how == "post":
+        call.delete()
+    else:
+        mistakes.detach(members["Beta"])
+    assert not Content.objects.filter(text__contains="Nepakartojama").exists()
+    assert not OutgoingMail.objects.filter(status="failed").exists()
+
+
+def test_the_author_closes_the_search_after_a_confirmation(call, author):
+    mail_new_posts()
+    client = logged_in("author")
+    assert (client.get(CLOSE).status_code, Post.objects.get().takes_answers) == (200, True)
+    assert logged_in("gama").post(CLOSE).status_code == 403
+    assert [client.post(CLOSE).status_code for _press in range(2)] == [302, 302]
+    call.refresh_from_db()
+    assert (call.takes_answers, call.sequence, mails("alfa")) == (False, 1, [])
+    assert call.events.get(is_closed_early=True).pgh_context.metadata["user"] == author.pk
+
+
+def test_the_desks_to_do_names_the_member_and_returns_when_it_closes_the_search(desk, call, coordinator, clock):
+    answer(call, "beta")
+    assert "pasiūlė Gama" in desk.get("/admin/").text
+    Snooze.objects.create(user=coordinator, source="calls-answered", key=call.pk, snoozed_at=at(5, 9))
+    clock(at(6, 9))
+    assert "calls-answered" not in desk_pages.waits(desk)
+    logged_in("author").post(CLOSE)
+    assert "calls-answered" in desk_pages.waits(desk)
+
+
+@pytest.mark.django_db(transaction=True)
+def test_closing_that_waited_while_the_author_was_removed_is_refused(call):
+    client = logged_in("author")
+    refused = after(lambda: remove_author(call), lambda: client.post(CLOSE))
+    assert (refused.status_code, Post.objects.get().takes_answers) == (403, True)
