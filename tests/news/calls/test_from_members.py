@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 import pytest
+from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.desk.models import Snooze
@@ -118,7 +119,7 @@ def test_an_answer_that_the_coordinator_records_does_not_reach_the_author(desk, 
     page = logged_in("author").get(PAGE).text
     assert (said(call), forwarded(), "Telefonu" in page) == ({"Beta": "Telefonu"}, [], False)
     assert "Koordinatorius turi atsakymų, kurie čia nerodomi" in page
-    overview = markup(desk.get(f"/admin/news/post/{call.pk}/overview/"))
+    overview = markup(desk.get(reverse("admin:news_post_overview", args=[call.pk])))
     assert ("Atsakymus gauna ir paiešką gali baigti" in overview, "utorius jo nemato" in overview) == (True, True)
 
 
@@ -127,7 +128,7 @@ def test_answers_written_while_the_author_had_no_access_never_reach_her(desk, ca
     remove_author(call)
     assert not [mail for mail in mails("author") if mail.kind == "call_answer"]
     assert "Ankstesnis" not in logged_in("author").get(PAGE).text
-    assert "atsakymus gaunate tik Jūs" in desk.get(f"/admin/news/post/{call.pk}/overview/").text
+    assert "atsakymus gaunate tik Jūs" in desk.get(reverse("admin:news_post_overview", args=[call.pk])).text
     beta = logged_in("beta")
     thanks = beta.post(FORM, {**filled_in(beta.get(PAGE), "text"), "text": "Slaptas"}, follow=True)
     assert "ieškantis narys" not in thanks.text
@@ -216,7 +217,7 @@ def test_the_author_closes_the_search_after_a_confirmation(call, author):
 def test_the_desks_to_do_names_the_member_and_returns_when_it_closes_the_search(desk, call, coordinator, clock):
     answer(call, "beta")
     assert "pasiūlė Gama" in desk.get("/admin/").text
-    Snooze.objects.create(user=coordinator, source="calls-answered", key=call.pk, snoozed_at=at(5, 9))
+    Snooze.objects.create(person=coordinator, source="calls-answered", record=call.pk, snoozed_at=at(5, 9))
     clock(at(6, 9))
     assert "calls-answered" not in desk_pages.waits(desk)
     logged_in("author").post(CLOSE)
