@@ -9,7 +9,7 @@ from django.utils import timezone
 from cluster_portal.mail.models import Content, OutgoingMail
 from members.desk.merging import merge
 from members.desk.steps import end_confirmed, take_step
-from members.models import Departure, Member, User
+from members.models import Departure, Member, MembershipStep, User
 from members.people import shutting_out
 from members.people.roles import set_roles
 from news.models import Picture, Proposal
@@ -104,7 +104,7 @@ def test_those_of_a_suspended_member_stay_but_no_email_about_them_leaves(desk, a
     assert "3 nario pasiūlyti įrašai bus paslėpti" in desk.get(page).text
     desk.post(page, {"reason": "Nemoka."})
     # Every step on a member that is not active shuts its people out once more.
-    take_step(alfa, "end_founding", reason="Paprašė.")
+    take_step(alfa, MembershipStep.Kind.END_FOUNDING, reason="Paprašė.")
     assert (len(authors(alfa)), still_emailed()) == (3, [])
 
 
