@@ -9,6 +9,7 @@ from functools import cache
 from django.db.models import Exists
 from django.utils.translation import gettext_lazy as _
 
+import applications.ballot.waiting
 import applications.desk.admin
 import applications.desk.dossier
 import applications.desk.reports
@@ -104,7 +105,7 @@ import news.writing
 from applications.models import Application, DecisionRule
 from cluster_portal.desk import entrance, log, navigation, rows, site, start_page
 from cluster_portal.desk.navigation import Page
-from cluster_portal.desk.permissions import DeskArea, works_on
+from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
 from cluster_portal.identity import cluster_file, current
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail import files, kinds, topics
@@ -116,6 +117,7 @@ from cluster_portal.page_cache import generation
 from cluster_portal.reports import building, tables
 from members.models import Area, FeeClass, Mailing, Member, Tag, User
 from members.models.mailings import MEMBERS_OF_EVENT
+from members.permissions import Roles
 from news.models import Post
 
 
@@ -387,9 +389,9 @@ def register_account_hooks() -> None:
     also loses proposals, places at events and queued members-only emails.
     """
     members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
-        "is_coordinator": "admin:index",
-        "is_voter": "ballots:list",
-        "is_representative": "my-organisation",
+        "admin:index": is_coordinator,
+        "ballots:list": lambda user: bool(applications.ballot.waiting.waiting_for_vote_of(user)),
+        "for-members": lambda user: Roles(user).has_start_page,
     }
     members.people.addresses.MOVED_ALONG += [
         Subscription.objects.move,

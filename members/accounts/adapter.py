@@ -5,6 +5,7 @@ the page after a log-in.
 """
 
 import time
+from collections.abc import Callable
 from typing import Any
 from urllib.parse import urlsplit, urlunsplit
 
@@ -34,11 +35,11 @@ from members.accounts.log_ins import record, steps
 from members.accounts.one_time_link import came_by_link
 from members.models import AccountChange, LogIn, User
 from members.people.addresses import move_along
-from members.permissions import Roles
+from members.permissions import signed_in
 
-# Maps an attribute of `Roles` to the URL name of the page after a log-in. The first role that the user has wins.
-# `contents.py` fills this.
-PAGE_AFTER_LOG_IN: dict[str, str] = {}
+# Maps the URL name of a page to the test of whether a user's log-in leads there. The first test that the user passes
+# wins. `contents.py` fills this.
+PAGE_AFTER_LOG_IN: dict[str, Callable[[User], bool]] = {}
 # Emails that anyone can trigger for any address, by entering it in the sign-up form, the log-in form or their own
 # account settings.
 TO_STRANGERS = {f"account/email/{name}" for name in ("email_confirmation", "unknown_account")}
@@ -187,13 +188,12 @@ class AccountAdapter(DefaultAccountAdapter):
         return super().get_email_verification_redirect_url(email_address)
 
     def get_login_redirect_url(self, request: HttpRequest) -> str:
-        """Return the URL path of the page to open after a log-in, which depends on the user's role.
+        """Return the URL path of the page to open after a log-in, unless the request names one in `next`.
 
-        It is the page of their first role in PAGE_AFTER_LOG_IN, or LOGIN_REDIRECT_URL if they have none of those roles.
+        It is the first page in PAGE_AFTER_LOG_IN that is for the user, or else LOGIN_REDIRECT_URL.
         """
-        roles = Roles(request.user)
-        for role, url_name in PAGE_AFTER_LOG_IN.items():
-            if getattr(roles, role):
+        for url_name, is_for in PAGE_AFTER_LOG_IN.items():
+            if is_for(signed_in(request)):
                 return reverse(url_name)
         return reverse(settings.LOGIN_REDIRECT_URL)
 

@@ -15,6 +15,7 @@ from allauth.mfa.models import Authenticator
 from django.test import Client
 from django.urls import reverse
 
+from applications.workflow.voting import cast_vote
 from cluster_portal.base.required import required
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import OutgoingMail, Subscription
@@ -72,19 +73,35 @@ def test_a_stranger_learns_not_whether_an_address_has_an_account(client, form, d
     assert counts in ({"yra@example.org", "nera@example.org"}, set())
 
 
-def test_after_logging_in_each_role_is_at_its_work(client, coordinator, founders, applicant):
-    owner = factories.person("owner@example.org")
-    Representative.objects.create(member=factories.member(), user=owner, role=Representative.Role.OWNER)
-    places = {
-        coordinator: reverse("admin:index"),
-        founders[0].voter: reverse("ballots:list"),
-        owner: reverse("my-organisation"),
-        applicant: reverse("applications:list"),
-    }
-    for user, place in places.items():
-        answer = client.post("/paskyra/login/", {"login": user.email, "password": factories.PASSWORD})
-        assert answer.url == place
-        client.logout()
+def log_in(client, user, **data):
+    """Log the user in with a password, and return the URL to which that leads."""
+    client.logout()
+    return client.post("/paskyra/login/", {"login": user.email, "password": factories.PASSWORD, **data}).url
+
+
+def test_the_log_in_leads_members_people_to_their_start_page_and_others_to_their_work(
+    client, coordinator, founders, applicant
+):
+    def owner_of(member):
+        return Representative.objects.create(member=member, user=factories.person(), role="owner").user
+
+    contact_person = factories.person()
+    member = factories.member(contact_email=contact_person.email)
+    owner = owner_of(member)
+    Representative.objects.create(member=member, user=coordinator, role="editor")
+    for user in (owner, contact_person, founders[0].voter, owner_of(factories.member(status="suspended"))):
+        assert log_in(client, user) == "/nariams/"
+    assert log_in(client, coordinator) == "/admin/"
+    assert log_in(client, applicant) == "/prasymai/"
+    assert log_in(client, owner_of(factories.member(status="former"))) == "/prasymai/"
+    assert log_in(client, owner, next="/naujienos/") == "/naujienos/"
+
+
+def test_the_log_in_leads_a_voter_to_the_ballots_until_the_founder_has_voted(client, coordinator, founders, applicant):
+    application = factories.voting(applicant, coordinator)
+    assert log_in(client, founders[0].voter) == "/balsavimai/"
+    cast_vote(application, founders[0].voter, "for")
+    assert log_in(client, founders[0].voter) == "/nariams/"
 
 
 ANONYMOUS_PAGES = [

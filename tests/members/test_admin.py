@@ -89,7 +89,7 @@ def test_a_new_person_gets_an_email_and_logs_in_by_a_code(desk, client, founders
     client.logout()
     client.post("/en/account/login/code/", {"email": user.email})
     code = OutgoingMail.objects.get(subject="Your log-in code").text.split("\n\n")[2].strip()
-    assert client.post("/en/account/login/code/confirm/", {"code": code}).url == "/en/ballots/"
+    assert client.post("/en/account/login/code/confirm/", {"code": code}).url == "/en/for-members/"
     assert EmailAddress.objects.get(user=user).verified is True
 
 
