@@ -4,6 +4,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from members.models import Member
+from news.calls.upkeep import withdraw
 
 
 def effects(member: Member) -> list[str]:
@@ -30,5 +31,5 @@ def detach(member: Member) -> None:
     member.posts.update(member=None, is_from_member=False, author=None, updated_at=now)
     # At events without guests the registrations keep their member, which is how its people are recognised as excluded.
     member.registrations.filter(post__admits_guests=True).update(member=None, organisation=member.name)
-    member.call_answers.standing().update(is_withdrawn=True, changed_at=now)
+    withdraw(member.call_answers.all())
     member.partnerships.all().delete()
