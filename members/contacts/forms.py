@@ -61,7 +61,7 @@ class DetailsAndListingForm(DetailsForm):
 
     # Radio buttons, unlike a checkbox, tell “no” from a request that lacks the field.
     in_contacts = forms.NullBooleanField(
-        label=_("Show you in the members’ contacts?"),
+        label=_("May we show you in the contacts?"),
         help_text=_(
             "Logged-in members would see your name, job title, organisation, email address and phone number. The"
             " public would not."

@@ -145,11 +145,13 @@ def test_a_members_page_shows_its_listed_people_only_to_members(client, alfa, on
 
 @pytest.mark.parametrize(("answer", "choice"), [("yes", True), ("no", False)])
 def test_either_answer_ends_the_question_even_if_sent_twice(client, newcomer, answer, choice):
-    assert question_for(newcomer)
+    assert ANSWER in markup(client.get(reverse("for-members")))
     for _press in range(2):
         assert client.post(ANSWER, {"answer": answer}).url == reverse("for-members")
     assert choice_of(newcomer) is choice
-    assert question_for(newcomer) is None
+    start_page = markup(client.get(reverse("for-members")))
+    assert ANSWER not in start_page
+    assert ("1 kontaktas iš 1 organizacijos" in start_page) is choice
 
 
 def test_a_request_without_an_answer_decides_nothing(client, newcomer):
