@@ -1,0 +1,31 @@
+"""The membership steps: changing founder or coordinator status, suspending, ending and readmitting."""
+
+from datetime import date
+
+from cluster_portal.desk.steps import StepRefused
+from members.desk.steps.applying import apply_step
+from members.desk.steps.base import MemberStep
+from members.desk.steps.departures import end_confirmed
+from members.desk.steps.founders import Appointment, EndOfFounding, Founding
+from members.desk.steps.status import EndOfMembership, EndOfSuspension, Readmission, Suspension
+from members.models import Member, User
+
+__all__ = ["STEPS", "MemberStep", "StepRefused", "end_confirmed", "legal_steps", "take_step"]
+
+# The steps by kind, in the order of their buttons. The kind is also part of the step's URL.
+STEPS: dict[str, type[MemberStep]] = {
+    step.kind: step
+    for step in (Founding, EndOfFounding, Appointment, Suspension, EndOfSuspension, EndOfMembership, Readmission)
+}
+
+
+def legal_steps(member: Member) -> list[tuple[str, type[MemberStep]]]:
+    """Return the changes of membership, such as suspension, that are possible now, as (kind, form class) pairs."""
+    return [(kind, step) for kind, step in STEPS.items() if not step.obstacle(member)]
+
+
+def take_step(
+    member: Member, kind: str, by: User | None = None, day: date | None = None, reason: str = "", tells: bool = False
+) -> None:
+    """Apply the change of membership `kind`, such as "suspend", without its form. See `apply_step`."""
+    apply_step(STEPS[kind], member, by=by, day=day, reason=reason, tells=tells)

@@ -1,0 +1,103 @@
+"""Checking the date of a change of membership, and applying the change."""
+
+from datetime import date
+from typing import TYPE_CHECKING
+
+from django.db import transaction
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.database import lock_table
+from cluster_portal.base.dates import short_date
+from cluster_portal.desk.steps import StepRefused
+from members import emails
+from members.models import Departure, Member, MembershipStep, User
+from members.people import shutting_out
+
+if TYPE_CHECKING:
+    from members.desk.steps.base import MemberStep
+
+Kind = MembershipStep.Kind
+Status = Member.Status
+
+
+def apply_step(
+    step_class: type["MemberStep"],
+    member: Member,
+    by: User | None = None,
+    day: date | None = None,
+    reason: str = "",
+    tells: bool = False,
+) -> None:
+    """Apply and record a change of membership, such as `Suspension`, from `day` (today by default).
+
+    If `tells` is true, the member's representatives get an email. A change of a founder's status is always announced to
+    the founders' voters. If the member has given notice to leave, `day` may be in the future. The notice is then only
+    confirmed, and `end_confirmed` ends the membership on that day.
+
+    This locks the member table and runs in one transaction. Raise StepRefused if the member's state or the date does
+    not allow the change.
+    """
+    kind = step_class.kind
+    day = day or timezone.localdate()
+    with transaction.atomic():
+        # The whole table is locked because only one member may be the coordinator.
+        lock_table(Member)
+        locked = Member.objects.select_for_update().get(pk=member.pk)
+        refusal = step_class.obstacle(locked) or date_error(locked, kind, day)
+        if refusal:
+            raise StepRefused(refusal)
+        step = MembershipStep(member=locked, kind=kind, day=day, reason=reason, joined_on=locked.joined_on, by=by)
+        departure = pending_departure(locked, kind)
+        if departure and day > timezone.localdate():
+            departure.confirmed_day = day
+            departure.confirmed_reason = reason
+            departure.confirmed_by = by
+            departure.confirmed_at = step.made_at
+            departure.save()
+        else:
+            step.save()
+            # Collect the people who may lose access first, because the step may remove some of them.
+            loss = shutting_out.loss_of_membership(locked, leaves=kind == Kind.END)
+            step_class.make(locked, day)
+            if locked.status != Status.ACTIVE:
+                shutting_out.shut_out(loss)
+            if departure:
+                departure.decide(Departure.Outcome.ACCEPTED, by)
+                departure.save()
+            if kind in MembershipStep.OF_STATUS and locked.is_founder:
+                emails.founder_status_changed(locked, by)
+        if tells:
+            emails.membership_step(step)
+
+
+def pending_departure(member: Member, kind: str) -> Departure | None:
+    """Return the member's pending notice to leave, or None if it has none.
+
+    `kind` is the change of membership being made. The result is None for every kind but "end".
+    """
+    if kind != Kind.END:
+        return None
+    return Departure.waiting_of(member)
+
+
+def date_error(member: Member, kind: str, day: date) -> str:
+    """Return why the change of membership `kind` cannot take effect on `day`, or an empty string if it can."""
+    today = timezone.localdate()
+    if pending_departure(member, kind):
+        if day > today + Departure.AHEAD:
+            return _("Choose a day no later than a year from now.")
+    elif kind == Kind.END and day > today:
+        return _(
+            "The date is in the future: a membership can be ended in advance only if the member has announced that it"
+            " is leaving."
+        )
+    elif day > today:
+        return _("The date cannot be in the future.")
+    if member.joined_on and day < member.joined_on:
+        message = _("The member joined on %(day)s: enter that date or a later one.")
+        return message % {"day": short_date(member.joined_on)}
+    last = member.steps.filter(kind__in=MembershipStep.OF_STATUS).first()
+    if last and day < last.day:
+        return _("The previous step is dated %(day)s: enter that date or a later one.") % {"day": short_date(last.day)}
+    return ""

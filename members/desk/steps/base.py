@@ -1,0 +1,177 @@
+"""The form that all membership steps share: it asks for a date and a reason, and previews the effects."""
+
+from datetime import date
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from django import forms
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.dates import short_date
+from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.mail.outbox import Letter, MailPreview
+from members import emails
+from members.desk.steps.applying import apply_step, date_error, pending_departure
+from members.models import Departure, Member, MembershipStep, User
+from members.people import shutting_out
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+
+class MemberStep(Step):
+    """The base of membership steps. Its form asks for a date, a reason and whether to email the representatives.
+
+    A subclass sets `kind`, `title` and `done`, and implements `obstacle`, `effects` and `make`.
+    """
+
+    kind: ClassVar[str]
+
+    prompts = {"reason": gettext_lazy("Give the reason: it stays on record."), "day": gettext_lazy("Choose the day.")}
+
+    day = forms.DateField(
+        label=gettext_lazy("From which day"),
+        required=False,
+        widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
+    )
+    reason = forms.CharField(label=gettext_lazy("Reason"), max_length=500, required=False)
+    tells = forms.BooleanField(label=gettext_lazy("Email its representatives"), required=False, initial=True)
+
+    def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
+        """Create the form for a change of membership, such as a suspension, dated today by default.
+
+        When ending the membership of a member that has given notice to leave, the date and reason come from that
+        notice. The checkbox for emailing the member's representatives is removed if there is no email to send.
+        """
+        # The departure that the member has announced. Only the step that ends a membership uses it.
+        self.announced = pending_departure(record, self.kind)
+        super().__init__(*args, record=record, **kwargs)
+        self.initial["day"] = timezone.localdate()
+        latest_day = timezone.localdate()
+        if self.announced:
+            self.initial["day"] = self.announced.confirmed_day or self.announced.day
+            self.initial["reason"] = self.announced.confirmed_reason or self.announced.reason
+            latest_day += Departure.AHEAD
+        self.fields["day"].widget.attrs["max"] = latest_day.isoformat()
+        self.fields["reason"].required = self.kind in MembershipStep.WITH_REASON
+        self.letters = self.email()
+        if not self.letters:
+            del self.fields["tells"]
+
+    @property
+    def ends_access(self) -> bool:
+        """Return whether this action takes access away from the member's people. This base class returns False."""
+        return False
+
+    @classmethod
+    def effects(cls, member: Member) -> list[str]:
+        """Return the sentences that tell the user what this change of membership will do. Subclasses implement it."""
+        raise NotImplementedError
+
+    @classmethod
+    def make(cls, member: Member, day: date) -> None:
+        """Apply this change of membership from `day` and save the member. Subclasses implement it.
+
+        The caller must hold the member's row lock.
+        """
+        raise NotImplementedError
+
+    def state(self) -> str:
+        """Return the time at which the member's notice to leave last changed, as ISO text, or "" without a notice.
+
+        That is when staff confirmed the notice or, if they have not, when it was given. The form compares this value on
+        submit, to notice a change that was made while the page was open.
+        """
+        if not self.announced:
+            return ""
+        changed_at = self.announced.confirmed_at or self.announced.asked_at
+        return changed_at.isoformat()
+
+    def why_stale(self) -> str:
+        """Return the error saying that the member's notice to leave was withdrawn, changed or confirmed meanwhile."""
+        if not self.announced:
+            return _(
+                "While this page was open, the member’s representatives withdrew their notice: the member stays. Its"
+                " membership has not been ended."
+            )
+        if not self.announced.confirmed_at:
+            return _("The member’s representatives have meanwhile changed what they ask for. Look at it again.")
+        confirmed = _("Since you opened this page, %(person)s has confirmed that the membership ends on %(day)s.")
+        return confirmed % {"person": self.announced.confirmed_by, "day": short_date(self.announced.confirmed_day)}
+
+    def clean_day(self) -> date:
+        """Return the entered date, or today if the field was left empty."""
+        return self.cleaned_data["day"] or timezone.localdate()
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse a date on which this change of membership cannot take effect.
+
+        The check for an outdated page runs first, because the allowed dates depend on the member's notice to leave.
+        """
+        cleaned = super().clean()
+        if "day" in cleaned:
+            error = date_error(self.record, self.kind, cleaned["day"])
+            if error:
+                self.add_error("day", error)
+        return cleaned
+
+    def preview(self) -> Preview:
+        """Describe the effects of this change of membership and the emails it sends, for the confirmation page."""
+        sentences = self.effects(self.record)
+        if self.ends_access:
+            loss = shutting_out.loss_of_membership(self.record, leaves=self.kind == MembershipStep.Kind.END)
+            sentences += shutting_out.preview(loss)
+        if self.announced:
+            details = {
+                "person": self.announced.asked_by,
+                "day": short_date(self.announced.day),
+                "reason": self.announced.reason,
+            }
+            future_note = _(
+                "If the date is in the future, all of this happens on that day. Until then the member’s representatives"
+                " can withdraw it, and you can confirm another day."
+            )
+            announcement = _("%(person)s has announced that the member leaves from %(day)s: %(reason)s")
+            sentences = [announcement % details, *sentences, future_note]
+        return Preview(sentences, letters=self.letters)
+
+    def email(self) -> list[Letter]:
+        """Render, without sending, the emails about this change of membership for the member's representatives.
+
+        They use the form's current date and reason. The list is empty unless the change affects the member's status.
+        """
+        if self.kind not in MembershipStep.OF_STATUS:
+            return []
+        try:
+            day = self.fields["day"].clean(self["day"].value())
+        except forms.ValidationError:
+            day = None
+        step = MembershipStep(
+            member=self.record,
+            kind=self.kind,
+            day=day or timezone.localdate(),
+            reason=self["reason"].value() or _("(the reason that you give)"),
+        )
+        preview = MailPreview()
+        emails.membership_step(step, put=preview)
+        return preview.letters
+
+    def take(self, by: User) -> "StrOrPromise":
+        """Apply the change of membership with the form's date and reason, and return the success message.
+
+        The member's representatives are emailed if the user chose that. A future date only schedules the end of the
+        membership.
+        """
+        day = self.cleaned_data["day"]
+        apply_step(
+            type(self),
+            self.record,
+            by=by,
+            day=day,
+            reason=self.cleaned_data["reason"],
+            tells=self.cleaned_data.get("tells", False),
+        )
+        if day > timezone.localdate():
+            return _("Confirmed: the membership ends on %(day)s.") % {"day": short_date(day)}
+        return self.done

@@ -1,0 +1,150 @@
+"""The steps that change who the founders are, and which of them is the coordinator."""
+
+from datetime import date
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, ngettext
+
+from members.desk.steps.base import MemberStep
+from members.models import Member, MembershipStep, Representative, User
+from members.people import shutting_out
+
+Kind = MembershipStep.Kind
+Status = Member.Status
+
+
+class Founding(MemberStep):
+    """The step that makes an active member a founder."""
+
+    kind = Kind.FOUND
+    title = gettext_lazy("Make it a founder")
+    done = gettext_lazy("The member is a founder now.")
+
+    @classmethod
+    def obstacle(cls, member: Member) -> str:
+        """Return why the member cannot become a founder, or an empty string if it can."""
+        if member.is_founder:
+            return _("Nothing was changed: the member is a founder already.")
+        if member.status != Status.ACTIVE:
+            return _("Only an active member can become a founder.")
+        return ""
+
+    @classmethod
+    def effects(cls, member: Member) -> list[str]:
+        """Return the sentences that tell the user, before confirming, what making the member a founder will do."""
+        return [
+            _(
+                "The member has one vote on every application that is put to the vote from now on, and counts for the"
+                " quorum of each."
+            ),
+            _(
+                "Where a vote is under way nothing changes: who is entitled and how many must vote was fixed when it"
+                " opened."
+            ),
+            _("The pages, the directory and the open data name it as a founder."),
+            _("A person may vote for it 24 hours after you have given them the role of voter."),
+            _("The change is kept in the member’s history with your name, and can be undone."),
+        ]
+
+    @classmethod
+    def make(cls, member: Member, day: date) -> None:
+        """Make the member a founder."""
+        member.is_founder = True
+        member.save()
+
+
+class EndOfFounding(MemberStep):
+    """The step that turns a founder into an ordinary member and removes its voters."""
+
+    kind = Kind.END_FOUNDING
+    title = gettext_lazy("End its founder status")
+    done = gettext_lazy("The member is no longer a founder.")
+
+    @classmethod
+    def obstacle(cls, member: Member) -> str:
+        """Return why the member cannot stop being a founder, or an empty string if it can."""
+        if not member.is_founder:
+            return _("Nothing was changed: the member is not a founder.")
+        if member.is_coordinator:
+            return _("The coordinator must be a founder: appoint another coordinator first.")
+        return ""
+
+    @classmethod
+    def effects(cls, member: Member) -> list[str]:
+        """Return sentences that explain to the user that the founder loses its vote, and which people lose access."""
+        sentences = [
+            _("It stays a member, but has no vote on the applications that are put to the vote from now on."),
+            _(
+                "Where a vote is under way it is still counted among those entitled, but it can no longer vote; a vote "
+                "already cast stays."
+            ),
+        ]
+        voter_count = member.representatives.filter(role=Representative.Role.VOTER).count()
+        if voter_count:
+            message = ngettext(
+                "%(count)d person loses the role of voter.", "%(count)d people lose the role of voter.", voter_count
+            )
+            sentences.append(message % {"count": voter_count})
+        else:
+            sentences.append(_("Nobody has the role of voter in it."))
+        with_other_role = member.representatives.exclude(role=Representative.Role.VOTER).values("user")
+        for person in User.objects.filter(representations__member=member).exclude(pk__in=with_other_role):
+            sentences += shutting_out.preview_of_removal(member, person)
+        sentences += [
+            _("The pages, the directory and the open data no longer name it as a founder."),
+            _(
+                "The change is kept in the member’s history with your name; to undo it, make it a founder and choose"
+                " voters again."
+            ),
+        ]
+        return sentences
+
+    @classmethod
+    def make(cls, member: Member, day: date) -> None:
+        """End the member's founder status and delete its voter roles."""
+        member.is_founder = False
+        member.save()
+        with shutting_out.removing(member.representatives.all()):
+            member.representatives.filter(role=Representative.Role.VOTER).delete()
+
+
+class Appointment(MemberStep):
+    """The step that makes an active founder the coordinator in place of the current one."""
+
+    kind = Kind.COORDINATE
+    title = gettext_lazy("Appoint it as coordinator")
+    done = gettext_lazy("The member coordinates the cluster now.")
+
+    @classmethod
+    def obstacle(cls, member: Member) -> str:
+        """Return why the member cannot become the coordinator, or an empty string if it can."""
+        if member.is_coordinator:
+            return _("Nothing was changed: the member coordinates the cluster already.")
+        if not member.is_active_founder:
+            return _("Only an active founder can coordinate the cluster.")
+        return ""
+
+    @classmethod
+    def effects(cls, member: Member) -> list[str]:
+        """Return the sentences that tell the user, before confirming, what making the member coordinator will do."""
+        sentences = [_("The pages and the open data name it as the coordinator, who answers for personal data.")]
+        for current in Member.objects.filter(is_coordinator=True):
+            sentences.append(_("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": current})
+        sentences += [
+            _(
+                "No vote changes, neither those under way nor later ones: the coordinator has one vote, as every"
+                " founder has."
+            ),
+            _("Who may work at this desk stays as it is: that right is each person’s own."),
+            _("The change is kept in the histories of both with your name, and can be undone."),
+        ]
+        return sentences
+
+    @classmethod
+    def make(cls, member: Member, day: date) -> None:
+        """Make this member the cluster's coordinating organisation, and take that status from the current one."""
+        for current in Member.objects.filter(is_coordinator=True):
+            current.is_coordinator = False
+            current.save()
+        member.is_coordinator = True
+        member.save()

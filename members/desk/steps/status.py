@@ -1,0 +1,134 @@
+"""The steps that suspend, end and restore a membership."""
+
+from datetime import date
+from typing import ClassVar
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.base.dates import short_date
+from members.desk.steps.base import MemberStep
+from members.fees.desk.membership import AsksAboutFees, ProposesFirstFees
+from members.models import Member, MembershipStep
+
+Kind = MembershipStep.Kind
+Status = Member.Status
+
+
+class StatusStep(MemberStep):
+    """The base of steps that change a member's status from one of `sources` to `status`.
+
+    The coordinator's status cannot be changed.
+    """
+
+    sources: ClassVar[tuple[str, ...]]
+    status: ClassVar[str]
+
+    @property
+    def ends_access(self) -> bool:
+        """Return whether the member's new status is suspended or former, so that its people lose access."""
+        return self.status != Status.ACTIVE
+
+    @classmethod
+    def obstacle(cls, member: Member) -> str:
+        """Return why the member cannot get the new status, or an empty string if it can."""
+        if member.is_coordinator:
+            return _("The member coordinates the cluster: appoint another coordinator first.")
+        if member.status in cls.sources:
+            return ""
+        return _("Nothing was changed: the status is now “%(status)s”.") % {"status": member.get_status_display()}
+
+    @classmethod
+    def effects(cls, member: Member) -> list[str]:
+        """Return the sentences that tell the user what suspending, ending or restoring this membership will do."""
+        if cls.status == Status.ACTIVE:
+            sentences = cls._effects_of_activation(member)
+        else:
+            sentences = cls._effects_of_deactivation(member)
+        if member.is_founder:
+            sentences.append(_("Its representatives and the voters of all founders get an email about its vote."))
+        if not member.representatives.exists():
+            sentences.append(_("It has no representatives."))
+        sentences.append(_("The change is kept in the member’s history with your name, and can be undone."))
+        return sentences
+
+    @classmethod
+    def _effects_of_activation(cls, member: Member) -> list[str]:
+        """Return the sentences that tell the user what reactivating a suspended or former member will do."""
+        sentences = [_("The page is shown again in the directory and the open data.")]
+        if member.status == Status.SUSPENDED:
+            # The representatives of a suspended member can already edit its page.
+            sentences.append(_("Its representatives get the cluster’s announcements again."))
+        else:
+            sentences.append(_("Its representatives may edit the page and get the cluster’s announcements again."))
+        if member.status == Status.FORMER:
+            ending = member.steps.filter(kind=Kind.END).first()
+            if ending:
+                message = _(
+                    "It joins again on the day that you give. If its membership was ended by mistake, give the day of"
+                    " that, %(day)s: then its day of joining stays as it was."
+                )
+                sentences.append(message % {"day": short_date(ending.day)})
+        if member.is_founder:
+            sentences.append(_("As a founder it votes on every application that is put to the vote from now on."))
+        return sentences
+
+    @classmethod
+    def _effects_of_deactivation(cls, member: Member) -> list[str]:
+        """Return the sentences that tell the user what suspending or ending this membership will do."""
+        sentences = [_("The page disappears from the directory, the search and the open data, but is not deleted.")]
+        if cls.status == Status.SUSPENDED:
+            sentences.append(_("Its representatives may still edit the page, but get no announcements."))
+        else:
+            sentences.append(_("Its representatives can no longer edit the page and get no announcements."))
+        if member.is_founder:
+            sentences.append(
+                _(
+                    "As a founder it can no longer vote. Where a vote is under way it is still counted among those "
+                    "entitled; a vote already cast stays."
+                )
+            )
+        return sentences
+
+    @classmethod
+    def make(cls, member: Member, day: date) -> None:
+        """Save the member with this action's status, which is active, suspended or former.
+
+        A former member that is readmitted gets `day` as its new joining date, unless that is the day on which it left.
+        """
+        if member.status == Status.FORMER and not member.steps.filter(kind=Kind.END, day=day).exists():
+            member.joined_on = day
+        member.status = cls.status
+        member.save()
+
+
+class Suspension(StatusStep):
+    kind = Kind.SUSPEND
+    sources = (Status.ACTIVE,)
+    status = Status.SUSPENDED
+    title = gettext_lazy("Suspend the membership")
+    done = gettext_lazy("The membership is suspended.")
+
+
+class EndOfSuspension(StatusStep):
+    kind = Kind.RETURN
+    sources = (Status.SUSPENDED,)
+    status = Status.ACTIVE
+    title = gettext_lazy("End the suspension")
+    done = gettext_lazy("The membership is active again.")
+
+
+class EndOfMembership(AsksAboutFees, StatusStep):
+    kind = Kind.END
+    sources = (Status.ACTIVE, Status.SUSPENDED)
+    status = Status.FORMER
+    title = gettext_lazy("End the membership")
+    done = gettext_lazy("The membership has ended.")
+
+
+class Readmission(ProposesFirstFees, StatusStep):
+    kind = Kind.READMIT
+    sources = (Status.FORMER,)
+    status = Status.ACTIVE
+    title = gettext_lazy("Readmit the member")
+    done = gettext_lazy("The organisation is a member again.")
