@@ -6,6 +6,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
+from cluster_portal.pages.for_members.coordinator import coordinator_card
 from cluster_portal.pages.for_members.organisations import own_organisations
 from cluster_portal.pages.for_members.waiting import unpaid_fees, waiting_for
 from members.contacts.listing import contact_counts
@@ -38,7 +39,7 @@ def for_members(request: HttpRequest) -> HttpResponse:
     context: dict[str, object] = {
         "members": members,
         "acts_for_several": len(members) > 1,
-        "coordinator": Member.objects.public().filter(is_coordinator=True).first(),
+        "coordinator": coordinator_card(),
     }
     if not active:
         context["waiting"] = unpaid_fees(user)
