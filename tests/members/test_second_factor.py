@@ -98,6 +98,8 @@ def test_what_staff_see_outside_of_the_desk_asks_for_the_second_factor_too(real,
     client = log_in(coordinator)
     for name, part in (("applications:attachment", attachment.pk), ("ballots:minutes", minutes)):
         assert client.get(reverse(name, args=[application.pk, part]))["Location"] == reverse("mfa_index")
+    for name in ("contacts", "documents"):
+        assert client.get(reverse(name))["Location"] == reverse("mfa_index")
 
 
 def test_a_new_password_by_email_does_not_pass_the_second_factor(client, applicant):
