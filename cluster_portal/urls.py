@@ -58,6 +58,7 @@ for_members_urls = [
     path(pgettext_lazy("url", "contacts/"), contacts, name="contacts"),
     path(pgettext_lazy("url", "contacts/question/"), answer_question, name="contacts-question"),
     path(pgettext_lazy("url", "documents/"), documents, name="documents"),
+    path(pgettext_lazy("url", "proposals/"), include("news.proposals.urls")),
 ]
 organisation_urls = [
     path(pgettext_lazy("url", "record/"), organisation_record, name="organisation-record"),

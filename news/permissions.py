@@ -15,6 +15,7 @@ from members.models import User
 from members.people.represented import represented_by
 from news.models import Document, Post, PostQuerySet
 from news.pictures import is_shown
+from news.proposals.permissions import own_proposals
 from news.respondents import Respondent
 
 
@@ -34,9 +35,12 @@ def downloadable_files(user: User | AnonymousUser) -> QuerySet[Document]:
 def may_open_picture(user: User | AnonymousUser, name: str) -> bool:
     """Return whether the user may open the picture with this file name, because a post that they may read shows it.
 
-    Staff who write posts may open any picture, since the editor shows an upload before its post is saved.
+    Staff who write posts may open any picture, since the editor shows an upload before its post is saved. The
+    author of a proposal may open its picture.
     """
-    return works_on(user, DeskArea.NEWS) or is_shown(name, readable_posts(user))
+    if works_on(user, DeskArea.NEWS) or is_shown(name, readable_posts(user)):
+        return True
+    return user.is_authenticated and own_proposals(user).filter(picture__file=name).exists()
 
 
 def may_use_link(person: Respondent, post: Post) -> bool:

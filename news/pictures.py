@@ -1,4 +1,4 @@
-"""Resizes and stores the pictures of posts, and deletes those that no post shows."""
+"""Resizes and stores the pictures of posts, and deletes those that no post or proposal shows."""
 
 import re
 from collections.abc import Iterable
@@ -45,8 +45,17 @@ def resize_upload(upload: UploadedFile) -> ContentFile:
 
 
 def store_picture(file: ContentFile, alt_lt: str, alt_en: str) -> Picture:
-    """Save a resized picture with its descriptions. A large picture also gets a small copy."""
-    picture = Picture(file=file, alt_lt=alt_lt, alt_en=alt_en)
+    """Save a resized picture with its descriptions."""
+    picture = unsaved_picture(file)
+    picture.alt_lt = alt_lt
+    picture.alt_en = alt_en
+    picture.save()
+    return picture
+
+
+def unsaved_picture(file: ContentFile) -> Picture:
+    """Return a resized picture as an unsaved `Picture` without descriptions. A large one also gets a small copy."""
+    picture = Picture(file=file)
     file.seek(0)
     width, height = get_image_dimensions(file)
     if max(required(width), required(height)) > SMALL_SIDE:
@@ -54,7 +63,6 @@ def store_picture(file: ContentFile, alt_lt: str, alt_en: str) -> Picture:
         picture.small = scale_to_webp(file.read(), SMALL_SIDE)
         picture.small.name = small_copy(str(file.name))
     file.seek(0)
-    picture.save()
     return picture
 
 
@@ -74,9 +82,9 @@ def insert_picture(text: str, picture: Picture, alt: str) -> str:
 
 
 def pictures_in_use() -> set[str]:
-    """Return the file names of the pictures that the text of any post refers to."""
+    """Return the file names of the pictures that the text of any post refers to, or that belong to a proposal."""
     posts = Post.objects.filter(models.Q(body_lt__contains=".webp") | models.Q(body_en__contains=".webp"))
-    names = set()
+    names = set(Picture.objects.filter(proposal__isnull=False).values_list("file", flat=True))
     for texts in posts.values_list("body_lt", "body_en"):
         names |= pictures_in(texts)
     return names
@@ -89,7 +97,7 @@ def is_shown(name: str, posts: PostQuerySet) -> bool:
 
 
 def remove_unshown(texts: Iterable[str]) -> None:
-    """Delete the pictures in these former texts of a post, unless a post still shows them.
+    """Delete the pictures in these former texts of a post, unless a post or a proposal still shows them.
 
     A picture that another transaction has locked is skipped, because a post is being saved with it.
     """
@@ -106,7 +114,7 @@ def remove_unshown(texts: Iterable[str]) -> None:
 
 @transaction.atomic
 def remove_abandoned() -> None:
-    """Delete the pictures that were uploaded in the editor long ago, and that no saved post shows."""
+    """Delete the pictures that were uploaded in the editor long ago, and that no saved post or proposal shows."""
     old = Picture.objects.filter(created_at__lt=timezone.now() - UNSAVED_FOR)
     remove_unshown(old.values_list("file", flat=True))
 

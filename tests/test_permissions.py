@@ -45,6 +45,7 @@ from news.models import Post
 from news.respondents import Respondent
 from tests import factories
 from tests.members.fees import factories as fee_factories
+from tests.news.proposals.factories import proposal
 
 pytestmark = pytest.mark.django_db
 PICTURE = "news/0123456789abcdef-10x10.webp"
@@ -100,6 +101,8 @@ LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "voter": 200}
 LINK_ACTION = {**LINK, "stranger": 302, "voter": 302}
 OWNERS_LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "owner": 200}  # This works like a voter's link.
 MEMBERS_PEOPLE = ("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS)
+# Other members' people, and the author's colleagues, are redirected to their own list.
+OWN_PROPOSAL = {**only(*MEMBERS_PEOPLE, answer=302), "editor": 200}
 FOR_MEMBERS = {**dict.fromkeys(PEOPLE, 404), **dict.fromkeys([*MEMBERS_PEOPLE, *STAFF, "news coordinator"], 200)}
 
 FOR_WATCHERS = dict.fromkeys(
@@ -159,6 +162,10 @@ TABLE = {
     "events:link, of a draft": dict.fromkeys(PEOPLE, 410),
     "mail-leave": ALL,
     "for-members": only(*MEMBERS_PEOPLE),
+    "proposals:list": only(*MEMBERS_PEOPLE),
+    "proposals:new": only(*MEMBERS_PEOPLE),
+    "proposals:edit": OWN_PROPOSAL,
+    "proposals:withdraw": OWN_PROPOSAL,
     "documents": only(*MEMBERS_PEOPLE, *STAFF, "news coordinator"),
     "contacts": only(*MEMBERS_PEOPLE, *STAFF, "news coordinator"),
     "contacts-question": only(*MEMBERS_PEOPLE, answer=302),  # Only a POST changes anything.
@@ -437,6 +444,7 @@ def create_records() -> World:
     person["former coordinator"].refresh_from_db()
 
     Post.objects.create(slug="naujiena", title_lt="Naujiena", body_lt="Tekstas", status="published")
+    proposed = proposal(member, person["editor"])
     hidden = factories.event("juodrastis", status="draft")
     event = factories.event()
     register(event, Respondent(person["owner"].email), ["Ona"], "lt")
@@ -478,6 +486,8 @@ def create_records() -> World:
         "organisation-notice": [member.slug, notice.pk],
         "certificate": [certificate.token],
         "certificate-pdf": [certificate.token],
+        "proposals:edit": [proposed.pk],
+        "proposals:withdraw": [proposed.pk],
         "news:detail": ["naujiena"],
         "news:detail, for members": [inner_call.slug],
         "news:file": [factories.document(call).pk],

@@ -1,0 +1,267 @@
+"""The form on which a member's person writes or corrects a proposal."""
+
+import json
+from dataclasses import replace
+from datetime import timedelta
+from typing import Any, cast
+
+from django import forms
+from django.conf import settings
+from django.core.exceptions import ValidationError
+from django.core.files.uploadedfile import UploadedFile
+from django.db.models import QuerySet
+from django.utils import timezone
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.forms.changes import comparable, own_field
+from cluster_portal.base.forms.editing import EditForm, digests
+from cluster_portal.base.forms.editor import EditorField
+from cluster_portal.base.requests.rate_limits import HOUR, count_and_allow
+from cluster_portal.base.text.rendering import without_tags
+from cluster_portal.base.uploads.pictures import KeepsPicture
+from members.models import Member, User
+from members.organisation.forms import TagsField
+from news import text
+from news.calls.checks import call_faults
+from news.events.checks import event_faults
+from news.forms import DAY_AND_TIME
+from news.models import Picture, Post, Proposal
+from news.models.proposal import BODY_LENGTH
+from news.pictures import resize_upload, unsaved_picture
+
+# The text is converted and rendered like that of a post. The toolbar fits a phone, and has no button for pictures.
+_PROFILE = replace(text.FULL, tools=("bold", "italic", "bullets", "numbers", "link", "undo"), upload_url_name="")
+# The suggested time for answers allows for a coordinator who comes to the desk once a week.
+_TIME_TO_ANSWER = timedelta(days=30)
+PICTURES_AN_HOUR = 20
+_FIELDS_OF_KIND = {Proposal.Kind.EVENT: ("starts_at", "ends_at", "venue"), Proposal.Kind.CALL: ("answer_by", "offers")}
+
+
+def read_picture(upload: UploadedFile | None, user: User) -> Picture | ValidationError | None:
+    """Return the upload as an unsaved picture, or the error that says why it is refused, or None without an upload.
+
+    This takes seconds and counts against a rate limit, so call it before the transaction that saves the form.
+    """
+    if upload is None:
+        return None
+    if not count_and_allow("proposed pictures", str(user.pk), amount=PICTURES_AN_HOUR, seconds=HOUR):
+        message = gettext("You have sent many pictures in a short time. Try again in an hour, or do without a picture.")
+        return ValidationError(message, code="too_many")
+    try:
+        return unsaved_picture(resize_upload(upload))
+    except ValidationError as refusal:
+        return refusal
+
+
+def _refuse_pictures(markdown: str) -> None:
+    """Raise ValidationError if the text shows a picture, or contains the file name of a stored one.
+
+    Whoever may read a post may open every picture whose file name occurs in its text. The rendered text is searched
+    too, because the desk's editor would turn a disguised name into a plain one.
+    """
+    html = _PROFILE.as_html(markdown)
+    if "<img" in html or text.pictures_in([markdown, html, without_tags(html)]):
+        message = gettext("Pictures and links to the portal’s pictures cannot go here. Use “Add a picture” instead.")
+        raise ValidationError(message, code="picture")
+
+
+class ProposalForm(EditForm):
+    """News, an event or a partner search, with an optional picture. The fields of the other kinds are ignored.
+
+    The instance must have its author and its language. Save it with `send_proposal`, not with the form's `save`.
+    """
+
+    kind = forms.ChoiceField(
+        label=_("What would you like to publish?"), choices=Proposal.Kind.choices, widget=forms.RadioSelect
+    )
+    body = EditorField(label=_("Text"), profile=_PROFILE, max_length=BODY_LENGTH, validators=[_refuse_pictures])
+    offers = TagsField(
+        label=_("What you are looking for (optional)"),
+        required=False,
+        help_text=_("Products or services, separated by commas. Members that offer them see your search first."),
+    )
+    picture_file = forms.FileField(
+        label=_("Picture"), required=False, widget=KeepsPicture(attrs={"accept": "image/jpeg,image/png,image/webp"})
+    )
+    # The description becomes part of the post's text.
+    picture_description = forms.CharField(
+        label=_("What the picture shows"),
+        max_length=200,
+        required=False,
+        validators=[_refuse_pictures],
+        help_text=_("Needed with a picture: it is read out to those who cannot see it."),
+    )
+    remove_picture = forms.BooleanField(label=_("Remove the picture"), required=False)
+
+    class Meta:
+        model = Proposal
+        fields = (
+            "member",
+            "kind",
+            "title",
+            "body",
+            "starts_at",
+            "ends_at",
+            "venue",
+            "offers",
+            "answer_by",
+            "members_only",
+        )
+        labels = {"member": _("On behalf of which organisation?"), "venue": _("Venue (optional)")}
+        widgets = {
+            "member": forms.RadioSelect,
+            "starts_at": forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
+            "ends_at": forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
+            "answer_by": forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
+        }
+        help_texts = {
+            "venue": _("The address and the room, or “online”."),
+            "members_only": _("Otherwise the post is public."),
+        }
+
+    prompts = {
+        "member": _("Choose the organisation."),
+        "kind": _("Choose news, an event or a partner search."),
+        "title": _("Enter the title."),
+        "body": _("Enter the text."),
+        "starts_at": DAY_AND_TIME,
+        "ends_at": DAY_AND_TIME,
+        "answer_by": _("Enter the last day to answer."),
+    }
+
+    def __init__(
+        self, *args: Any, members: QuerySet[Member], upload: Picture | ValidationError | None = None, **kwargs: Any
+    ) -> None:
+        """Build the form for an author who acts for `members`. `upload` is the result of `read_picture`."""
+        super().__init__(*args, **kwargs)
+        self.members = members
+        self.upload = upload
+        self._offer_members()
+        if not self.instance.answer_by:
+            self.initial["answer_by"] = timezone.localdate() + _TIME_TO_ANSWER
+        if self.instance.picture:
+            self.initial["picture_description"] = self.instance.picture.alt_lt
+        if self.instance.pk:
+            # The page also shows whether the proposal has been returned, so a change of that makes it out of date.
+            self.stored["returned_at"] = self.instance.returned_at
+            self.initial["seen"] = json.dumps(digests(self.stored))
+        # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
+        too_large = gettext("The file is larger than %(max)d MB.") % {"max": settings.PICTURE_MAX_BYTES // 1024**2}
+        self.fields["picture_file"].widget.attrs |= {
+            "data-bytes-max": settings.PICTURE_MAX_BYTES,
+            "data-too-much": too_large,
+        }
+
+    def _offer_members(self) -> None:
+        """Limit the choice to the author's members, and hide it if there is only one.
+
+        The choice stays visible if the page was filled in for a member that the author no longer acts for. Otherwise
+        the text would be sent in the name of another member without a word.
+        """
+        field = cast(forms.ModelChoiceField, self.fields["member"])
+        field.queryset = self.members
+        if len(self.members) != 1:
+            return
+        only_pk = self.members[0].pk
+        if self.data.get("member") in (None, "", str(only_pk)):
+            self.initial["member"] = only_pk
+            field.widget = forms.HiddenInput()
+            field.required = False
+
+    def clean_member(self) -> Member:
+        """Return the chosen member, or the author's only one."""
+        return self.cleaned_data["member"] or self.members[0]
+
+    def clean_picture_file(self) -> Picture | None:
+        """Return the uploaded picture, or None. The widget keeps it in case the form is shown again."""
+        if isinstance(self.upload, ValidationError):
+            raise self.upload
+        if self.upload:
+            self.fields["picture_file"].widget.keep(self.cleaned_data["picture_file"].name, self.upload.file)
+        return self.upload
+
+    def clean(self) -> dict[str, Any]:
+        """Validate the chosen kind's dates and the picture, and reject an outdated page once."""
+        self._ignore_other_kinds()
+        for name, message in self._date_faults().items():
+            if name not in self.errors:
+                self.add_error(name, message)
+        self._check_picture()
+        if "returned_at" in self.changed_meanwhile():
+            self.show_as_seen(self.stored)
+            message = gettext(
+                "The coordinator returned this proposal while you were editing it. Read the note, check your text and"
+                " send it again."
+            )
+            raise ValidationError(message, code="returned")
+        return super().clean()
+
+    def _ignore_other_kinds(self) -> None:
+        """Empty the fields that the page hides for the chosen kind, and drop their errors."""
+        for kind, names in _FIELDS_OF_KIND.items():
+            if kind == self.cleaned_data.get("kind"):
+                continue
+            for name in names:
+                self.errors.pop(name, None)
+                self.cleaned_data[name] = own_field(Proposal, name).get_default()
+
+    def _date_faults(self) -> dict[str, str]:
+        """Return error messages by field name for the dates of an event or a partner search.
+
+        The desk's rules for a new post apply. Unlike the coordinator, a member cannot record what is already past.
+        """
+        kind = self.cleaned_data.get("kind")
+        faults = {}
+        if kind == Proposal.Kind.EVENT:
+            start = self.cleaned_data.get("starts_at")
+            if start and start <= timezone.now():
+                faults["starts_at"] = gettext("This time has passed. To tell of a past event, propose news instead.")
+            times = {"starts_at": start, "ends_at": self.cleaned_data.get("ends_at")}
+            registration = {"last_day": None, "admits_guests": False, "places": None}
+            faults |= event_faults({"is_event": True, **times, **registration}, Post())
+        if kind == Proposal.Kind.CALL:
+            day = self.cleaned_data.get("answer_by")
+            if day and day < timezone.localdate():
+                faults["answer_by"] = gettext("This day has passed. Choose a later one.")
+            faults |= call_faults({"is_call": True, "answer_by": day}, Post())
+        return faults
+
+    def _check_picture(self) -> None:
+        """Check that a picture has a description, and that a description has a picture."""
+        if "picture_file" in self.errors or "picture_description" in self.errors:
+            return
+        has_picture = self._chosen_picture() is not None
+        description = self.cleaned_data["picture_description"]
+        if has_picture and not description:
+            self.add_error("picture_description", gettext("Describe the picture."))
+        if description and not has_picture and not self.cleaned_data["remove_picture"]:
+            self.add_error("picture_file", gettext("Choose a picture. If you need none, delete its description."))
+
+    def _chosen_picture(self) -> Picture | None:
+        """Return the uploaded picture, or else the stored one unless the author removes it."""
+        if self.cleaned_data["picture_file"]:
+            return self.cleaned_data["picture_file"]
+        if self.cleaned_data["remove_picture"]:
+            return None
+        return self.instance.picture
+
+    def described_picture(self) -> Picture | None:
+        """Return the picture that the valid form gives the proposal, with its description, without saving it."""
+        picture = self._chosen_picture()
+        if picture:
+            picture.alt_lt = self.cleaned_data["picture_description"]
+        return picture
+
+    def shows_picture(self) -> bool:
+        """Return whether the page unfolds the fields of the picture, because they have content or errors."""
+        return bool(self.instance.picture or self.upload or self["picture_description"].value())
+
+    def changed_meanwhile(self) -> list[str]:
+        """Leave out the changes that this form would make too, so that a double press is not taken for a conflict."""
+        sent = {**self.cleaned_data, "returned_at": None}
+        return [name for name in super().changed_meanwhile() if comparable(sent.get(name)) != self.stored[name]]
+
+    def last_editor(self) -> User:
+        """Return the author, because nobody else can change a proposal's content."""
+        return self.instance.author

@@ -1,0 +1,136 @@
+"""The pages on which a member's person writes, lists, corrects and withdraws their proposals."""
+
+from django.contrib import messages
+from django.core.exceptions import PermissionDenied
+from django.db import transaction
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.utils.translation import get_language
+from django.utils.translation import gettext as _
+from django.views.decorators.http import require_safe
+
+from cluster_portal.base.forms import unsent
+from members.models import Member, User
+from members.people.represented import represented_by
+from members.permissions import has_member_access, signed_in
+from news import text
+from news.models import Post, Proposal
+from news.proposals.discarding import discard
+from news.proposals.forms import ProposalForm, read_picture
+from news.proposals.permissions import own_proposals
+from news.proposals.sending import TooManyWaiting, limit_message, lock_members_of, members_at_limit, send_proposal
+
+
+@require_safe
+def proposal_list(request: HttpRequest) -> HttpResponse:
+    """List the user's proposals, and the posts that the accepted ones have become."""
+    author = _author(request)
+    members = represented_by(author.email)
+    proposals = own_proposals(author).select_related("member").order_by("-sent_at", "-pk")
+    posts = Post.objects.filter(author=author, member__in=members).select_related("member")
+    context = {
+        "returned": proposals.returned(),
+        "waiting": proposals.waiting(),
+        "accepted": posts.hidden(),
+        "published": posts.live(),
+        "names_member": members.count() > 1,
+    }
+    return render(request, "news/proposals/list.html", context)
+
+
+@unsent.keeps_typed
+def write_proposal(request: HttpRequest, pk: int | None = None) -> HttpResponse:
+    """Show or send the form for a new proposal, or for correcting the user's proposal with this primary key."""
+    typed_before = unsent.typed(request)
+    if request.method == "POST":
+        return _send(request, pk)
+    author = _author(request)
+    proposal = own_proposals(author).filter(pk=pk).first()
+    is_gone = pk is not None and proposal is None
+    if is_gone and typed_before is None:
+        return _to_list_of_remaining(request)
+    form = ProposalForm(typed_before, instance=proposal or _new_proposal(author), members=represented_by(author.email))
+    return _form_page(request, form, is_gone=is_gone)
+
+
+def withdraw_proposal(request: HttpRequest, pk: int) -> HttpResponse:
+    """Ask whether to withdraw the user's proposal, and on POST delete it."""
+    matching = own_proposals(_author(request)).filter(pk=pk)
+    if request.method == "POST":
+        if discard(matching):
+            messages.success(request, _("The proposal has been withdrawn and deleted."))
+            return redirect("proposals:list")
+    elif proposal := matching.first():
+        return render(request, "news/proposals/withdraw.html", {"proposal": proposal})
+    return _to_list_of_remaining(request)
+
+
+def _author(request: HttpRequest) -> User:
+    """Return the logged-in user. Raises PermissionDenied unless they act for an active member."""
+    if not has_member_access(request.user):
+        raise PermissionDenied
+    return signed_in(request)
+
+
+def _new_proposal(author: User) -> Proposal:
+    """Return an unsaved proposal in the language of the page."""
+    return Proposal(author=author, language=get_language())
+
+
+def _send(request: HttpRequest, pk: int | None) -> HttpResponse:
+    """Send the posted proposal to the coordinator, or show what was typed with the reason why it was not sent."""
+    author = signed_in(request)
+    if not has_member_access(author):
+        return _refusal_page(request)
+    upload = read_picture(request.FILES.get("picture_file"), author)
+    with transaction.atomic():
+        members = lock_members_of(author)
+        if not members:
+            return _refusal_page(request)
+        proposal = own_proposals(author).filter(pk=pk).select_for_update(of=["self"]).first()
+        is_gone = pk is not None and proposal is None
+        instance = proposal or _new_proposal(author)
+        form = ProposalForm(request.POST, request.FILES, instance=instance, members=members, upload=upload)
+        if form.is_valid() and not is_gone:
+            try:
+                send_proposal(form.instance, form.described_picture())
+            except TooManyWaiting as refusal:
+                form.add_error(None, str(refusal))
+            else:
+                messages.success(request, _("Sent to the coordinator. We will email you the answer."))
+                return redirect("proposals:list")
+    return _form_page(request, form, is_gone=is_gone)
+
+
+def _form_page(request: HttpRequest, form: ProposalForm, *, is_gone: bool) -> HttpResponse:
+    """Render the form. If the proposal that was being corrected `is_gone`, the form sends its text as a new one."""
+    proposal = form.instance
+    at_limit: list[Member] = []
+    if not form.is_bound and proposal.pk is None:
+        at_limit = list(members_at_limit(form.members))
+    elif not form.is_bound and proposal.returned_at:
+        at_limit = list(members_at_limit(form.members.filter(pk=proposal.member_id)))
+    context = {
+        "form": form,
+        "proposal": proposal,
+        "is_gone": is_gone,
+        "unsent": form.is_bound and request.method != "POST",
+        "limit_messages": [limit_message(member) for member in at_limit],
+        "shows_form": proposal.pk is not None or len(at_limit) < len(form.members),
+    }
+    return render(request, "news/proposals/form.html", context)
+
+
+def _refusal_page(request: HttpRequest) -> HttpResponse:
+    """Return a 403 page with the posted text, for a user who has lost their access while they were writing."""
+    context = {
+        "title": request.POST.get("title", ""),
+        "body": text.FULL.as_words(text.FULL.submitted(request.POST, "body")),
+    }
+    return render(request, "news/proposals/refused.html", context, status=403)
+
+
+def _to_list_of_remaining(request: HttpRequest) -> HttpResponse:
+    """Redirect from a proposal that is gone to the user's list. Another person's proposal gets the same answer."""
+    messages.info(request, _("That proposal is no longer here: it has been accepted or withdrawn."))
+    return redirect("proposals:list")
