@@ -161,7 +161,8 @@ TABLE = {
     "events:link, of a guest": ALL,  # A guest's email address belongs to no account.
     "events:link, of a draft": dict.fromkeys(PEOPLE, 410),
     "mail-leave": ALL,
-    "for-members": only(*MEMBERS_PEOPLE),
+    # Staff who act for no member are sent to the desk.
+    "for-members": {**only(*MEMBERS_PEOPLE), **dict.fromkeys([*STAFF, "news coordinator"], 302)},
     "proposals:list": only(*MEMBERS_PEOPLE),
     "proposals:new": only(*MEMBERS_PEOPLE),
     "proposals:edit": OWN_PROPOSAL,

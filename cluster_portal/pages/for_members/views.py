@@ -3,9 +3,10 @@
 from http import HTTPStatus
 
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import render
+from django.shortcuts import redirect, render
 from django.views.decorators.http import require_safe
 
+from cluster_portal.desk.permissions import is_coordinator
 from cluster_portal.pages.for_members.coordinator import coordinator_card
 from cluster_portal.pages.for_members.organisations import own_organisations
 from cluster_portal.pages.for_members.waiting import unpaid_fees, waiting_for
@@ -19,6 +20,7 @@ from news.calls.card import open_calls_for
 from news.document_list import newest_documents
 from news.events.marks import coming_events
 from news.models import Post
+from news.proposals.permissions import own_proposals
 
 PARTNERS_SHOWN = 3
 NEWS_SHOWN = 3
@@ -28,12 +30,15 @@ NEWS_SHOWN = 3
 def for_members(request: HttpRequest) -> HttpResponse:
     """Show a member's person what waits for them, and what is on in the cluster.
 
-    A person whose members are all suspended gets a page without anything that is for members only.
+    A person whose members are all suspended gets a page without anything that is for members only. Staff who act
+    for no member are sent to the desk, which is their start page.
     """
     user = signed_in(request)
     active = list(represented_by(user.email))
     suspended = list(suspended_members_of(user.email))
     members = active + suspended
+    if not members and is_coordinator(user):
+        return redirect("admin:index")
     if not members:
         return render(request, "members/members_only.html", status=HTTPStatus.FORBIDDEN)
     context: dict[str, object] = {
@@ -60,4 +65,5 @@ def _cards(user: User, members: list[Member]) -> dict[str, object]:
         "documents": newest_documents(user),
         "contacts_question": question_for(user),
         "contact_counts": contact_counts(),
+        "waiting_proposals": own_proposals(user).waiting().count(),
     }

@@ -45,6 +45,7 @@ def waiting_for(user: User) -> list[WaitingItem]:
         *_ballots(user),
         *unpaid_fees(user),
         *_access_requests(user),
+        *_returned_proposals(user),
         *_yearly_confirmations(user),
         *_yearly_figures(user),
     ]
