@@ -26,12 +26,15 @@ from news.list_filter import StateFilter, asks_for_any_kind
 from news.models import Post
 from news.overview import OverviewPage
 from news.pictures import remove_unshown
+from news.proposals.desk import ProposalPages
+from news.proposals.editing_first import EditingFirst
+from news.proposals.emails import author_awaits_news, tell_of_deletion
 from news.publishing_desk import PublishingPages
 from news.writing import mailings_about
 
 
 @admin.register(Post)
-class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLists, FormPage, CallPages):
+class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLists, ProposalPages, EditingFirst, FormPage, CallPages):
     """The desk's pages for posts. A post is written as a draft, then published or unpublished by a step."""
 
     section = "news"
@@ -99,6 +102,8 @@ class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLi
         Warn of a reused slug or a change of visibility. Editing an event or a call may also send or cancel emails.
         """
         before = Post.objects.filter(pk=obj.pk).first()
+        if before and before.is_from_member and obj.member_id != before.member_id:
+            self.detach_author(request, obj)
         super().save_model(request, obj, form, change)
         if form.save_files():
             self.log_done(request, obj, gettext_noop("Files were added or removed."))
@@ -110,6 +115,16 @@ class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLi
             for kind in registered_kinds():
                 kind.after_edit(request, obj, before, has_changed=form.has_changed())
         remove_unshown([form.initial.get(name) or "" for name in ("body_lt", "body_en")])
+
+    def detach_author(self, request: HttpRequest, post: Post) -> None:
+        """Make a proposed post the cluster's own, because its new member did not write it, and say so."""
+        post.is_from_member = False
+        post.author = None
+        message = gettext(
+            "You changed the member, so the post is no longer shown as coming from a member, and its author gets no"
+            " more emails about it."
+        )
+        messages.warning(request, message)
 
     def warn_of_reused_slug(self, request: HttpRequest, post: Post) -> None:
         """Warn the coordinator if another post was once published under this post's slug."""
@@ -150,14 +165,22 @@ class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLi
         post = self.get_object(request, object_id)
         if post is None:
             return super().delete_view(request, object_id, extra_context)
-        context = {"section": post.kind.desk_section, "back_link": Link(post.title, Subject(Post, post.pk).address)}
+        context = {
+            "section": post.kind.desk_section,
+            "back_link": Link(post.title, Subject(Post, post.pk).address),
+            "author_is_emailed": author_awaits_news(post),
+        }
         response = super().delete_view(request, object_id, context)
         if response.status_code == HTTPStatus.FOUND:
             return redirect(post.kind.desk_list_url_name)
         return response
 
     def delete_model(self, request: HttpRequest, obj: Post) -> None:
-        """Delete the post, what staff have written about it, and those of its pictures that no other post shows."""
+        """Delete the post, what staff have written about it, and those of its pictures that no other post shows.
+
+        The author of a proposed post that has never appeared is told, because they still wait for it.
+        """
+        tell_of_deletion(obj)
         mailings_about(obj).delete()
         super().delete_model(request, obj)
         remove_unshown([obj.body_lt, obj.body_en])

@@ -124,7 +124,7 @@ class FormPage(DeskAdmin):
             context |= {"title": stored.kind.change_title, "section": stored.kind.desk_section, "stored": stored}
         elif kind:
             context |= {"title": kind.add_title, "section": kind.desk_section, "back_link": kind.link_to_list()}
-            form_url = f"?kind={kind.name}"
+            form_url = form_url or f"?kind={kind.name}"
         return super().render_change_form(request, context, add, change, form_url, obj)
 
     def preview(self, request: HttpRequest, record: Post) -> HttpResponse:

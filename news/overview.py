@@ -31,6 +31,7 @@ class OverviewPage(AdminWithOverview[Post]):
 
     def show(self, request: HttpRequest, template: str, title: str | Promise, **context: Any) -> TemplateResponse:
         """Render a page of this admin. The page of a step belongs to the section of its post's kind."""
-        if post := context.get("record"):
-            context.setdefault("section", post.kind.desk_section)
+        record = context.get("record")
+        if isinstance(record, Post):
+            context.setdefault("section", record.kind.desk_section)
         return super().show(request, template, title, **context)

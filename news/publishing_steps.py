@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.editing import digests
-from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.desk.steps import Preview, RecordT, Step
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, User
 from members.reach import Reach
@@ -25,6 +25,7 @@ from news import audiences, emails, publishing
 from news.forms import DAY_AND_TIME
 from news.kinds import NewsKind, registered_kinds
 from news.models import TEXTS, Post, PostQuerySet
+from news.proposals.emails import author_awaits_news
 
 # The names of the buttons on the publishing page.
 SCHEDULE_BUTTON = "_schedule"
@@ -54,49 +55,26 @@ class PostsStep(Step[Post]):
         return {"also": list(self.posts)[1:]}
 
 
-class PublishStep(PostsStep):
-    """Publishes posts at once or at a later time, and asks who is emailed when they appear.
+class PublishingStep(Step[RecordT]):
+    """The base class of a step that publishes. It says who will see the posts, and asks who is emailed."""
 
-    The pressed button decides between the two, because a browser submits a half-typed time as an empty one. The time
-    field decides only if the request names no button.
-    """
-
-    title = _("Publish")
-    template = "admin/news/post/publish.html"
-    stale = _("The text has been changed since you opened this page. Look at it before you publish it.")
-    preview_buttons = (TEST_BUTTON,)
-
-    at = forms.DateTimeField(
-        label=_("When to publish"),
-        required=False,
-        widget=forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
-        help_text=_("Needed only for “Schedule”."),
-    )
     is_mailed = forms.BooleanField(required=False, initial=True)
     to_members = forms.BooleanField(required=False)
-    prompts = {"at": DAY_AND_TIME}
 
-    def __init__(self, data: QueryDict | None, posts: PostQuerySet, *, may_email_all: bool) -> None:
-        """Set up the form that publishes the drafts and scheduled posts among `posts` and asks who is emailed.
+    def __init__(self, *args: Any, unpublished: list[Post], may_email_all: bool, **kwargs: Any) -> None:
+        """Set up the form for the posts that it would publish.
 
         `may_email_all` is whether the user may choose to email all members.
         """
         self.may_email_all = may_email_all
-        self.unpublished = list(posts.hidden())
-        self.emailed = [post for post in self.unpublished if post.kind.is_news]
-        super().__init__(data, posts, initial=self.initial_choices())
+        self.unpublished = unpublished
+        self.emailed = [post for post in unpublished if post.kind.is_news]
+        super().__init__(*args, initial=self.initial_choices(), **kwargs)
         self.set_up_subscribers_field()
         self.set_up_members_field()
 
     def initial_choices(self) -> dict[str, object]:
-        """Return the publishing form's initial values: when to publish, and whom to email.
-
-        If one of the posts is already scheduled, its earlier choices are repeated. Otherwise the only value is whether
-        "email all members" is ticked by default.
-        """
-        for post in self.unpublished:
-            if post.status != Post.Status.DRAFT:
-                return {"at": post.published_at, "is_mailed": post.is_mailed, "to_members": bool(post.to_members_by)}
+        """Return the form's initial values: whether "email all members" is ticked by default."""
         return {"to_members": any(is_usually_sent_to_all_members(post) for post in self.emailed)}
 
     def set_up_subscribers_field(self) -> None:
@@ -127,6 +105,108 @@ class PublishStep(PostsStep):
             label = gettext("Email it to the members too, one person of each (recipients: %(count)d)")
         count = sum(audiences.count_recipients(post, to_subscribers=False, to_members=True) for post in self.emailed)
         self.fields["to_members"].label = label % {"count": count}
+
+    def preview(self) -> Preview:
+        """Describe who will see the posts, and what should be checked before publishing them."""
+        sentences = notes_by_kind(self.unpublished)
+        for post in self.emailed:
+            audience = describe_audience(post)
+            if audience not in sentences:
+                sentences.append(audience)
+        if any(post.members_only and post.kind.is_inviting for post in self.emailed):
+            sentences.append(str(WHOLE_TEXT_FOR_MEMBERS))
+        if any(author_awaits_news(post) for post in self.unpublished):
+            sentences.append(gettext("The person who proposed it is emailed when it appears."))
+        sentences += dict.fromkeys(str(post.kind.unpublishing_note) for post in self.unpublished)
+        for post in self.unpublished:
+            if post.untranslated:
+                message = gettext(
+                    "“%(title)s” is not translated into English yet: %(what)s. English pages show the Lithuanian."
+                )
+                sentences.append(message % {"title": post.title_lt, "what": ", ".join(post.untranslated)})
+        if not self.may_email_all and self.would_miss_members():
+            sentences.append(
+                gettext(
+                    "It is not emailed to all members. For that, ask a colleague who works on members to publish it."
+                )
+            )
+        return Preview(sentences)
+
+    def would_miss_members(self) -> bool:
+        """Return whether a post that is usually emailed to all members is not set to be emailed to them."""
+        return any(is_usually_sent_to_all_members(post) and not post.to_members_by for post in self.emailed)
+
+    def extra_context(self) -> dict[str, Any]:
+        """Return the publishing page's extra context, adding `reaches`: the groups of members that can be emailed."""
+        return {**super().extra_context(), "reaches": self.reaches()}
+
+    def reaches(self) -> list[tuple[str, Reach]]:
+        """Return (caption, recipients) pairs that show on the publishing page which members can be emailed.
+
+        Each post has up to two pairs: the members that offer what a call seeks, and all members.
+        """
+        reaches = []
+        for post in self.emailed:
+            groups = {}
+            matching = post.kind.matching_members()
+            if matching is not None:
+                groups[gettext("Members whose offers match")] = matching
+            if self.may_email_all and not post.cancelled_at:
+                groups[gettext("If you email all members")] = Member.objects.public()
+            elif post.to_members_by:
+                groups[gettext("All members")] = Member.objects.public()
+            prefix = f"{post}. " if len(self.unpublished) > 1 else ""
+            for caption, members in groups.items():
+                reaches.append((prefix + caption, audiences.reach_of(post, members)))
+        return reaches
+
+    def publish(self, posts: PostQuerySet, by: User, at: datetime | None = None) -> str:
+        """Publish or schedule the posts, store whom to email when they appear, and return the result message."""
+        data = self.cleaned_data
+        published = publishing.publish(posts, at=at, is_mailed=data.get("is_mailed", True))
+        # The field is missing for staff who may not email all members. A colleague's earlier choice then stays.
+        if "to_members" in data:
+            publishing.email_to_members(published, by if data["to_members"] else None)
+        if not published:
+            self.message_level = messages.WARNING
+        return describe_published(published, at)
+
+
+class PublishStep(PublishingStep[Post], PostsStep):
+    """Publishes posts at once or at a later time, and asks who is emailed when they appear.
+
+    The pressed button decides between the two, because a browser submits a half-typed time as an empty one. The time
+    field decides only if the request names no button.
+    """
+
+    title = _("Publish")
+    template = "admin/news/post/publish.html"
+    stale = _("The text has been changed since you opened this page. Look at it before you publish it.")
+    preview_buttons = (TEST_BUTTON,)
+
+    at = forms.DateTimeField(
+        label=_("When to publish"),
+        required=False,
+        widget=forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
+        help_text=_("Needed only for “Schedule”."),
+    )
+    field_order = ["at"]
+    prompts = {"at": DAY_AND_TIME}
+
+    def __init__(self, data: QueryDict | None, posts: PostQuerySet, *, may_email_all: bool) -> None:
+        """Set up the form that publishes the drafts and scheduled posts among `posts`."""
+        super().__init__(data, posts, unpublished=list(posts.hidden()), may_email_all=may_email_all)
+
+    def initial_choices(self) -> dict[str, object]:
+        """Return the publishing form's initial values: when to publish, and whom to email.
+
+        If one of the posts is already scheduled, its earlier choices are repeated. Otherwise the only value is whether
+        "email all members" is ticked by default.
+        """
+        for post in self.unpublished:
+            if post.status != Post.Status.DRAFT:
+                return {"at": post.published_at, "is_mailed": post.is_mailed, "to_members": bool(post.to_members_by)}
+        return super().initial_choices()
 
     def state(self) -> str:
         """Return a fingerprint of the posts, to detect a colleague's edit while the page is open."""
@@ -177,68 +257,9 @@ class PublishStep(PostsStep):
                 gettext("Nothing was published: you entered a time. Press “Schedule”, or clear it to publish now.")
             )
 
-    def preview(self) -> Preview:
-        """Describe who will see the posts, and what should be checked before publishing them."""
-        sentences = notes_by_kind(self.unpublished)
-        for post in self.emailed:
-            audience = describe_audience(post)
-            if audience not in sentences:
-                sentences.append(audience)
-        if any(post.members_only and post.kind.is_inviting for post in self.emailed):
-            sentences.append(str(WHOLE_TEXT_FOR_MEMBERS))
-        sentences += dict.fromkeys(str(post.kind.unpublishing_note) for post in self.unpublished)
-        for post in self.unpublished:
-            if post.untranslated:
-                message = gettext(
-                    "“%(title)s” is not translated into English yet: %(what)s. English pages show the Lithuanian."
-                )
-                sentences.append(message % {"title": post.title_lt, "what": ", ".join(post.untranslated)})
-        if not self.may_email_all and self.would_miss_members():
-            sentences.append(
-                gettext(
-                    "It is not emailed to all members. For that, ask a colleague who works on members to publish it."
-                )
-            )
-        return Preview(sentences)
-
-    def would_miss_members(self) -> bool:
-        """Return whether a post that is usually emailed to all members is not set to be emailed to them."""
-        return any(is_usually_sent_to_all_members(post) and not post.to_members_by for post in self.emailed)
-
-    def extra_context(self) -> dict[str, Any]:
-        """Return the publishing page's extra context, adding `reaches`: the groups of members that can be emailed."""
-        return {**super().extra_context(), "reaches": self.reaches()}
-
-    def reaches(self) -> list[tuple[str, Reach]]:
-        """Return (caption, recipients) pairs that show on the publishing page which members can be emailed.
-
-        Each post has up to two pairs: the members that offer what a call seeks, and all members.
-        """
-        reaches = []
-        for post in self.emailed:
-            groups = {}
-            matching = post.kind.matching_members()
-            if matching is not None:
-                groups[gettext("Members whose offers match")] = matching
-            if self.may_email_all and not post.cancelled_at:
-                groups[gettext("If you email all members")] = Member.objects.public()
-            elif post.to_members_by:
-                groups[gettext("All members")] = Member.objects.public()
-            prefix = f"{post}. " if len(self.unpublished) > 1 else ""
-            for caption, members in groups.items():
-                reaches.append((prefix + caption, audiences.reach_of(post, members)))
-        return reaches
-
     def take(self, by: User) -> str:
-        """Publish or schedule the posts, store whom to email when they appear, and return the result message."""
-        data = self.cleaned_data
-        published = publishing.publish(self.posts, at=data["at"], is_mailed=data.get("is_mailed", True))
-        # The field is missing for staff who may not email all members. A colleague's earlier choice then stays.
-        if "to_members" in data:
-            publishing.email_to_members(published, by if data["to_members"] else None)
-        if not published:
-            self.message_level = messages.WARNING
-        return describe_published(published, data["at"])
+        """Publish or schedule the posts, and return the result message."""
+        return self.publish(self.posts, by, at=self.cleaned_data["at"])
 
 
 class UnpublishStep(PostsStep):

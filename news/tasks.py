@@ -12,6 +12,7 @@ from news.calls import emails as call_emails
 from news.events import freeing, registering
 from news.kinds import registered_kinds
 from news.models import Post
+from news.proposals.emails import tell_of_publication
 
 # A post with an older publication time was backdated or imported, and is not emailed.
 FRESH = timedelta(days=7)
@@ -21,9 +22,11 @@ def posts_to_mail() -> QuerySet[Post]:
     """Return the newly published posts that have recipients and have not been emailed yet.
 
     A call for partners always goes to the members that offer what it seeks, and the copy of an event to the waiting
-    list that it names. Cancelled events and posts published more than `FRESH` ago are skipped.
+    list that it names. The author of a proposed post is always told. Cancelled events and posts published more than
+    `FRESH` ago are skipped.
     """
     has_recipients = Q(is_mailed=True) | Q(to_members_by__isnull=False) | Q(waiting_list_of__isnull=False)
+    has_recipients |= Q(author__isnull=False)
     for kind in registered_kinds():
         if kind.emails_matching_members:
             has_recipients |= Q(**{kind.flag: True})
@@ -40,6 +43,7 @@ def mail_new_posts() -> int:
         with transaction.atomic():
             post = fresh.select_for_update(skip_locked=True, of=("self",)).filter(pk=pk).first()
             if post:
+                tell_of_publication(post)
                 for audience in [*audiences.waiting_list(post), audiences.matching_members(post)]:
                     emails.send_post(post, audience)
                 if post.to_members_by:

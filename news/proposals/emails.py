@@ -1,0 +1,75 @@
+"""The emails that tell the author of a proposal what became of it.
+
+Their topic and their series are "proposal:<primary key>" until the proposal is accepted, and
+"proposal:post:<the post's primary key>" afterwards. Only the staff who work on news see them in the outbox.
+"""
+
+from collections.abc import Callable
+
+from django.db.models import CharField, Exists, OuterRef, Value
+from django.db.models.functions import Cast, Concat
+
+from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
+from cluster_portal.mail.outbox import queue_mails, queue_notification
+from cluster_portal.mail.placeholders import lazy_url
+from members.emails import to_people
+from news.models import Post, PostQuerySet, Proposal
+
+ACCEPTED = "proposal:post:"
+
+
+def tell_of_return(proposal: Proposal, note: str, put: Callable[..., None] = queue_mails) -> None:
+    """Email the author the coordinator's note, with the link to correct the proposal.
+
+    Pass a `MailPreview` as `put` to render the email without queuing it.
+    """
+    topic = f"proposal:{proposal.pk}"
+    queue_notification(
+        "news/emails/proposal_returned",
+        to_people([proposal.author]),
+        {"title": proposal.title, "note": note, "link": lazy_url("proposals:edit", proposal.pk)},
+        topic=topic,
+        series=topic,
+        put=put,
+    )
+
+
+def with_untold_author() -> PostQuerySet:
+    """Return the proposed posts whose author has not been emailed that they have appeared."""
+    topic = Concat(Value(ACCEPTED), Cast(OuterRef("pk"), CharField()))
+    return Post.objects.filter(~Exists(_emails_with_topic(topic)), author__isnull=False)
+
+
+def author_awaits_news(post: Post) -> bool:
+    """Return whether the post has an author who has access and has not been told that it has appeared."""
+    return post.acting_author() is not None and not _emails_with_topic(f"{ACCEPTED}{post.pk}").exists()
+
+
+def tell_of_publication(post: Post) -> None:
+    """Email the author that the post has appeared. A post that appears for a second time sends nothing."""
+    _tell_once(post, "news/emails/proposal_published")
+
+
+def tell_of_deletion(post: Post) -> None:
+    """Email the author that the draft will not be published, unless it had appeared. Call it before the deletion."""
+    _tell_once(post, "news/emails/proposal_dropped")
+
+
+def recall_news_of_publication(post: Post) -> int:
+    """Cancel the unsent email which says that the post has appeared, and return how many emails that was."""
+    return OutgoingMail.objects.filter(topic=f"{ACCEPTED}{post.pk}").recall()
+
+
+def _emails_with_topic(topic: str | Concat) -> OutgoingMailQuerySet:
+    """Return the emails with this topic, except those that were cancelled before they left."""
+    return OutgoingMail.objects.filter(topic=topic).exclude(status=OutgoingMail.Status.DISCARDED)
+
+
+def _tell_once(post: Post, template: str) -> None:
+    """Queue the email for the post's author, if they still wait to hear of it. The caller must lock the post's row."""
+    if post.author is None or not author_awaits_news(post):
+        return
+    topic = f"{ACCEPTED}{post.pk}"
+    # The title is read when the email is rendered, so that it is in the author's language.
+    context = {"title": lambda: post.title, "link": post.emailed_link}
+    queue_notification(template, to_people([post.author]), context, topic=topic, series=topic)

@@ -1,0 +1,34 @@
+"""The kinds of email to the author of a proposal, with their titles at the desk and their placeholders."""
+
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.mail.kinds import EmailKind
+from cluster_portal.mail.placeholders import main_link, text_placeholder
+from cluster_portal.mail.topics import Topics
+from news.mail_kinds import LINK
+
+PROPOSED = _("You received this email because you proposed a post in the cluster’s portal.")
+# A required placeholder cannot stand in the subject, which the outbox keeps after the text has been erased.
+TITLE = text_placeholder("title", _("the proposed post’s title"), _("Our new laser cutter"), "title", required=True)
+
+KINDS = [
+    EmailKind(
+        "news/emails/proposal_published",
+        _("Proposed post: it is published"),
+        (TITLE, main_link(_("link: the news post"), LINK)),
+        reason=PROPOSED,
+    ),
+    EmailKind(
+        "news/emails/proposal_returned",
+        _("Proposed post: it is returned with a note"),
+        (
+            TITLE,
+            text_placeholder("note", _("what the coordinator wrote"), _("Please add the price."), "note", required=True),
+            main_link(_("link: to correct or withdraw the proposal"), LINK),
+        ),
+        reason=PROPOSED,
+    ),
+    EmailKind("news/emails/proposal_dropped", _("Proposed post: its draft is deleted"), (TITLE,), reason=PROPOSED),
+]
+# The topic has no model, because a proposal is deleted when it is accepted.
+TOPICS: Topics = {"proposal": (_("Proposed post"), None)}
