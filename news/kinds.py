@@ -121,7 +121,15 @@ class PostKind:
         readers = _("Everyone")
         if post.members_only:
             readers = _("Members only")
-        return [(_("Readers"), readers), (_("Publication day"), published_on), (_("about the member"), post.member)]
+        member_label = _("about the member")
+        if post.is_from_member:
+            member_label = _("From the member")
+        return [
+            (_("Readers"), readers),
+            (_("Publication day"), published_on),
+            (member_label, post.member),
+            (_("Proposed by"), post.author),
+        ]
 
     def desk_summary(self) -> str | datetime | None:
         """Return the value for the "event or call" column in the admin's list of posts, or None for plain news."""

@@ -207,7 +207,7 @@ def begin_event():
 
 OBSTACLES = {
     "jau prasidėjo": begin_event,
-    "diena jau praėjo": lambda: Proposal.objects.update(kind="call", answer_by=timezone.localdate() - timedelta(1)),
+    "terminas jau praėjo": lambda: Proposal.objects.update(kind="call", answer_by=timezone.localdate() - timedelta(1)),
     "nėra aktyvus narys": lambda: Member.objects.update(status="suspended"),
     "nebeatstovauja": lambda: Representative.objects.all().delete(),
     "grąžintas autoriui": lambda: Proposal.objects.update(returned_at=timezone.now(), note="Ne"),
