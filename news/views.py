@@ -35,7 +35,7 @@ PAGE_SIZE = 12
 @public_page("page")
 def post_list(request: HttpRequest) -> HttpResponse:
     """List the posts that the visitor may read, newest first. A page number out of range shows the nearest page."""
-    posts = readable_posts(request.user).in_news()
+    posts = readable_posts(request.user).in_news().select_related("member")
     page = Paginator(posts, PAGE_SIZE).get_page(request.GET.get("page"))
     return render(request, "news/list.html", {"page_obj": page})
 
@@ -120,6 +120,8 @@ def linked_data(post: Post, member: Member | None) -> list[dict[str, Any]]:
     if member:
         member_url = settings.SITE_URL + member.get_absolute_url()
         properties["about"] = {"@type": "Organization", "@id": member_url, "name": member.name}
+        if post.is_from_member:
+            properties["author"] = properties["about"]
     article = {name: value for name, value in properties.items() if value}
     breadcrumbs = schema_org.breadcrumbs((gettext("News"), reverse("news:list")), (post.title, ""))
     return [article, *post.kind.linked_data(), breadcrumbs]

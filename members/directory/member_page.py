@@ -5,6 +5,7 @@ from typing import Any, NamedTuple
 
 from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
+from django.contrib.auth.models import AnonymousUser
 from django.db.models import Q
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
@@ -18,7 +19,7 @@ from members.directory import schema_org
 from members.directory.partners import Partner, as_partner
 from members.directory.picture import SIZE
 from members.directory.tags import ShownTag, shown_tags
-from members.models import Member
+from members.models import Member, User
 from members.permissions import may_read_for_members, organisations_of
 
 PARTNERS_SHOWN = 12
@@ -35,8 +36,9 @@ class ExchangeSection(NamedTuple):
     partners: list[Partner]
 
 
-# Data that higher apps add to the page: a function of the member for each context variable. `contents.py` fills this.
-FACTS: dict[str, Callable[[Member], Any]] = {}
+# Data that higher apps add to the page: for each context variable, a function of the member and the reader.
+# `contents.py` fills this.
+FACTS: dict[str, Callable[[Member, User | AnonymousUser], Any]] = {}
 
 
 @login_not_required
@@ -78,7 +80,7 @@ def page(request: HttpRequest, member: Member, template: str = "members/detail.h
         "place": member.municipality,
         "areas": member.areas.all(),
         "sides": sides(member),
-        **{name: get_fact(member) for name, get_fact in FACTS.items()},
+        **{name: get_fact(member, request.user) for name, get_fact in FACTS.items()},
         "linked_data": linked_data(member),
         "shared_picture": (address("members:picture", member.slug), *SIZE),
     }

@@ -91,8 +91,11 @@ class PostQuerySet(SearchQuerySet):
         renamed = self.filter(pk__in=revisions.values("pgh_obj")).exclude(slug=slug)
         return renamed.order_by(Subquery(latest_revision).desc())
 
-    def newest_about(self, member: Member) -> "PostQuerySet":
-        """Return the newest public posts about the member, with only the fields that the member's page shows."""
+    def newest_about(self, member: Member, reader: User | AnonymousUser | None = None) -> "PostQuerySet":
+        """Return the newest posts from or about the member, with only the fields that the member's page shows.
+
+        Members-only posts are included only if there is a `reader` who may read them.
+        """
         fields = (
             "slug",
             "title_lt",
@@ -104,7 +107,8 @@ class PostQuerySet(SearchQuerySet):
             "starts_at",
             "cancelled_at",
         )
-        return self.published().in_news().filter(member=member).only(*fields, *flag_fields())[:POSTS_ON_MEMBER_PAGE]
+        posts = self.visible_to(reader or AnonymousUser())
+        return posts.in_news().filter(member=member).only(*fields, *flag_fields())[:POSTS_ON_MEMBER_PAGE]
 
     def open_calls(self) -> "PostQuerySet":
         """Return the calls that still take answers, ordered by their last day."""
