@@ -34,7 +34,7 @@ def event_list(request: HttpRequest) -> HttpResponse:
     The first page also lists the open calls for partners and the latest closed ones. A logged-in person sees
     which events they are registered for, and which are full.
     """
-    posts = readable_posts(request.user)
+    posts = readable_posts(request.user).select_related("member")
     page = Paginator(posts.agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
     calls = []
     if page.number == 1:
