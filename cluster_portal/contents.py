@@ -96,7 +96,9 @@ import news.involvement
 import news.mail_kinds
 import news.mistakes
 import news.permissions
+import news.proposals.mail_kinds
 import news.proposals.privacy
+import news.proposals.start_page
 import news.proposals.upkeep
 import news.recalling
 import news.scheduled_changes
@@ -147,6 +149,7 @@ def register_start_page() -> None:
         *applications.desk.start_page.WAITING,
         *cluster_portal.operations.start_page.WAITING,
         *cluster_portal.mail.start_page.WAITING,
+        *news.proposals.start_page.WAITING,
         *news.events.start_page.WAITING,
         *news.calls.start_page.WAITING,
         *news.start_page.WAITING,
@@ -348,6 +351,7 @@ def register_emails() -> None:
             *news.mail_kinds.KINDS,
             *news.events.mail_kinds.KINDS,
             *news.calls.mail_kinds.KINDS,
+            *news.proposals.mail_kinds.KINDS,
             *cluster_portal.mail.mail_kinds.KINDS,
             *cluster_portal.operations.mail_kinds.KINDS,
         ]
@@ -361,11 +365,13 @@ def register_emails() -> None:
     files.NEEDED_ELSEWHERE += [members.mailings.files_of_drafts]
     topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE | news.calls.mail_kinds.KEPT_ON_FAILURE
     topics.RESTRICTED["fee"] = lambda user: works_on(user, DeskArea.FEES)
+    topics.RESTRICTED["proposal"] = lambda user: works_on(user, DeskArea.NEWS)
     topics.TOPICS |= {
         **members.mail_kinds.TOPICS,
         **members.fees.mail_kinds.TOPICS,
         **applications.mail_kinds.TOPICS,
         **news.mail_kinds.TOPICS,
+        **news.proposals.mail_kinds.TOPICS,
         **news.calls.mail_kinds.TOPICS,
         **cluster_portal.mail.mail_kinds.TOPICS,
         **cluster_portal.operations.mail_kinds.TOPICS,
@@ -376,7 +382,7 @@ def register_public_pages() -> None:
     """Register the data that apps add to public pages, and the scheduled changes that invalidate the page cache."""
     current.READ_ALONG["events_are_for_members"] = cluster_portal.pages.context.events_are_for_members
     members.directory.member_page.FACTS |= {
-        "decision": applications.member_facts.decision,
+        "decision": lambda member, reader: applications.member_facts.decision(member),
         "posts": Post.objects.newest_about,
     }
     generation.SCHEDULED_CHANGES += news.scheduled_changes.SUBQUERIES

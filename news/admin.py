@@ -34,7 +34,17 @@ from news.writing import mailings_about
 
 
 @admin.register(Post)
-class PostAdmin(PublishingPages, InvitingPages, EventPages, OverviewPage, KindLists, ProposalPages, EditingFirst, FormPage, CallPages):
+class PostAdmin(
+    PublishingPages,
+    InvitingPages,
+    EventPages,
+    OverviewPage,
+    KindLists,
+    ProposalPages,
+    EditingFirst,
+    FormPage,
+    CallPages,
+):
     """The desk's pages for posts. A post is written as a draft, then published or unpublished by a step."""
 
     section = "news"

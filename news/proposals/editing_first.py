@@ -43,7 +43,9 @@ class ProposedPostForm(PostForm):
         if cls.proposal is None:
             return str(accepting.GONE)
         if cls.only_kind is None or cls.only_kind.name != cls.proposal.kind:
-            return gettext("The author has made it another kind of post, so nothing was saved. Open the proposal again.")
+            return gettext(
+                "The author has made it another kind of post, so nothing was saved. Open the proposal again."
+            )
         return accepting.why_not_acceptable(cls.proposal)
 
     def has_changed(self) -> bool:

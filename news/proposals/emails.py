@@ -23,13 +23,12 @@ def tell_of_return(proposal: Proposal, note: str, put: Callable[..., None] = que
 
     Pass a `MailPreview` as `put` to render the email without queuing it.
     """
-    topic = f"proposal:{proposal.pk}"
     queue_notification(
         "news/emails/proposal_returned",
         to_people([proposal.author]),
         {"title": proposal.title, "note": note, "link": lazy_url("proposals:edit", proposal.pk)},
-        topic=topic,
-        series=topic,
+        topic=proposal.topic,
+        series=proposal.topic,
         put=put,
     )
 

@@ -23,7 +23,9 @@ KINDS = [
         _("Proposed post: it is returned with a note"),
         (
             TITLE,
-            text_placeholder("note", _("what the coordinator wrote"), _("Please add the price."), "note", required=True),
+            text_placeholder(
+                "note", _("what the coordinator wrote"), _("Please add the price."), "note", required=True
+            ),
             main_link(_("link: to correct or withdraw the proposal"), LINK),
         ),
         reason=PROPOSED,
