@@ -24,7 +24,7 @@ KINDS = [
         (
             TITLE,
             text_placeholder(
-                "note", _("what the coordinator wrote"), _("Please add the price."), "note", required=True
+                "note", _("what the coordinator wrote"), _("Add the price."), "note", required=True
             ),
             main_link(_("link: to correct or withdraw the proposal"), LINK),
         ),
