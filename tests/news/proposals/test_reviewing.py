@@ -291,7 +291,7 @@ def test_the_author_hears_of_a_scheduled_post_when_it_appears_and_not_again(alfa
     for _time in range(2):
         publishing.publish(posts(), is_mailed=False)
         mail_new_posts()
-        to_author().update(status="sent")
+        to_author().update(status="sent", sent_at=timezone.now())
         publishing.take_back(posts())
     assert to_author().count() == 1
 
