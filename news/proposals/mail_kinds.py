@@ -23,9 +23,7 @@ KINDS = [
         _("Proposed post: it is returned with a note"),
         (
             TITLE,
-            text_placeholder(
-                "note", _("what the coordinator wrote"), _("Add the price."), "note", required=True
-            ),
+            text_placeholder("note", _("what the coordinator wrote"), _("Add the price."), "note", required=True),
             main_link(_("link: to correct or withdraw the proposal"), LINK),
         ),
         reason=PROPOSED,
