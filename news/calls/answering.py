@@ -111,22 +111,32 @@ def panel(
         "others": [],
         "outcome": "",
     }
-    received: list[CallAnswer] = []
-    if post.pk and post.acting_author() == user:
-        received = list(post.answers.for_author().select_related("member"))
-        context |= {
-            "is_own": True,
-            "is_author": True,
-            "received": received,
-            "has_unseen_answers": post.answers.standing().count() > len(received),
-        }
     if post.pk and may_read_call_results(user):
-        context["outcome"] = post.outcome
-        if post.shares_answers:
-            shared = post.answers.standing().filter(is_shared=True, member__status=Member.Status.ACTIVE)
-            shown_already = [*members, *(answer.member for answer in received)]
-            context["others"] = shared.exclude(member__in=shown_already).select_related("member")
+        context |= _results(post, user, members)
     return context
+
+
+def _results(post: Post, user: User | AnonymousUser, members: list[Member]) -> dict[str, object]:
+    """Return the panel's outcome and the answers that the logged-in user may read.
+
+    `received` has those that went to the user as the call's author. `others` has the remaining shared ones, except
+    those of `members`, which the panel shows with their forms.
+    """
+    is_author = post.acting_author() == user
+    received: list[CallAnswer] = []
+    if is_author:
+        received = list(post.answers.for_author().select_related("member"))
+    remaining = post.answers.standing().exclude(member__in=[*members, *(answer.member for answer in received)])
+    others: list[CallAnswer] = []
+    if post.shares_answers:
+        others = list(remaining.filter(is_shared=True, member__status=Member.Status.ACTIVE).select_related("member"))
+    return {
+        "outcome": post.outcome,
+        "others": others,
+        "is_author": is_author,
+        "received": received,
+        "has_unseen_answers": is_author and remaining.count() > len(others),
+    }
 
 
 @unsent.keeps_typed
