@@ -92,7 +92,7 @@ def test_each_waiting_item_is_shown_only_to_those_who_can_do_it_and_leads_to_a_p
         "Confirm your organisation’s data",
         "Give the figures for 2025",
     ]
-    assert titles(editor) == ["Correct or withdraw “Naujos lazerio staklės”", "Confirm your organisation’s data"]
+    assert titles(editor) == ["Correct or withdraw your post", "Confirm your organisation’s data"]
     assert titles(contact_person(member)) == []
     assert titles(representative(factories.member(), "owner")) == []
     for user in (owner, editor):
@@ -140,7 +140,7 @@ def test_a_fee_does_not_wait_while_there_is_no_page_that_says_how_to_pay(member,
 def test_a_returned_proposal_shows_the_start_of_the_note_as_text(client, member, owner):
     proposal(member, owner, returned_at=timezone.now(), note="<b>Kada?</b> " + "ilgai " * 100 + "pabaiga")
     page = page_of(client, owner)
-    assert "&lt;b&gt;Kada?&lt;/b&gt; ilgai" in page
+    assert "“Naujos lazerio staklės” was returned: &lt;b&gt;Kada?&lt;/b&gt; ilgai" in page
     assert "pabaiga" not in page
 
 
@@ -201,7 +201,7 @@ def test_with_nothing_going_on_the_page_has_the_news_and_no_empty_card(client, o
     page = page_of(client, owner)
     for text in ("member since 2022", "Paskelbta žinia", "Meet the members", "/en/for-members/proposals/new/"):
         assert text in page
-    for text in ("Waiting for you", "Members who need", "for the coordinator", "Juodraštis"):
+    for text in ("Waiting for you", "Members who need", "My proposed posts", "Juodraštis"):
         assert text not in page
     factories.event()
     assert "Paskelbta žinia" not in page_of(client, owner)
@@ -233,7 +233,12 @@ def test_only_the_persons_own_waiting_proposals_are_counted(client, member, owne
     proposal(member, owner)
     proposal(member, owner, returned_at=timezone.now(), note="Kada?")
     proposal(member, representative(member, "editor"))
-    assert "1 waits for the coordinator" in page_of(client, owner)
+    assert "1 waits for review" in page_of(client, owner)
+
+
+def test_the_list_of_own_proposals_can_be_reached_after_the_last_one_was_published(client, member, owner):
+    factories.call(member=member, author=owner, is_from_member=True)
+    assert 'href="/en/for-members/proposals/"' in page_of(client, owner)
 
 
 def test_the_coordinator_is_reached_by_the_clusters_contacts_or_else_by_its_own(client, owner, founders):
@@ -245,6 +250,8 @@ def test_the_coordinator_is_reached_by_the_clusters_contacts_or_else_by_its_own(
     Member.objects.filter(is_coordinator=True).update(email="biuras@example.org")
     assert "mailto:biuras@example.org" in card()
     Identity.objects.update(contact_email="klasteris@example.org")
+    assert "mailto:klasteris@example.org" in card()
+    Member.objects.update(is_coordinator=False)
     assert "mailto:klasteris@example.org" in card()
 
 
@@ -260,7 +267,7 @@ def test_a_suspended_members_people_see_only_whom_to_ask_and_the_fee_if_they_may
         assert "The membership is suspended" in page
         assert "Your coordinator" in page
         assert ("Pay €600" in page) == (user == owner)
-        for text in ("Susirinkimas", "Protokolas", "Beta", "lazerio", "request for access", "proposals/", "contacts/"):
+        for text in ("Susirinkimas", "Protokolas", "Beta", "lazerio", "request for access", "proposals/", "documents/"):
             assert text not in page
 
 

@@ -56,6 +56,7 @@ def for_members(request: HttpRequest) -> HttpResponse:
 
 def _cards(user: User, members: list[Member]) -> dict[str, object]:
     """Return the template variables of the cards for a user who has access on behalf of these active members."""
+    proposals = own_proposals(user)
     return {
         "waiting": waiting_for(user),
         "coming_events": coming_events(user),
@@ -65,5 +66,6 @@ def _cards(user: User, members: list[Member]) -> dict[str, object]:
         "documents": newest_documents(user),
         "contacts_question": question_for(user),
         "contact_counts": contact_counts(),
-        "waiting_proposals": own_proposals(user).waiting().count(),
+        "waiting_proposals": proposals.waiting().count(),
+        "has_proposed": proposals.exists() or Post.objects.filter(author=user, member__in=members).exists(),
     }

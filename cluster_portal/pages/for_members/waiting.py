@@ -22,8 +22,9 @@ from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
 from members.permissions import organisations_of, owning, waits_until
 from news.proposals.permissions import own_proposals
 
-# The number of characters of the coordinator's note that are shown. The proposal's own page has all of it.
-NOTE_SHOWN = 120
+# The number of characters of a returned proposal's title and note that are shown. Its own page has them in full.
+TITLE_SHOWN = 50
+NOTE_SHOWN = 80
 
 
 @dataclass(frozen=True)
@@ -125,17 +126,22 @@ def _access_requests(user: User) -> list[WaitingItem]:
 
 def _returned_proposals(user: User) -> list[WaitingItem]:
     """Return the user's proposals that the coordinator has returned, each with the start of the note."""
-    return [
-        WaitingItem(
+    items = []
+    for proposal in own_proposals(user).returned().select_related("member"):
+        excerpts = {
+            "title": Truncator(proposal.title).chars(TITLE_SHOWN),
+            "note": Truncator(proposal.note).chars(NOTE_SHOWN),
+        }
+        item = WaitingItem(
             icon="undo-2",
-            title=_("Correct or withdraw “%(title)s”") % {"title": proposal.title},
-            detail=_("The coordinator returned it: %(note)s") % {"note": Truncator(proposal.note).chars(NOTE_SHOWN)},
+            title=_("Correct or withdraw your post"),
+            detail=_("“%(title)s” was returned: %(note)s") % excerpts,
             url=reverse("proposals:edit", args=[proposal.pk]),
             action=_("Correct"),
             member=proposal.member,
         )
-        for proposal in own_proposals(user).returned().select_related("member")
-    ]
+        items.append(item)
+    return items
 
 
 def _yearly_confirmations(user: User) -> list[WaitingItem]:
