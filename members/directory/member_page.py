@@ -20,7 +20,7 @@ from members.directory.partners import Partner, as_partner
 from members.directory.picture import SIZE
 from members.directory.tags import ShownTag, shown_tags
 from members.models import Member, User
-from members.permissions import may_read_for_members, organisations_of
+from members.permissions import has_member_access, organisations_of
 
 PARTNERS_SHOWN = 12
 
@@ -71,7 +71,7 @@ def preview(request: HttpRequest, slug: str, template: str = "members/preview.ht
 def page(request: HttpRequest, member: Member, template: str = "members/detail.html") -> HttpResponse:
     """Render the member's page. Users who may edit the member also get a link to do so.
 
-    Those who may see the contacts also see the member's listed people.
+    Users with access on behalf of any member also see this member's listed people.
     """
     context = {
         "member": member,
@@ -85,7 +85,8 @@ def page(request: HttpRequest, member: Member, template: str = "members/detail.h
         "shared_picture": (address("members:picture", member.slug), *SIZE),
     }
     # The page cache neither stores nor serves the page of a logged-in user, so strangers never get these.
-    if may_read_for_members(request.user):
+    # Being staff is not enough, because this public page does not ask for their second factor.
+    if has_member_access(request.user):
         context["listed_people"] = listed_people_of(member)
     return render(request, template, context)
 

@@ -130,15 +130,16 @@ def test_many_people_are_paged_and_need_no_more_queries_than_one(client, ona, ne
     assert [entry.person for entry in client.get(CONTACTS, {"q": "ona", "page": 2}).context["entries"]] == [ona]
 
 
-def test_a_members_page_shows_its_listed_people_only_to_members(client, alfa, ona, newcomer):
+def test_a_members_page_shows_its_listed_people_only_to_members(client, alfa, ona, newcomer, coordinator):
     elsewhere = representative(factories.member(), "Rasa Kitokia")
     client.force_login(elsewhere)
     page = markup(client.get(alfa.get_absolute_url()))
     assert ona.email in page
     assert newcomer.last_name not in page
     assert f"mailto:{elsewhere.email}" not in page
-    client.force_login(factories.person())
-    assert ona.email not in markup(client.get(alfa.get_absolute_url()))
+    for outsider in (factories.person(), coordinator):
+        client.force_login(outsider)
+        assert ona.email not in markup(client.get(alfa.get_absolute_url()))
     client.logout()
     assert ona.email not in markup(client.get(alfa.get_absolute_url()))
 
