@@ -45,8 +45,8 @@ def call(members, author):
 
 
 def forwarded() -> list[str]:
-    """Return the quoted text of each email to the author that has not been cancelled."""
-    return [mail.text.split("> ")[1].splitlines()[0] for mail in mails("author")]
+    """Return the quoted text of each email with an answer that has not been cancelled."""
+    return [mail.text.split("> ")[1].splitlines()[0] for mail in mails("author") if mail.kind == "call_answer"]
 
 
 def deliver() -> None:
@@ -126,7 +126,7 @@ def test_an_answer_that_the_coordinator_records_does_not_reach_the_author(desk, 
 def test_answers_written_while_the_author_had_no_access_never_reach_her(desk, call, author):
     answer(call, "alfa", "Ankstesnis")
     remove_author(call)
-    assert not [mail for mail in mails("author") if mail.kind == "call_answer"]
+    assert forwarded() == []
     assert "Ankstesnis" not in logged_in("author").get(PAGE).text
     assert "atsakymus gaunate tik Jūs" in desk.get(reverse("admin:news_post_overview", args=[call.pk])).text
     beta = logged_in("beta")
@@ -136,7 +136,7 @@ def test_answers_written_while_the_author_had_no_access_never_reach_her(desk, ca
     Representative.objects.create(member=call.member, user=author, role="editor")
     page = logged_in("author").get(PAGE).text
     assert ("Ankstesnis" in page, "Slaptas" in page) == (True, False)
-    assert not [mail for mail in mails("author") if mail.kind == "call_answer"]
+    assert forwarded() == []
 
 
 def test_a_form_that_did_not_name_the_author_is_shown_again_before_she_gets_the_answer(call, author):
