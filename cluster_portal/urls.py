@@ -10,7 +10,7 @@ from django.conf import settings
 from django.conf.urls.i18n import i18n_patterns
 from django.contrib import admin
 from django.contrib.auth.decorators import login_not_required
-from django.urls import include, path, re_path
+from django.urls import URLPattern, URLResolver, include, path, re_path
 from django.utils.translation import pgettext_lazy
 from django.views.generic import RedirectView
 
@@ -53,7 +53,7 @@ from members.privacy.download import my_data
 from members.privacy.erasure import ask_erasure
 from news.document_list import documents
 
-for_members_urls = [
+for_members_urls: list[URLPattern | URLResolver] = [
     path("", for_members, name="for-members"),
     path(pgettext_lazy("url", "contacts/"), contacts, name="contacts"),
     path(pgettext_lazy("url", "contacts/question/"), answer_question, name="contacts-question"),

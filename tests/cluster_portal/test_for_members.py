@@ -92,7 +92,7 @@ def test_each_waiting_item_is_shown_only_to_those_who_can_do_it_and_leads_to_a_p
         "Confirm your organisation’s data",
         "Give the figures for 2025",
     ]
-    assert titles(editor) == ["Correct or withdraw your post", "Confirm your organisation’s data"]
+    assert titles(editor) == ["Correct the returned post", "Confirm your organisation’s data"]
     assert titles(contact_person(member)) == []
     assert titles(representative(factories.member(), "owner")) == []
     for user in (owner, editor):
@@ -140,7 +140,7 @@ def test_a_fee_does_not_wait_while_there_is_no_page_that_says_how_to_pay(member,
 def test_a_returned_proposal_shows_the_start_of_the_note_as_text(client, member, owner):
     proposal(member, owner, returned_at=timezone.now(), note="<b>Kada?</b> " + "ilgai " * 100 + "pabaiga")
     page = page_of(client, owner)
-    assert "“Naujos lazerio staklės” was returned: &lt;b&gt;Kada?&lt;/b&gt; ilgai" in page
+    assert "“Naujos lazerio staklės”: &lt;b&gt;Kada?&lt;/b&gt; ilgai" in page
     assert "pabaiga" not in page
 
 

@@ -22,8 +22,7 @@ from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
 from members.permissions import organisations_of, owning, waits_until
 from news.proposals.permissions import own_proposals
 
-# The number of characters of a returned proposal's title and note that are shown. Its own page has them in full.
-TITLE_SHOWN = 50
+# The most characters of the coordinator's note that a row has. The proposal's own page has all of it.
 NOTE_SHOWN = 80
 
 
@@ -38,6 +37,7 @@ class WaitingItem:
     action: str  # The label of the button.
     member: Member | None = None  # The row names it to a person who acts for several members.
     overdue: str = ""  # A sentence about the last day, if that has passed.
+    is_excerpt: bool = False  # Whether `detail` is cut to one line, because the linked page has all of it.
 
 
 def waiting_for(user: User) -> list[WaitingItem]:
@@ -126,22 +126,18 @@ def _access_requests(user: User) -> list[WaitingItem]:
 
 def _returned_proposals(user: User) -> list[WaitingItem]:
     """Return the user's proposals that the coordinator has returned, each with the start of the note."""
-    items = []
-    for proposal in own_proposals(user).returned().select_related("member"):
-        excerpts = {
-            "title": Truncator(proposal.title).chars(TITLE_SHOWN),
-            "note": Truncator(proposal.note).chars(NOTE_SHOWN),
-        }
-        item = WaitingItem(
+    return [
+        WaitingItem(
             icon="undo-2",
-            title=_("Correct or withdraw your post"),
-            detail=_("“%(title)s” was returned: %(note)s") % excerpts,
+            title=_("Correct the returned post"),
+            detail=_("“%(title)s”: %(note)s") % {"title": proposal, "note": Truncator(proposal.note).chars(NOTE_SHOWN)},
             url=reverse("proposals:edit", args=[proposal.pk]),
             action=_("Correct"),
             member=proposal.member,
+            is_excerpt=True,
         )
-        items.append(item)
-    return items
+        for proposal in own_proposals(user).returned().select_related("member")
+    ]
 
 
 def _yearly_confirmations(user: User) -> list[WaitingItem]:
