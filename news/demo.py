@@ -15,6 +15,7 @@ from members.models import Mailing, Member, Representative, User
 from news import audiences, emails
 from news.events.emails import key_of
 from news.models import CallAnswer, CallPartner, Document, Post, Proposal, Registration
+from news.proposals.emails import tell_of_publication, tell_of_return
 
 ATTENDEES = (
     "Eglė Šilaitė",
@@ -41,8 +42,8 @@ ATTENDEES = (
 def example_news(examples: dict[str, Any], members: dict[str, Member], owner: User) -> None:
     """Create the demo's posts, events, calls and proposals from `examples`, the data in `seed_demo.toml`.
 
-    `members` maps slugs to members, and `owner` is the member's person as whom visitors log in. Only the open calls are
-    emailed, so that their personal links can be tried out.
+    `members` maps slugs to members, and `owner` is the member's person as whom visitors log in. Of the posts, only the
+    open calls are emailed to members, so that their personal links can be tried out.
     """
     role = owner.representations.select_related("member").get()
     for slug, entry in examples["posts"].items():
@@ -79,10 +80,11 @@ def _pdf(title: str, paragraphs: dict[str, str]) -> bytes:
 def _proposal(entry: dict[str, Any], role: Representative) -> None:
     """Create a proposal by this representative. One with a note was returned on the day after it was sent."""
     sent_at = timezone.now() - timedelta(days=entry.pop("days_ago"))
-    proposal = Proposal(member=role.member, author=role.user, language="lt", sent_at=sent_at, **entry)
-    if proposal.note:
-        proposal.returned_at = sent_at + timedelta(days=1)
-    proposal.save()
+    if "note" in entry:
+        entry["returned_at"] = sent_at + timedelta(days=1)
+    proposal = Proposal.objects.create(member=role.member, author=role.user, language="lt", sent_at=sent_at, **entry)
+    if proposal.returned_at:
+        tell_of_return(proposal, proposal.note)
 
 
 def example_letter(entry: dict[str, Any], author: User) -> None:
@@ -98,13 +100,15 @@ def example_letter(entry: dict[str, Any], author: User) -> None:
 def example_post(days_ago: int, proposed_by: str = "", **fields: Any) -> Post:
     """Create a post that was published `days_ago` and is not emailed to subscribers.
 
-    `proposed_by` is the slug of the member whose representative proposed the post.
+    `proposed_by` is the slug of the member whose representative proposed the post. That person is emailed.
     """
     moment = timezone.now() - timedelta(days=days_ago)
     if proposed_by:
         role = Representative.objects.select_related("member", "user").get(member__slug=proposed_by)
-        fields.update(member=role.member, author=role.user, is_from_member=True)
-    return Post.objects.create(status=Post.Status.PUBLISHED, published_at=moment, is_mailed=False, **fields)
+        fields.update(member=role.member, author=role.user, is_from_member=True, mailed_at=moment)
+    post = Post.objects.create(status=Post.Status.PUBLISHED, published_at=moment, is_mailed=False, **fields)
+    tell_of_publication(post)
+    return post
 
 
 def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -> None:

@@ -5,6 +5,7 @@ import re
 import pytest
 from django.core.management import call_command
 from django.test import override_settings
+from django.urls import reverse
 
 from applications.models import Application, Status
 from cluster_portal.local_services.folder import log_ins_file
@@ -14,6 +15,7 @@ from members.models import Member, Representative, Tag, User
 from news.models import Post, Proposal
 from news.tasks import mail_new_posts
 from tests.identity.test_second_cluster import FILE as SECOND
+from tests.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("demo")]
 
@@ -84,6 +86,39 @@ def test_made_up_members_and_posts_say_so_and_find_one_another():
 def test_an_event_is_under_way_with_people_present_and_waiting():
     event = Post.objects.held().upcoming().get()
     assert (event.registrations.filter(attended=True).count(), event.registrations.waiting().count()) == (6, 3)
+
+
+def test_the_members_start_page_shows_every_part(client):
+    client.force_login(User.objects.get(email="member@example.org"))
+    page = client.get("/en/for-members/")
+    cards = page.context
+    assert {item.action for item in cards["waiting"]} >= {"How to pay", "Correct", "Give the figures"}
+    assert [([mark.word for mark in event.marks], event.invitation) for event in cards["coming_events"]] == [
+        (["You are registered"], ""),
+        ([], "Register"),
+        (["Full"], "Join waiting list"),
+        (["You are on the waiting list"], ""),
+    ]
+    matching, own, other = cards["open_calls"]
+    assert (bool(matching.offered), own.answer_count, other.offered) == (True, 1, [])
+    assert len(cards["demand"].partners) == 2
+    assert "Susirinkimo protokolas (pavyzdys).pdf" in [document.name for document in cards["documents"]]
+    assert cards["contacts_question"]
+    assert "trys-sluoksniai@example.org" in client.get("/en/for-members/contacts/").text
+    assert len(client.get(cards["coming_events"][0].post.get_absolute_url()).context["organisations"]) > 1
+
+
+def test_one_proposal_waits_at_the_desk(client):
+    client.force_login(User.objects.get(email="coordinator@example.org"))
+    assert Proposal.objects.waiting().get().title in markup(client.get("/admin/"))
+    assert all(proposal.title.endswith("(pavyzdys)") for proposal in Proposal.objects.all())
+
+
+def test_a_founders_voter_can_answer_the_members_partner_search(client):
+    client.force_login(voter := User.objects.get(email="aedilis@example.org"))
+    answer = {"member": voter.representations.get().member_id, "text": "Padėsime."}
+    client.post(reverse("events:answer", args=["ieskome-remu-dazytojo"]), answer)
+    assert OutgoingMail.objects.get(kind="call_answer").to == "member@example.org"
 
 
 def test_the_demo_created_again_stays_as_people_have_made_it():

@@ -21,7 +21,7 @@ from cluster_portal.desk.navigation import Subject
 from members.models import Member, MemberInvitation, RecordChange, User, YearlyConfirmation
 from members.organisation.confirming import link
 from members.people.invitations import ask_for_access, invite, token_of
-from news.models import CallAnswer, Document, Post, Registration
+from news.models import CallAnswer, Document, Post, Proposal, Registration
 from news.respondents import Respondent
 from tests import factories
 from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
@@ -63,10 +63,13 @@ def create_records() -> None:
         Member.objects.filter(pk=member.pk).update(name=f"{WORD}{number}")
     Post.objects.update(title_lt=WORD * 3, summary_lt=WORD * 4, body_lt=WORD * 5, venue=WORD * 4)
     Registration.objects.update(name=WORD * 2, organisation=WORD * 3)
-    Registration.objects.filter(pk__in=Registration.objects.values("pk")[:1]).update(email=f"info@{ADDRESS}")
+    at_training = Registration.objects.filter(post__slug="taupiosios-gamybos-mokymai")
+    Registration.objects.filter(pk__in=at_training.values("pk")[:1]).update(email=f"info@{ADDRESS}")
     CallAnswer.objects.update(name=WORD * 2, text=WORD * 4)
     Document.objects.update(name=f"{WORD * 3}.xlsx")
-    User.objects.update(first_name=WORD)
+    Proposal.objects.update(title=WORD * 3, body=WORD * 5)
+    Proposal.objects.returned().update(note=WORD * 4)
+    User.objects.update(first_name=WORD, job_title=WORD * 2)
 
     member = Member.objects.get(representatives__user=owner)
     member.representatives.create(user=factories.person(f"{'ilgas' * 10}@example.org"), role="owner")
@@ -86,9 +89,13 @@ def beginnings() -> dict[str, list[str]]:
     members, applications = reverse("members:list"), Application.objects.order_by("pk")
     invitation = reverse("invitation", args=[token_of(MemberInvitation.objects.get())])
     owner = User.objects.get(email="member@example.org")
-    today, training, _seminar, visit, *_earlier = Post.objects.agenda()
+    today = Post.objects.get(slug="suvirinimas-robotu")
+    training = Post.objects.get(slug="taupiosios-gamybos-mokymai")
+    visit = Post.objects.get(slug="vizitas-nario-gamykloje")
     attendee = Respondent(f"info@{ADDRESS}").token(training)
-    call, for_members = Post.objects.open_calls().get(), Post.objects.get(members_only=True)
+    call = Post.objects.get(slug="ieskome-imoniu-bendram-stendui")
+    own_call = Post.objects.get(slug="ieskome-remu-dazytojo")
+    for_members = Post.objects.get(slug="metu-veiklos-planas")
     return {
         "": [
             reverse("home"),
@@ -114,12 +121,16 @@ def beginnings() -> dict[str, list[str]]:
             *(reverse("applications:detail", args=[one.pk]) for one in applications.filter(status__in=APPLICANTS)),
         ],
         "member@example.org": [
+            reverse("for-members"),
             reverse("my-organisation"),
             invitation,
             link(YearlyConfirmation.objects.get(), owner),
             call.get_absolute_url(),
             reverse("events:answer", args=[call.slug]),
             for_members.get_absolute_url(),
+            own_call.get_absolute_url(),
+            reverse("events:list"),
+            training.get_absolute_url(),
         ],
         "aedilis@example.org": [reverse("ballots:list")],
         "coordinator@example.org": [
@@ -128,6 +139,7 @@ def beginnings() -> dict[str, list[str]]:
             reverse("admin:password_change"),
             f"{reverse('admin:members_member_changelist')}?q=niekaip",
             reverse("admin:news_registration_changelist"),
+            reverse("admin:news_post_proposal", args=[Proposal.objects.waiting().get().pk]),
             *(Subject(Post, post.pk).address for post in (today, training, visit)),
             *(reverse("admin:news_post_change", args=[post.pk]) for post in (training, visit, call, for_members)),
             *(
