@@ -7,8 +7,8 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.editing import digests
 from members.models import Member, Representative
-from news.kinds import registered_kinds
-from news.models import Post, Proposal
+from news.kinds import flag_fields, registered_kinds
+from news.models import TEXTS, Post, Proposal
 from news.pictures import insert_picture
 from news.proposals.discarding import discard
 from news.proposals.permissions import own_proposals
@@ -33,7 +33,7 @@ def find_proposal(pk: int, *, lock: bool = False) -> Proposal | None:
 
 def fingerprint(proposal: Proposal) -> str:
     """Return a hash that changes whenever the author changes what would be published."""
-    content = values(proposal, ["member", "kind", "language", "title", "body", "picture", *SHARED_FIELDS])
+    content = values(draft_of(proposal), ["member", *TEXTS, *flag_fields(), *SHARED_FIELDS])
     return digests({"content": content})["content"]
 
 

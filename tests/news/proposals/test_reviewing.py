@@ -189,11 +189,14 @@ def test_an_english_proposal_fills_both_languages_and_its_author_is_emailed_in_e
     assert "/en/news/laser/" in to_author().get().content.text
 
 
-@pytest.mark.parametrize("change", [{"body": "Kitas tekstas"}, {"members_only": True}])
-def test_a_change_by_the_author_is_shown_before_it_is_published(desk, alfa, change):
-    proposed = proposal(*alfa)
+@pytest.mark.parametrize(
+    ("model", "change"),
+    [(Proposal, {"body": "Kitas tekstas"}), (Proposal, {"members_only": True}), (Picture, {"alt_lt": "Kitas aprašas"})],
+)
+def test_a_change_by_the_author_is_shown_before_it_is_published(desk, alfa, model, change):
+    proposed = proposal(*alfa, picture=picture())
     sent = open_review(desk, proposed)
-    Proposal.objects.update(**change)
+    model.objects.update(**change)
     response = desk.post(review_url(proposed), sent)
     assert response.context["step"].has_error("__all__", "stale")
     assert not Post.objects.exists()
