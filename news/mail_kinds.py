@@ -19,6 +19,16 @@ from news.models import Post
 LINK = context_value("link")
 
 
+def _source_line(post: Post) -> str:
+    """Return the line that names the member that proposed the post, or an empty string for the cluster's own post.
+
+    The email comes from the cluster, so without this line a member's "we" would be read as the cluster's.
+    """
+    if post.source is None:
+        return ""
+    return gettext("From %(member)s") % {"member": post.source.name}
+
+
 def post_summary(context: Context) -> str:
     """Return the post's summary for an email, or the beginning of its text if it has no summary.
 
@@ -26,6 +36,8 @@ def post_summary(context: Context) -> str:
     """
     post = context["post"]
     summary = post.summary or post.beginning
+    if source_line := _source_line(post):
+        summary = f"{source_line}\n\n{summary}"
     if post.members_only:
         summary += "\n\n" + gettext("For members only. To read it all, log in with this email address.")
     return summary
@@ -45,17 +57,19 @@ def invitation_text(context: Context) -> str:
     files_line = ""
     if context.get("has_files"):
         files_line = gettext("Files to download are on the portal")
-    return _long_text(post.summary, post.lead, post.body, post.emailed_link(), files_line)
+    return _long_text(post.summary, post.lead, post.body, post.emailed_link(), files_line, _source_line(post))
 
 
 @lru_cache(maxsize=4)
-def _long_text(summary: str, lead: str, body: str, page_url: str, files_line: str) -> LongText:
+def _long_text(summary: str, lead: str, body: str, page_url: str, files_line: str, source_line: str) -> LongText:
     """Render a post's lead and its Markdown `body` for an email, and then any `files_line` as a link to its page.
 
     The result is cached, because every invitation is rendered separately for the sake of its personal link.
     """
     body_html = text.as_html(body)
     whole = f"<p>{escape(lead)}</p>{body_html}"
+    if source_line:
+        whole = f"<p>{escape(source_line)}</p>{whole}"
     if files_line:
         whole += format_html('<p><a href="{}">{}</a></p>', page_url, files_line)
     html = email_text.as_html(whole, page_url)

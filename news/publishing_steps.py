@@ -115,8 +115,7 @@ class PublishingStep(Step[RecordT]):
                 sentences.append(audience)
         if any(post.members_only and post.kind.is_inviting for post in self.emailed):
             sentences.append(str(WHOLE_TEXT_FOR_MEMBERS))
-        if any(author_awaits_news(post) for post in self.unpublished):
-            sentences.append(gettext("The person who proposed it is emailed when it appears."))
+        sentences += notes_on_proposers(self.unpublished)
         sentences += dict.fromkeys(str(post.kind.unpublishing_note) for post in self.unpublished)
         for post in self.unpublished:
             if post.untranslated:
@@ -333,6 +332,18 @@ def notes_by_kind(posts: Sequence[Post]) -> list[str]:
         for post in posts:
             if type(post.kind) is kind:
                 notes += post.kind.publishing_notes()
+    return notes
+
+
+def notes_on_proposers(posts: Sequence[Post]) -> list[str]:
+    """Return the publishing page's notes on the members and the people who proposed these posts."""
+    notes = []
+    for post in posts:
+        if post.source and post.source.status != Member.Status.ACTIVE:
+            message = gettext("“%(title)s” was proposed by %(member)s, which is not an active member at present.")
+            notes.append(message % {"title": post.title, "member": post.source})
+    if any(author_awaits_news(post) for post in posts):
+        notes.append(gettext("The person who proposed it is emailed when it appears."))
     return notes
 
 

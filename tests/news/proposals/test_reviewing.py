@@ -165,6 +165,9 @@ def test_an_event_invites_members_and_subscribers_by_default(desk, alfa):
     post = Post.objects.get(is_event=True, starts_at=proposed.starts_at, venue="Kaunas")
     emailed = set(OutgoingMail.objects.filter(topic=post.topic).values_list("to", flat=True))
     assert emailed == {"ona@example.org", "beta@example.org", "skaitytojas@example.org"}
+    # The members get the invitation and the subscriber gets the news email. Both name the member.
+    for mail in OutgoingMail.objects.filter(topic=post.topic):
+        assert "Nario įrašas: Alfa" in mail.content.text
 
 
 def test_a_partner_search_goes_to_the_other_matching_members(desk, alfa):
@@ -305,6 +308,13 @@ def test_an_author_who_has_lost_access_is_not_emailed(alfa):
     publishing.publish(Post.objects.all())
     mail_new_posts()
     assert not to_author()
+
+
+def test_the_publishing_page_warns_if_the_member_is_no_longer_active(desk, alfa):
+    url = reverse("admin:news_post_publish", query={"post": accept(proposal(*alfa)).pk})
+    assert "nėra aktyvus narys" not in desk.get(url).text
+    Member.objects.update(status="suspended")
+    assert "nėra aktyvus narys" in desk.get(url).text
 
 
 def test_deleting_an_accepted_draft_tells_its_author(desk, alfa):
