@@ -1,4 +1,4 @@
-"""The button "Edit first": the desk's ordinary form for a new post, filled in from a proposal.
+"""Fills the desk's ordinary form for a new post from a proposal, for the button "Edit first".
 
 The form's URL names the proposal, as in `?kind=event&proposal=12`. Nothing changes until the form is saved. The new
 draft then replaces the proposal.
@@ -75,7 +75,7 @@ class EditingFirst(FormPage):
         if request.method != "POST" and (proposal is None or accepting.why_not_acceptable(proposal)):
             # That page says what is in the way.
             return redirect("admin:news_post_proposal", pk)
-        form_url = "?" + urlencode({"kind": request.GET.get("kind", ""), "proposal": pk})
+        form_url = "?" + urlencode({"kind": request.GET.get("kind", ""), "proposal": str(pk)})
         return super().add_view(request, form_url, extra_context)
 
     def get_form(

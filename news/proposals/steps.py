@@ -93,7 +93,7 @@ class ReturnProposal(Step[Proposal]):
 
     note = forms.CharField(
         label=_("Note to the author"),
-        help_text=_("Say what should be changed, or why it will not be published."),
+        help_text=_("Describe what should be changed, or why it will not be published."),
         max_length=NOTE_LENGTH,
         widget=forms.Textarea(attrs={"rows": 5}),
     )
