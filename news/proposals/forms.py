@@ -3,6 +3,7 @@
 import json
 from dataclasses import replace
 from datetime import timedelta
+from html import unescape
 from typing import Any, cast
 
 from django import forms
@@ -18,6 +19,7 @@ from cluster_portal.base.forms.changes import comparable, own_field
 from cluster_portal.base.forms.editing import EditForm, digests
 from cluster_portal.base.forms.editor import EditorField
 from cluster_portal.base.requests.rate_limits import HOUR, count_and_allow
+from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.text.rendering import without_tags
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.models import Member, User
@@ -57,11 +59,12 @@ def read_picture(upload: UploadedFile | None, user: User) -> Picture | Validatio
 def _refuse_pictures(markdown: str) -> None:
     """Raise ValidationError if the text shows a picture, or contains the file name of a stored one.
 
-    Whoever may read a post may open every picture whose file name occurs in its text. The rendered text is searched
-    too, because the desk's editor would turn a disguised name into a plain one.
+    Whoever may read a post may open every picture whose file name occurs in its text. The text is also searched as
+    cleaned and as rendered, because saving it or editing it at the desk would turn a disguised name into a plain one.
     """
     html = _PROFILE.as_html(markdown)
-    if "<img" in html or text.pictures_in([markdown, html, without_tags(html)]):
+    readings = [markdown, clean_text(unescape(markdown)), html, without_tags(html)]
+    if "<img" in html or text.pictures_in(readings):
         message = gettext("Pictures and links to the portal’s pictures cannot go here. Use “Add a picture” instead.")
         raise ValidationError(message, code="picture")
 
@@ -75,7 +78,7 @@ class ProposalForm(EditForm):
     kind = forms.ChoiceField(
         label=_("What would you like to publish?"), choices=Proposal.Kind.choices, widget=forms.RadioSelect
     )
-    body = EditorField(label=_("Text"), profile=_PROFILE, max_length=BODY_LENGTH, validators=[_refuse_pictures])
+    body = EditorField(label=_("Text"), profile=_PROFILE, max_length=BODY_LENGTH)
     offers = TagsField(
         label=_("What you are looking for (optional)"),
         required=False,
@@ -84,12 +87,10 @@ class ProposalForm(EditForm):
     picture_file = forms.FileField(
         label=_("Picture"), required=False, widget=KeepsPicture(attrs={"accept": "image/jpeg,image/png,image/webp"})
     )
-    # The description becomes part of the post's text.
     picture_description = forms.CharField(
         label=_("What the picture shows"),
         max_length=200,
         required=False,
-        validators=[_refuse_pictures],
         help_text=_("Needed with a picture: it is read out to those who cannot see it."),
     )
     remove_picture = forms.BooleanField(label=_("Remove the picture"), required=False)
@@ -172,6 +173,16 @@ class ProposalForm(EditForm):
     def clean_member(self) -> Member:
         """Return the chosen member, or the author's only one."""
         return self.cleaned_data["member"] or self.members[0]
+
+    def clean_body(self) -> str:
+        """Return the text unless it refers to a picture. A validator would also render a text that is far too long."""
+        _refuse_pictures(self.cleaned_data["body"])
+        return self.cleaned_data["body"]
+
+    def clean_picture_description(self) -> str:
+        """Return the description unless it refers to a picture, since it becomes a part of the post's text."""
+        _refuse_pictures(self.cleaned_data["picture_description"])
+        return self.cleaned_data["picture_description"]
 
     def clean_picture_file(self) -> Picture | None:
         """Return the uploaded picture, or None. The widget keeps it in case the form is shown again."""
@@ -259,6 +270,7 @@ class ProposalForm(EditForm):
 
     def changed_meanwhile(self) -> list[str]:
         """Leave out the changes that this form would make too, so that a double press is not taken for a conflict."""
+        # Sending a proposal always makes it wait again.
         sent = {**self.cleaned_data, "returned_at": None}
         return [name for name in super().changed_meanwhile() if comparable(sent.get(name)) != self.stored[name]]
 

@@ -197,9 +197,12 @@ const start = async (box) => {
   editor.view.dom.addEventListener("dblclick", ({ target }) => target.matches("img") && use("picture"));
 
   textarea.labels[0]?.addEventListener("click", () => editor.view.focus());
+  // A link in the summary of errors cannot lead to the hidden textarea.
+  for (const link of document.querySelectorAll(`a[href="#${textarea.id}"]`)) link.hash = editor.view.dom.id;
   if (document.activeElement === textarea) editor.view.focus();
   Object.assign(textarea, { hidden: true, required: false });
   box.classList.add("is-started");
 };
 
-for (const box of document.querySelectorAll(".editor")) start(box);
+// On the public site the textarea has the class "editor" too, because crispy-forms names a field after its widget.
+for (const box of document.querySelectorAll("div.editor")) start(box);

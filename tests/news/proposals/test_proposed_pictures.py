@@ -64,7 +64,7 @@ def test_a_file_that_is_no_picture_and_a_description_without_a_picture_are_refus
     for upload in ({"picture_file": SimpleUploadedFile("a.jpg", b"Tekstas")}, {}):
         refused = signed_in.post(NEW, {**NEWS, **upload, "picture_description": "Cechas"})
         assert list(refused.context["form"].errors) == ["picture_file"]
-        assert '<details class="mb-3" open>' in markup(refused)
+        assert "<details open>" in markup(refused)
 
 
 def test_a_picture_can_be_described_anew_replaced_and_removed(signed_in, illustrated):

@@ -114,6 +114,7 @@ def test_each_mistake_is_named_at_its_field_and_nothing_is_stored(signed_in):
         {"body": f'<a href="{STORED_PICTURE.replace("/", "&#47;")}">čia</a>'},
         {"body": STORED_PICTURE.replace("news/", "news/<span></span>")},
         {"body_html": f'<p><img src="{STORED_PICTURE}" alt="Kita"></p>'},
+        {"body": "<!-- " + STORED_PICTURE.replace("news/", "news/\u200b") + " -->"},
         {"picture_description": STORED_PICTURE},
     ],
 )
