@@ -15,6 +15,7 @@ from members.people.represented import represented_by
 from members.permissions import has_member_access, signed_in
 from news import text
 from news.models import Post, Proposal
+from news.models.proposal import ProposalQuerySet
 from news.proposals.discarding import discard
 from news.proposals.forms import ProposalForm, read_picture
 from news.proposals.permissions import own_proposals
@@ -45,10 +46,10 @@ def write_proposal(request: HttpRequest, pk: int | None = None) -> HttpResponse:
     if request.method == "POST":
         return _send(request, pk)
     author = _author(request)
-    proposal = own_proposals(author).filter(pk=pk).first()
+    proposal = _find(own_proposals(author), pk)
     is_gone = pk is not None and proposal is None
     if is_gone and typed_before is None:
-        return _to_list_of_remaining(request)
+        return _redirect_from_gone(request)
     form = ProposalForm(typed_before, instance=proposal or _new_proposal(author), members=represented_by(author.email))
     return _form_page(request, form, is_gone=is_gone)
 
@@ -62,7 +63,7 @@ def withdraw_proposal(request: HttpRequest, pk: int) -> HttpResponse:
             return redirect("proposals:list")
     elif proposal := matching.first():
         return render(request, "news/proposals/withdraw.html", {"proposal": proposal})
-    return _to_list_of_remaining(request)
+    return _redirect_from_gone(request)
 
 
 def _author(request: HttpRequest) -> User:
@@ -70,6 +71,13 @@ def _author(request: HttpRequest) -> User:
     if not has_member_access(request.user):
         raise PermissionDenied
     return signed_in(request)
+
+
+def _find(proposals: ProposalQuerySet, pk: int | None) -> Proposal | None:
+    """Return the proposal that the URL names, or None if it names none or one that is not among `proposals`."""
+    if pk is None:
+        return None
+    return proposals.filter(pk=pk).first()
 
 
 def _new_proposal(author: User) -> Proposal:
@@ -87,7 +95,7 @@ def _send(request: HttpRequest, pk: int | None) -> HttpResponse:
         members = lock_members_of(author)
         if not members:
             return _refusal_page(request)
-        proposal = own_proposals(author).filter(pk=pk).select_for_update(of=["self"]).first()
+        proposal = _find(own_proposals(author).select_for_update(of=["self"]), pk)
         is_gone = pk is not None and proposal is None
         instance = proposal or _new_proposal(author)
         form = ProposalForm(request.POST, request.FILES, instance=instance, members=members, upload=upload)
@@ -130,7 +138,7 @@ def _refusal_page(request: HttpRequest) -> HttpResponse:
     return render(request, "news/proposals/refused.html", context, status=403)
 
 
-def _to_list_of_remaining(request: HttpRequest) -> HttpResponse:
+def _redirect_from_gone(request: HttpRequest) -> HttpResponse:
     """Redirect from a proposal that is gone to the user's list. Another person's proposal gets the same answer."""
     messages.info(request, _("That proposal is no longer here: it has been accepted or withdrawn."))
     return redirect("proposals:list")

@@ -67,7 +67,7 @@ def test_a_file_that_is_no_picture_and_a_description_without_a_picture_are_refus
         assert "<details open>" in markup(refused)
 
 
-def test_a_picture_can_be_described_anew_replaced_and_removed(signed_in, illustrated):
+def test_a_picture_can_be_described_again_replaced_and_removed(signed_in, illustrated):
     def correct(**changes):
         url = edit_url(illustrated)
         assert signed_in.post(url, form_data(signed_in.get(url), **changes)).url == LIST
