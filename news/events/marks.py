@@ -109,8 +109,8 @@ def _registrations_of(
 
 def _full_events(posts: list[Post]) -> set[int]:
     """Return the primary keys of those of the events that have no free place."""
-    taken = dict(Registration.objects.coming().filter(post__in=posts).values_list("post").annotate(Count("pk")))
-    return {post.pk for post in posts if post.places and taken.get(post.pk, 0) >= post.places}
+    used = dict(Registration.objects.coming().filter(post__in=posts).values_list("post").annotate(Count("pk")))
+    return {post.pk for post in posts if post.places and used.get(post.pk, 0) >= post.places}
 
 
 def _marks_of_people(rows: list[Registration], own_name: str) -> list[Mark]:

@@ -99,8 +99,8 @@ def test_the_members_start_page_shows_every_part(client):
         (["Full"], "Join waiting list"),
         (["You are on the waiting list"], ""),
     ]
-    matching, own, other = cards["open_calls"]
-    assert (bool(matching.offered), own.answer_count, other.offered) == (True, 1, [])
+    matching, proposed, other = cards["open_calls"]
+    assert (bool(matching.offered), proposed.answer_count, other.offered) == (True, 1, [])
     assert len(cards["demand"].partners) == 2
     assert "Susirinkimo protokolas (pavyzdys).pdf" in [document.name for document in cards["documents"]]
     assert cards["contacts_question"]

@@ -79,6 +79,7 @@ def test_she_registers_opens_the_minutes_and_finds_a_partner(person, inbox, coor
 
     # The browser may still be busy with the PDF file, so she goes on in another tab.
     ona = ona.context.new_page()
+    script_errors = audit.note_complaints(ona)
     hand = from_the_start_page(ona)
     hand.press("link", "Pasidalyti naujiena ar ieškoti partnerio")
     expect(ona.locator("#id_body_editor")).to_be_visible()
@@ -118,4 +119,4 @@ def test_she_registers_opens_the_minutes_and_finds_a_partner(person, inbox, coor
     ona.goto(re.search(rf"{live_server.url}\S+", text)[0])
     arrived(ona, SEARCH)
     expect(ona.get_by_role("main")).to_contain_text("Nudažysime per savaitę.")
-    assert faults == []
+    assert faults + script_errors == []
