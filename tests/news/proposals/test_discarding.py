@@ -15,9 +15,9 @@ from tests.news.proposals.factories import proposal
 pytestmark = pytest.mark.django_db
 
 
-def picture(alt="Staklės"):
+def picture(alt="Staklės", colour="green"):
     """Store a picture that is large enough to get a small copy."""
-    upload = SimpleUploadedFile("a.jpg", encoded(Image.new("RGB", (800, 40), "green"), "JPEG"))
+    upload = SimpleUploadedFile("a.jpg", encoded(Image.new("RGB", (800, 40), colour), "JPEG"))
     return store_picture(resize_upload(upload), alt, "")
 
 
