@@ -41,11 +41,12 @@ from members.people.invitations import ask_for_access, token_of
 from members.people.voters import create_voter
 from news.confirmations import SALT
 from news.events.registering import register
-from news.models import Post
+from news.models import Post, Proposal
 from news.respondents import Respondent
 from tests import factories
+from tests.forms import filled_in
 from tests.members.fees import factories as fee_factories
-from tests.news.proposals.factories import proposal
+from tests.news.proposals.factories import picture, proposal
 
 pytestmark = pytest.mark.django_db
 PICTURE = "news/0123456789abcdef-10x10.webp"
@@ -54,7 +55,8 @@ YEAR = 2025
 # The users are named after their relation to the objects in the URLs: a draft, a member and a ballot. "applicant" has
 # the draft, "other applicant" the application on the ballot, and "former applicant" a withdrawn one. "colleague" may
 # edit the draft, and "viewer" may only read it. "owner" and "editor" represent the member, and "other owner" and "other
-# editor" represent another member.
+# editor" represent another member. "former owner" was removed from the member, and "contact person" has access to it
+# without a role.
 PEOPLE = (
     "stranger",  # This user is not logged in.
     "newcomer",  # This user has an account and nothing else.
@@ -69,6 +71,9 @@ PEOPLE = (
     "other owner",
     "other editor",
     "former owner",
+    "contact person",
+    "suspended member’s owner",
+    "former member’s owner",
     "voter",
     "second voter",
     "founder’s owner",
@@ -100,7 +105,8 @@ ACTION = {**ENTITLED, "voter": 302, "second voter": 302}  # A GET redirects to t
 LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "voter": 200}
 LINK_ACTION = {**LINK, "stranger": 302, "voter": 302}
 OWNERS_LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "owner": 200}  # This works like a voter's link.
-MEMBERS_PEOPLE = ("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS)
+REPRESENTATIVES = ("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS)
+MEMBERS_PEOPLE = (*REPRESENTATIVES, "contact person")
 # Other members' people, and the author's colleagues, are redirected to their own list.
 OWN_PROPOSAL = {**only(*MEMBERS_PEOPLE, answer=302), "editor": 200}
 FOR_MEMBERS = {**dict.fromkeys(PEOPLE, 404), **dict.fromkeys([*MEMBERS_PEOPLE, *STAFF, "news coordinator"], 200)}
@@ -145,6 +151,10 @@ TABLE = {
     "news:file, for members": FOR_MEMBERS,
     "news:file, of a draft": {**dict.fromkeys(PEOPLE, 404), **dict.fromkeys([*STAFF, "news coordinator"], 200)},
     "media, for members": FOR_MEMBERS,
+    "media, of a proposal": {
+        **dict.fromkeys(PEOPLE, 404),
+        **dict.fromkeys(["editor", *STAFF, "news coordinator"], 200),
+    },
     "news:feed": ALL,
     "news:subscribe": ALL,
     "news:confirm": ALL,
@@ -162,15 +172,18 @@ TABLE = {
     "events:link, of a draft": dict.fromkeys(PEOPLE, 410),
     "mail-leave": ALL,
     # Staff who act for no member are sent to the desk.
-    "for-members": {**only(*MEMBERS_PEOPLE), **dict.fromkeys([*STAFF, "news coordinator"], 302)},
+    "for-members": {
+        **only(*MEMBERS_PEOPLE, "suspended member’s owner"),
+        **dict.fromkeys([*STAFF, "news coordinator"], 302),
+    },
     "proposals:list": only(*MEMBERS_PEOPLE),
     "proposals:new": only(*MEMBERS_PEOPLE),
     "proposals:edit": OWN_PROPOSAL,
     "proposals:withdraw": OWN_PROPOSAL,
     "documents": only(*MEMBERS_PEOPLE, *STAFF, "news coordinator"),
     "contacts": only(*MEMBERS_PEOPLE, *STAFF, "news coordinator"),
-    "contacts-question": only(*MEMBERS_PEOPLE, answer=302),  # Only a POST changes anything.
-    "my-organisation": only("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS, answer=302),
+    "contacts-question": only(*REPRESENTATIVES, answer=302),  # Only a POST changes anything.
+    "my-organisation": only(*REPRESENTATIVES, "suspended member’s owner", answer=302),
     "edit-organisation": only("owner", "editor"),
     "organisation-people": only("owner", "editor"),
     "organisation-person": {
@@ -328,6 +341,8 @@ def example(argument: re.Match[str]) -> str:
     _empty, _admin, app, model, *_rest = argument.string.split("/")
     if app == "fees":
         app, model = "members", FEE_RECORDS.get(model, "fee")
+    if "/post/proposal/" in argument.string:
+        model = "proposal"
     record = apps.get_model(app, model)._default_manager.order_by("pk").last() if _admin == "admin" else None
     return str(record.pk) if record else "1"
 
@@ -392,7 +407,7 @@ def create_records() -> World:
         person[name].refresh_from_db()
     User.objects.filter(pk=person["news coordinator"].pk).update(is_staff=True, desk_areas=["news"])
     person["news coordinator"].refresh_from_db()
-    member = factories.member("Narys", company_code="121215434")
+    member = factories.member("Narys", company_code="121215434", contact_email=person["contact person"].email)
     other = factories.member("Kitas")
     Role = Representative.Role
     for name, organisation, role in (
@@ -401,6 +416,8 @@ def create_records() -> World:
         ("other owner", other, Role.OWNER),
         ("other editor", other, Role.EDITOR),
         ("former owner", member, Role.OWNER),
+        ("suspended member’s owner", factories.member("Sustabdytas", status="suspended"), Role.OWNER),
+        ("former member’s owner", factories.member("Buvęs", status="former"), Role.OWNER),
         ("founder’s owner", founders[0], Role.OWNER),
     ):
         Representative.objects.create(member=organisation, user=person[name], role=role)
@@ -445,7 +462,7 @@ def create_records() -> World:
     person["former coordinator"].refresh_from_db()
 
     Post.objects.create(slug="naujiena", title_lt="Naujiena", body_lt="Tekstas", status="published")
-    proposed = proposal(member, person["editor"])
+    proposed = proposal(member, person["editor"], picture=picture())
     hidden = factories.event("juodrastis", status="draft")
     event = factories.event()
     register(event, Respondent(person["owner"].email), ["Ona"], "lt")
@@ -495,6 +512,7 @@ def create_records() -> World:
         "news:file, for members": [factories.document(inner_call).pk],
         "news:file, of a draft": [factories.document(hidden).pk],
         "media, for members": [PICTURE],
+        "media, of a proposal": [proposed.picture.name],
         "events:registration": [event.slug],
         "events:registration, for members": [inner_event.slug],
         "events:answer": [call.slug],
@@ -629,7 +647,9 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
     }
     passing = {"no page", "no member", "log out"}  # "log out" redirects a stranger to the home page.
     passing |= {
-        name for name, row in TABLE.items() if name.endswith(("for members", "of a draft")) and row["stranger"] == 404
+        name
+        for name, row in TABLE.items()
+        if name.endswith(("for members", "of a draft", "of a proposal")) and row["stranger"] == 404
     }
     # A post may be hidden at any time, so its files must not be cached.
     assert stored(found) == (public - private - {"news:file"}) | passing
@@ -735,6 +755,35 @@ def test_the_fees_are_for_those_who_work_on_them_and_open_nothing_else(client, w
     areas = ("members", "applications", "news", "mail", "identity", "reports", "figures", "retention")
     foreign = [path for path in paths - about_fees if path.split("/")[2] in areas]
     assert [path for path in foreign if client.get(path).status_code not in (302, 403, 405)] == []
+
+
+def test_proposals_at_the_desk_are_for_those_who_work_on_news(client, world, blank_pages):
+    """The pages are opened with a real proposal, so the redirect from a missing one cannot pass for a refusal."""
+    paths = [one.path for one in addresses(get_resolver()) if one.name.startswith("admin:news_post_proposal")]
+    paths.append(f"/admin/news/post/add/?kind=news&proposal={Proposal.objects.get().pk}")
+    log_in(client, world.people["news coordinator"])
+    assert [client.get(path).status_code for path in paths] == [200] * 4
+    other_areas = [area for area in DeskArea.values if area != DeskArea.NEWS]
+    for person in (factories.person(is_staff=True, desk_areas=other_areas), world.people["editor"]):
+        log_in(client, person)
+        assert {ask(path).status_code for path in paths for ask in (client.get, client.post)} == {403}
+
+
+def test_only_its_author_changes_a_proposal_although_others_are_merely_redirected(client, world):
+    paths = world.paths()
+    log_in(client, world.people["editor"])
+    typed = {**filled_in(client.get(paths["proposals:edit"]), "title"), "title": "Kita antraštė"}
+
+    def titles_after(who: str, row: str) -> list[str]:
+        log_in(client, world.people[who])
+        client.post(paths[row], typed)
+        return list(Proposal.objects.values_list("title", flat=True))
+
+    before = [Proposal.objects.get().title]
+    for who in ("owner", "contact person", "other owner"):
+        assert titles_after(who, "proposals:edit") == titles_after(who, "proposals:withdraw") == before
+    assert titles_after("editor", "proposals:edit") == ["Kita antraštė"]
+    assert titles_after("editor", "proposals:withdraw") == []
 
 
 def without_key(path: str) -> str:

@@ -14,7 +14,10 @@ from applications.vote_links import VoteLink
 from cluster_portal.base.database import lock_table
 from members.models import Member, MemberInvitation, Representative, Tag, User
 from members.people.invitations import token_of
+from news.models import Proposal
 from tests import factories
+from tests.forms import filled_in
+from tests.news.proposals.factories import proposal
 from tests.processes import after
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -262,6 +265,54 @@ class Merging(AtTheDesk):
         self.data = {"action": "merge", "_selected_action": tags, "kept": tags[0], "asked": "1"}
 
 
+class Proposing(Story):
+    """A person proposes a post while their role is taken away."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.author = factories.person(first_name="Ona", last_name="Onaitė")
+        role = Representative.objects.create(member=self.member, user=self.author, role=Representative.Role.EDITOR)
+        self.client = browser(self.author)
+        self.address = reverse("proposals:new")
+        self.data = {"kind": "news", "title": "Naujos staklės", "body": "Pjauname plieną."}
+        self.lock = lambda: lock_table(Member)
+        self.revoke = role.delete
+
+
+class JoiningTheContacts(Proposing):
+    """A person agrees to be listed in the contacts while their account is closed."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.address = reverse("contacts-question")
+        self.data = {"answer": "yes"}
+        self.lock = locked(self.author)
+        self.revoke = close(self.author)
+
+
+class PublishingAProposal(Proposing):
+    """The coordinator decides on a proposal while losing the area of news."""
+
+    page = "/admin/news/post/proposal/{}/"
+    typed: dict[str, str] = {}
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.client = browser(self.coordinator)
+        self.address = self.page.format(proposal(self.member, self.author).pk)
+        self.data = {**filled_in(self.client.get(self.address), "seen"), **self.typed}
+        self.revoke = lambda: User.objects.filter(pk=self.coordinator.pk).update(desk_areas=["members"])
+
+
+class ReturningAProposal(PublishingAProposal):
+    page = "/admin/news/post/proposal/{}/return/"
+    typed = {"note": "Trūksta kainos."}
+
+
+class EditingAProposalFirst(PublishingAProposal):
+    page = "/admin/news/post/add/?kind=news&proposal={}"
+
+
 def state() -> list[Any]:
     """Return a snapshot of all data that the scenarios' requests would change."""
     return [
@@ -274,6 +325,8 @@ def state() -> list[Any]:
         User.objects.filter(email="asmuo@example.org").count(),
         MemberInvitation.objects.count(),
         list(Representative.objects.filter(user__email="nauja@example.org").values_list("role")),
+        list(Proposal.objects.values_list("note")),
+        User.objects.filter(in_contacts=True).count(),
     ]
 
 
@@ -299,6 +352,11 @@ STORIES = [
     MakingAVoter,
     Erasing,
     Merging,
+    Proposing,
+    JoiningTheContacts,
+    PublishingAProposal,
+    ReturningAProposal,
+    EditingAProposalFirst,
 ]
 
 

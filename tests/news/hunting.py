@@ -82,7 +82,7 @@ def crawl(client, known_paths, queries, with_desk=False):
     paths = [path for path in [*known_paths, *guessed_paths()] if view_at(path, with_desk)]
     seen = set(paths)
     linked_pages = Counter()
-    for _click in range(CLICKS_MAX + 1):
+    for click in range(CLICKS_MAX + 1):
         new_pages = {}
         for path in paths:
             new_pages |= read_with_queries(client, path, queries)
@@ -94,7 +94,8 @@ def crawl(client, known_paths, queries, with_desk=False):
             if path in seen:
                 continue
             seen.add(path)
-            view = view_at(path, with_desk)
+            # The desk has hundreds of pages, so only the first click may lead into it.
+            view = view_at(path, with_desk and click == 0)
             if view and linked_pages[view] < PAGES_OF_VIEW_MAX:
                 linked_pages[view] += 1
                 paths.append(path)

@@ -1,4 +1,7 @@
-"""Tests that representatives can read a members-only post and that nobody else can find any trace of it."""
+"""Tests that representatives can read a members-only post and that nobody else can find any trace of it.
+
+`test_members_only_hunt.py` hunts as every kind of visitor, and also for proposals, contacts, documents and answers.
+"""
 
 import re
 from datetime import timedelta

@@ -25,8 +25,7 @@ from news.respondents import Respondent
 from tests import factories
 from tests.news.calls.answers import link, logged_in
 from tests.news.hunting import KEYS, crawl, read
-from tests.news.proposals.factories import proposal
-from tests.news.proposals.test_discarding import picture
+from tests.news.proposals.factories import picture, proposal
 from tests.news.test_access import represent
 
 pytestmark = pytest.mark.django_db
@@ -79,7 +78,7 @@ PHONES = {"listed": "+370 698 11111", "unlisted": "+370 698 22222"}
 
 
 class Portal(NamedTuple):
-    """The bytes that reveal each secret, and the paths of the pictures and emails, which cannot be guessed."""
+    """The bytes that reveal each secret, and the paths that the crawler does not guess, such as those of pictures."""
 
     traces: dict[str, list[bytes]]
     paths: list[str]
@@ -156,6 +155,7 @@ def create_portal():
     for name, number in PHONES.items():
         traces[f"{name} phone"] = [number.encode(), number.replace(" ", "").encode()]
     paths = [reverse("admin:mail_outgoingmail_change", args=[mail.pk]) for mail in OutgoingMail.objects.all()]
+    paths += [f"/admin/members/member/{member.pk}/" for member in (alfa, beta, gama, suspended)]
     for state in ("waiting", "returned"):
         traces[f"{state} picture"] = []
         for shown in Picture.objects.filter(alt_lt=word(f"{state} picture description")):

@@ -2,9 +2,13 @@
 
 from datetime import timedelta
 
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
+from PIL import Image
 
 from news.models import Proposal
+from news.pictures import resize_upload, store_picture
+from tests.cluster_portal.test_pictures import encoded
 
 
 def proposal(member, author, kind="news", **fields):
@@ -16,3 +20,9 @@ def proposal(member, author, kind="news", **fields):
     if kind == "call":
         values["answer_by"] = timezone.localdate() + timedelta(days=20)
     return Proposal.objects.create(member=member, author=author, kind=kind, **values | fields)
+
+
+def picture(alt="Staklės", colour="green"):
+    """Store a picture that is large enough to get a small copy."""
+    upload = SimpleUploadedFile("a.jpg", encoded(Image.new("RGB", (800, 40), colour), "JPEG"))
+    return store_picture(resize_upload(upload), alt, "")

@@ -2,23 +2,14 @@
 
 import pytest
 from django.core.files.storage import default_storage
-from django.core.files.uploadedfile import SimpleUploadedFile
-from PIL import Image
 
 from news.models import Picture, Proposal
-from news.pictures import insert_picture, resize_upload, store_picture
+from news.pictures import insert_picture
 from news.proposals.discarding import discard
 from tests import factories
-from tests.cluster_portal.test_pictures import encoded
-from tests.news.proposals.factories import proposal
+from tests.news.proposals.factories import picture, proposal
 
 pytestmark = pytest.mark.django_db
-
-
-def picture(alt="Staklės", colour="green"):
-    """Store a picture that is large enough to get a small copy."""
-    upload = SimpleUploadedFile("a.jpg", encoded(Image.new("RGB", (800, 40), colour), "JPEG"))
-    return store_picture(resize_upload(upload), alt, "")
 
 
 def test_a_picture_goes_with_its_proposal_unless_a_post_shows_it(django_capture_on_commit_callbacks):

@@ -15,8 +15,7 @@ from members.people.roles import set_roles
 from news.models import Picture, Proposal
 from tests import factories
 from tests.news.calls.answers import logged_in
-from tests.news.proposals.factories import proposal
-from tests.news.proposals.test_discarding import picture
+from tests.news.proposals.factories import picture, proposal
 from tests.news.test_access import represent
 
 pytestmark = pytest.mark.django_db
