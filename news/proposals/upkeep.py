@@ -81,7 +81,7 @@ def _concerned(loss: Loss) -> ProposalQuerySet:
 
 def _accounts_with(addresses: set[str]) -> list[User]:
     """Return the users whose primary email address is one of these, which must be in lower case."""
-    return list(User.objects.alias(address=Lower("email")).filter(address__in=addresses))
+    return list(User.objects.alias(lower_email=Lower("email")).filter(lower_email__in=addresses))
 
 
 def _move_to_new_account(loss: Loss) -> None:
