@@ -137,7 +137,7 @@ class ExampleBooks:
     """The coordinator's past work on fees. `payments` collects the payments, so that they are recorded together."""
 
     def __init__(self, account: FeeSettings, coordinator: User, today: date) -> None:
-        """Start with no payments."""
+        """Store the account, the coordinator and the demo's day, and start an empty list of payments."""
         self.account = account
         self.coordinator = coordinator
         self.today = today

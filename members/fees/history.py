@@ -111,7 +111,7 @@ def describe_payment(payment: Payment, before: None) -> Words:
 
 
 def _of_fee(trail: Trail) -> Trail:
-    """Complete a trail whose rows are about a fee: the member's log includes them, and they are named in one query."""
+    """Extend a trail of rows about a fee, so that they appear in the member's log and are named in one query."""
     fee = trail.about[Fee]
     return replace(
         trail,
@@ -186,5 +186,5 @@ def member_entries(member: Member) -> list[Entry]:
 
 
 def _author(line: LogLine) -> str:
-    """Return who did what the line describes."""
+    """Return the name of the person who made the logged change, or else how it was made."""
     return str(line.by or line.manner)

@@ -79,7 +79,7 @@ class FirstFees:
 
 
 def _years_to_charge(joined_on: date) -> list[int]:
-    """Return the year of joining, and the later years up to the next one whose fees the others have already got."""
+    """Return the year of joining, and each later year, up to next year, for which yearly fees already exist."""
     later = Fee.objects.filter(
         kind=Fee.Reason.YEARLY, amount__gt=0, year__gt=joined_on.year, year__lte=timezone.localdate().year + 1
     )

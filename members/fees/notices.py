@@ -197,7 +197,7 @@ def letters_with(payer: Payer, notices: Sequence[PaymentNotice]) -> list[Letter]
 
 
 def notice_as_of_today(fee: Fee) -> PaymentNotice:
-    """Return the notice of an unpaid fee that was sent, or an unsaved replacement if it no longer says the truth."""
+    """Return the notice of an unpaid fee that was sent, or an unsaved replacement if its details are out of date."""
     notice = fee.notice
     [draft] = _drafts([fee])
     facts = ("amount", "to_pay", "payee", "iban", "member_name", "company_code")
@@ -279,6 +279,6 @@ def _email(payer: Payer, notices: list[PaymentNotice], by: User) -> None:
 
 
 def _any_out_of_date(fee_pks: Iterable[int]) -> bool:
-    """Return whether the notice of any of these fees no longer says the truth. The fees must have been sent."""
+    """Return whether the notice of any of these fees is out of date. The fees must have been sent."""
     fees = Fee.objects.filter(pk__in=fee_pks).select_related("member")
     return any(notice_as_of_today(fee).pk is None for fee in fees)

@@ -39,7 +39,7 @@ class ChangeAmount(FeeStep):
     amount = AmountField(label=gettext_lazy("New amount, €"), help_text=gettext_lazy("Enter 0 to waive the fee."))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Start from the current amount."""
+        """Prefill the amount field with the fee's current amount, or leave it empty if the fee is waived."""
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.amount or None
 
@@ -74,7 +74,7 @@ class ChangeAmount(FeeStep):
         return Preview(sentences, recipients=recipients)
 
     def take(self, by: User) -> str:
-        """Change the amount."""
+        """Give the fee the amount that was typed, and tell the member if it has had a notice."""
         return _change(self.record, self.cleaned_data["amount"], by)
 
 
@@ -86,7 +86,7 @@ class WaiveFee(FeeStep):
 
     @classmethod
     def obstacle(cls, record: Fee) -> str:
-        """Refuse a fee of which nothing is left to waive."""
+        """Return why the fee cannot be waived (it is waived or paid already), or "" if it can."""
         if not record.amount:
             return _("The fee has been waived already.")
         if not record.left:
@@ -108,5 +108,5 @@ class WaiveFee(FeeStep):
         return Preview(sentences, recipients=emailed.recipients)
 
     def take(self, by: User) -> str:
-        """Lower the amount to what has been paid."""
+        """Waive the unpaid part by lowering the fee's amount to what has been paid."""
         return _change(self.record, self.record.paid, by)

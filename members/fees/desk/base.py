@@ -23,16 +23,16 @@ class FeeStep(Step[Fee]):
     """A step on one fee. It is refused once if the fee was changed or paid while its page was open."""
 
     def state(self) -> str:
-        """Return the amounts and the notice that the page has shown."""
+        """Return a fingerprint of the fee's amounts, last day and payments, by which an outdated page is detected."""
         fee = self.record
         return f"{fee.amount} {fee.paid} {fee.due_on} {fee.payments.count()}"
 
     def back_url(self) -> str:
-        """Return to the fee's row in its year."""
+        """Return the URL of the fee's row on the page of its year."""
         return f"{year_url(self.record.year)}#fee-{self.record.pk}"
 
     def success_url(self) -> str:
-        """Return to the top of the fee's year, where the message is."""
+        """Return the URL of the page of the fee's year. It has no anchor, so that the message at the top is seen."""
         return year_url(self.record.year)
 
 
@@ -58,5 +58,5 @@ class YearStep(Step[FeeSettings]):
         )
 
     def back_url(self) -> str:
-        """Return to the year's fees."""
+        """Return the URL of the page of the year's fees."""
         return year_url(self.year)

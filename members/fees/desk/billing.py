@@ -52,7 +52,7 @@ class ChangeBilling(Step[Member]):
         return fee_admin.run_step(request, cls(submitted_data(request), record=member, back=_origin(request, member)))
 
     def __init__(self, *args: Any, record: Member, back: str, **kwargs: Any) -> None:
-        """Show the stored details. There is no class to choose in a cluster that has only one."""
+        """Prefill the member's billing email and class. The class field is left out if the cluster has only one."""
         self.billing = billing_of(record)
         self.back = back
         super().__init__(*args, record=record, **kwargs)
@@ -67,16 +67,16 @@ class ChangeBilling(Step[Member]):
         ]
 
     def state(self) -> str:
-        """Return the details that the page has shown."""
+        """Return the stored class and billing email as one string, by which an outdated page is detected."""
         # The email may be empty, and the hidden field would strip a leading space.
         return f"{self.billing.fee_class_id}:{self.billing.email}"
 
     def preview(self) -> Preview:
-        """Say what the billing email is for."""
+        """Explain that later notices and reminders go only to the billing email, and that nothing is sent now."""
         return Preview([_("The next notices and reminders go only to the billing email. Nothing is sent now.")])
 
     def take(self, by: User) -> str:
-        """Save the details. The table's history records the change."""
+        """Save the member's billing email and class. The table's history records the change."""
         self.billing.email = self.cleaned_data["email"]
         if "fee_class" in self.fields:
             self.billing.fee_class_id = self.cleaned_data["fee_class"]
@@ -84,7 +84,7 @@ class ChangeBilling(Step[Member]):
         return _("The billing details are saved: %(member)s.") % {"member": self.record}
 
     def back_url(self) -> str:
-        """Return to the page that the coordinator came from."""
+        """Return the URL of the page that the coordinator came from."""
         return self.back
 
 

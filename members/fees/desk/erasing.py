@@ -36,13 +36,13 @@ class ErasePayer(Step[Fee]):
         super().__init__(data, record=record)
 
     def obstacles(self) -> list[str]:
-        """Refuse if there is nothing to erase."""
+        """Return a refusal if the payer's details have been erased already."""
         if self.entries.exists():
             return []
         return [_("The payer’s details have already been erased.")]
 
     def preview(self) -> Preview:
-        """Say what is erased and what stays."""
+        """Describe which of the payer's details are erased, and what stays."""
         message = _("The payer’s name, account and purpose are erased from all of this payer’s payments (%(count)d).")
         return Preview(
             [
@@ -52,10 +52,10 @@ class ErasePayer(Step[Fee]):
         )
 
     def take(self, by: User) -> str:
-        """Erase the details."""
+        """Erase the name, account and purpose from the payer's bank entries."""
         erase_payers(self.entries)
         return _("The payer’s details are erased.")
 
     def extra_context(self) -> dict[str, list[str]]:
-        """Name the payer below the title."""
+        """Give the template the payer's name and account, to show below the title."""
         return {"also": [text for text in (self.entry.payer_name, self.entry.payer_iban) if text]}

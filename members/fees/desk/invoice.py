@@ -22,16 +22,16 @@ class NoteInvoice(FeeStep):
     invoice_number = forms.CharField(label=gettext_lazy("Number of the invoice"), max_length=40, required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Show the number that the fee has."""
+        """Prefill the field with the fee's stored invoice number."""
         super().__init__(*args, **kwargs)
         self.initial["invoice_number"] = self.record.invoice_number
 
     def state(self) -> str:
-        """Return the number that the page has shown."""
+        """Return the stored invoice number, by which an outdated page is detected."""
         return self.record.invoice_number
 
     def preview(self) -> Preview:
-        """Say what the number is used for."""
+        """Explain that the number appears in the workbook and helps to recognise payments in bank statements."""
         return Preview(
             [
                 _("The portal issues no tax invoices. If your accountant has issued one, note its number here."),
@@ -40,15 +40,15 @@ class NoteInvoice(FeeStep):
         )
 
     def take(self, by: User) -> str:
-        """Save the number."""
+        """Save the typed invoice number on the fee."""
         self.record.invoice_number = clean_line(self.cleaned_data["invoice_number"])
         self.record.save(update_fields=["invoice_number"])
         return _("The number of the invoice is saved.")
 
     def back_url(self) -> str:
-        """Return to the fee's overview, which shows the number."""
+        """Return the URL of the fee's overview, which shows the invoice number."""
         return Subject(Fee, self.record.pk).address
 
     def success_url(self) -> str:
-        """Return to the fee's overview."""
+        """Return the URL of the fee's overview."""
         return self.back_url()

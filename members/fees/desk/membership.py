@@ -32,7 +32,7 @@ class TouchesFees(Step[Member]):
     shows_fees = False
 
     def adapt_to(self, user: Account) -> None:
-        """Note whether the user sees fees."""
+        """Set `shows_fees` to whether this user may see fees."""
         self.shows_fees = sees_fees(user)
 
 
@@ -58,7 +58,7 @@ class AsksAboutFees(DatedStep):
     open_fees: tuple[Fee, ...] = ()
 
     def adapt_to(self, user: Account) -> None:
-        """Add the question, if the user sees fees and the member has an open one."""
+        """Add the question about open fees to the form, if the user may see fees and the member has an open one."""
         super().adapt_to(user)
         if self.shows_fees:
             self.open_fees = tuple(leaving.open_fees(self.record, self.typed_day))
@@ -90,12 +90,12 @@ class AsksAboutFees(DatedStep):
         return {fee: amount for fee, amount in amounts.items() if amount != fee.amount}
 
     def _fingerprint(self, choice: str) -> str:
-        """Return one word that differs as soon as this answer would do something else to the fees."""
+        """Return a string without spaces that changes whenever this answer would change the fees differently."""
         changes = [f"{fee.pk}:{fee.amount}:{fee.paid}:{amount}" for fee, amount in self._changes(choice).items()]
         return ",".join([choice, *changes])
 
     def _labels(self) -> dict[OnLeaving, str]:
-        """Return the answers on offer. There is a fourth one if a fee is for a year after the membership."""
+        """Return the label of each answer. There is a fourth answer if a fee is for a year after the membership."""
         labels = {
             OnLeaving.KEEP: _("Keep them owed"),
             OnLeaving.MONTHS: _("Charge only the months of membership"),
@@ -116,7 +116,7 @@ class AsksAboutFees(DatedStep):
         return choices
 
     def _hint(self) -> str:
-        """Return the day for which the amounts hold, what becomes of later years, and whether a change is emailed."""
+        """Return the question's help text: the day that the amounts assume, later years' fees, and any email."""
         message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
         sentences = [message % {"day": short_date(self.typed_day)}]
         if self._has_later_years():
@@ -142,7 +142,7 @@ class AsksAboutFees(DatedStep):
         return cleaned
 
     def preview(self) -> Preview:
-        """Add the open fees to the description."""
+        """Add a sentence about each open fee to the step's preview."""
         preview = super().preview()
         sentences = list(preview.sentences)
         for fee in self.open_fees:
@@ -196,7 +196,7 @@ class ProposesFirstFees(DatedStep):
         return FirstFees(returning)
 
     def preview(self) -> Preview:
-        """Add the proposed fees to the description."""
+        """Add the fees that readmission would propose to the step's preview, if the user may see fees."""
         preview = super().preview()
         if not self.shows_fees:
             return preview

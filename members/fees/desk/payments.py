@@ -51,7 +51,7 @@ class RecordPayment(FeeStep):
     day = day_field(gettext_lazy("Received on"))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Propose the amount that is left to pay."""
+        """Prefill the amount field with what is left to pay of the fee."""
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.left or None
 
@@ -98,7 +98,7 @@ class MarkSeveralPaid(YearStep):
     day = day_field(gettext_lazy("Received by"), gettext_lazy("This day is recorded for all the ticked fees."))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Offer the year's unpaid fees."""
+        """Limit the choices of the field `fees` to the year's unpaid fees."""
         super().__init__(*args, **kwargs)
         field = cast(UnpaidFeesField, self.fields["fees"])
         field.queryset = self.offered()
@@ -114,13 +114,13 @@ class MarkSeveralPaid(YearStep):
         return sha256(repr(list(self.offered().values_list("pk", "amount", "paid"))).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
-        """Refuse if nothing is unpaid."""
+        """Return a refusal if the year has no unpaid fee."""
         if self.offered().exists():
             return []
         return [_("No fee of this year is unpaid.")]
 
     def preview(self) -> Preview:
-        """Say what the step is for."""
+        """Explain that each ticked fee is recorded as paid in full, and that no email is sent."""
         return Preview(
             [
                 _("For each ticked fee, a payment of all that is left is recorded. No notice or other email is sent."),

@@ -49,12 +49,12 @@ class ProposeFees(YearStep):
         return [(proposal, self[f"amount_{proposal.member.pk}"]) for proposal in self.fee_proposals]
 
     def state(self) -> str:
-        """Return a checksum of the listed members, so that no typed amount is dropped without a word."""
+        """Return a checksum of the listed members, so that a changed list cannot silently drop a typed amount."""
         listed = sorted(proposal.member.pk for proposal in self.fee_proposals)
         return sha256(str(listed).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
-        """Refuse the step if there is nothing to propose."""
+        """Return a refusal if there is no class of fee, or if no member needs a fee for the year."""
         if self.fee_proposals:
             return []
         if not FeeClass.objects.exists():
@@ -71,7 +71,7 @@ class ProposeFees(YearStep):
         return cleaned
 
     def preview(self) -> Preview:
-        """Say how to use the table, and what the members without a class were given."""
+        """Explain how to fill in the table of amounts, and which class was guessed for the members without one."""
         sentences = [
             _("You can change any amount. Enter 0 to waive a fee, or leave the field empty to decide later."),
             _("Saving sends nothing. You send the payment notices afterwards."),
@@ -159,17 +159,17 @@ class AddFee(YearStep):
         return cleaned
 
     def preview(self) -> Preview:
-        """Say that nothing is sent."""
+        """Explain that saving the fee sends no payment notice."""
         return Preview([_("Saving sends nothing. You send the payment notices afterwards.")])
 
     def take(self, by: User) -> str:
-        """Save the fee."""
+        """Create the fee from the form's values, through the ledger."""
         fee = Fee(**self.cleaned_data)
         ledger.charge([fee])
         return _("Added: %(fee)s, %(amount)s.") % {"fee": fee, "amount": euros(fee.amount)}
 
     def success_url(self) -> str:
-        """Go to the fee's year, or open the form again for the same kind and year if the user asked for another."""
+        """Return the URL of the fee's year, or of this form with the same kind and year if the user wants another."""
         year = self.cleaned_data["year"]
         if "_another" in self.data:
             return reverse("admin:fees-add", args=[self.year], query={"kind": self.cleaned_data["kind"], "year": year})

@@ -41,12 +41,12 @@ class FeesCard:
 
     @property
     def shown(self) -> list[FeeRow]:
-        """Return the fees that the card lists."""
+        """Return the fees that the card shows unfolded: all unpaid ones, and the first `SETTLED_SHOWN` settled ones."""
         return self.unpaid + self.settled[:SETTLED_SHOWN]
 
     @property
     def folded(self) -> list[FeeRow]:
-        """Return the older settled fees."""
+        """Return the older settled fees, which the card folds away."""
         return self.settled[SETTLED_SHOWN:]
 
 
@@ -84,11 +84,11 @@ class UnpaidFilter(admin.SimpleListFilter):
     parameter_name = "fees"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
-        """Offer the two choices."""
+        """Return the filter's choices: members with an unpaid fee, and members with an overdue one."""
         return [("unpaid", _("unpaid")), ("overdue", _("overdue"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        """Filter to the members with such a fee, if one is chosen."""
+        """Return the members that have an unpaid or an overdue fee, as chosen, or all members if nothing is chosen."""
         if self.value() == "unpaid":
             return queryset.filter(pk__in=Fee.objects.unpaid().values("member"))
         if self.value() == "overdue":

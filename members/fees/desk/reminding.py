@@ -32,17 +32,17 @@ class RemindMembers(YearStep):
 
     @cached_property
     def late(self) -> list[Debtor]:
-        """The members with overdue fees."""
+        """Return the members that have overdue fees, each with those fees."""
         return debtors(to_remind(self.year))
 
     def obstacles(self) -> list[str]:
-        """Refuse if nothing is overdue."""
+        """Return a refusal if no fee is overdue."""
         if self.late:
             return []
         return [_("No fee is overdue, so nobody needs a reminder.")]
 
     def preview(self) -> Preview:
-        """Say how fresh the balances are, and who is not offered."""
+        """Explain who is emailed, up to which day bank statements were read, and why some members are not listed."""
         sentences = [
             _("Each ticked member gets one email with what is overdue at that moment. Nobody is suspended."),
             self._statement_sentence(),
@@ -67,7 +67,7 @@ class RemindMembers(YearStep):
         return debtor.is_suggested
 
     def extra_context(self) -> dict[str, object]:
-        """Add the rows of members, and the email of the first one that can be reminded."""
+        """Give the template the rows of members, and a sample email for the first one that can be reminded."""
         reachable = [debtor for debtor in self.late if debtor.can_be_reminded]
         preview = MailPreview()
         if reachable:

@@ -40,7 +40,7 @@ class FeeRow:
 
     @cached_property
     def state(self) -> Fee.Standing:
-        """Return how the fee stands today."""
+        """Return the fee's standing today, such as paid, overdue or waived."""
         return self.fee.state
 
     @property
@@ -98,7 +98,7 @@ class FeeRow:
 
     @property
     def last_step(self) -> str:
-        """Return the latest thing that was done about the fee, with its day."""
+        """Return the latest event of the fee in words, such as "Reminded" with its day, or "" if the fee is waived."""
         fee = self.fee
         if self.state == Fee.Standing.WAIVED:
             return ""

@@ -36,7 +36,7 @@ class Dispatch:
 
     @property
     def left(self) -> Decimal:
-        """Return what the notices ask for."""
+        """Return the total that is left to pay of these fees."""
         return sum((fee.left for fee in self.fees), ZERO)
 
 
@@ -55,12 +55,12 @@ class SendNotices(YearStep):
 
     @cached_property
     def unsent(self) -> list[Fee]:
-        """The fees to send, in the order of their members' names."""
+        """Return the year's fees that have no notice yet, in the order of their members' names."""
         return list(notices.to_send(self.year).select_related("member").order_by("member__sort_key", "pk"))
 
     @cached_property
     def dispatches(self) -> list[Dispatch]:
-        """The fees to send, grouped by member."""
+        """Return the fees to send, grouped by member."""
         fees = notices.by_member(self.unsent)
         payer_by_member = payers(fees.keys())
         return [Dispatch(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
@@ -72,7 +72,7 @@ class SendNotices(YearStep):
         return sha256(repr([amounts, account.payee, account.iban, account.days_to_pay]).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
-        """Refuse if there is nothing to send."""
+        """Return a refusal if no fee waits for its first notice."""
         if self.unsent:
             return []
         return [_("Every unpaid fee of this year already has a notice.")]
@@ -100,7 +100,7 @@ class SendNotices(YearStep):
         return Preview(sentences)
 
     def extra_context(self) -> dict[str, object]:
-        """Add who gets what, and the email of the first member that gets one."""
+        """Give the template each member's fees and recipients, and the email of the first member that gets one."""
         reached = [dispatch for dispatch in self.dispatches if dispatch.payer.recipients]
         letters = []
         if reached:
@@ -131,12 +131,12 @@ class SendOneNotice(FeeStep):
 
     @cached_property
     def payer(self) -> Payer:
-        """The member with those who get the email."""
+        """Return the fee's member together with the recipients of its emails about fees."""
         return payer_of(self.record.member_id)
 
     @classmethod
     def title_for(cls, fee: Fee) -> str:
-        """Say whether the notice is sent for the first time."""
+        """Return the step's title for this fee: to send the notice, to send it again, or only to issue it."""
         if fee.due_on:
             return _("Send the notice again")
         if not payer_of(fee.member_id).recipients:
@@ -144,7 +144,7 @@ class SendOneNotice(FeeStep):
         return str(cls.title)
 
     def state(self) -> str:
-        """Count the emails too, so that a double press does not send the notice again twice."""
+        """Add the number of the member's fee emails to the fingerprint, so that a double press sends only one more."""
         return f"{super().state()} {emails_about([self.record.member_id]).count()}"
 
     def obstacles(self) -> list[str]:
@@ -176,7 +176,7 @@ class SendOneNotice(FeeStep):
         return message % {"amount": euros(notice.to_pay)}
 
     def extra_context(self) -> dict[str, object]:
-        """Add the email."""
+        """Give the template a preview of the email, unless the step is refused."""
         fee = self.record
         if self.obstacles():
             return {}
@@ -185,7 +185,7 @@ class SendOneNotice(FeeStep):
         return {"letters": notices.letters_with(self.payer, [notices.notice_as_of_today(fee)])}
 
     def take(self, by: User) -> str:
-        """Send the notice."""
+        """Send the fee's first notice, or its current one again. The message is a warning if nobody can be emailed."""
         if self.record.due_on is None:
             sent = notices.send_notices([self.record], by)
         else:

@@ -62,13 +62,13 @@ class SwitchFeesOff(Step[FeeSettings]):
 
     @classmethod
     def obstacle(cls, record: FeeSettings) -> str:
-        """Refuse once there is a fee, even one of a record that was entered by mistake."""
+        """Return a refusal if any fee exists, even one of a member that was entered by mistake, or else ""."""
         if Fee._base_manager.exists():
             return _("Members have been charged fees, and those stay on record.")
         return ""
 
     def preview(self) -> Preview:
-        """Say what is removed."""
+        """Explain that the account, the amounts and the members' billing details are removed."""
         return Preview(
             [
                 _("The account, the amounts and the members’ billing details are removed."),
@@ -84,11 +84,11 @@ class SwitchFeesOff(Step[FeeSettings]):
         return _("Fees are switched off.")
 
     def back_url(self) -> str:
-        """Return to the settings of fees."""
+        """Return the URL of the settings of fees."""
         return reverse("admin:fees-settings")
 
     def success_url(self) -> str:
-        """Return to the list of all settings."""
+        """Return the URL of the list of all settings."""
         return reverse("admin:settings")
 
 

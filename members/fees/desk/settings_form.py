@@ -151,7 +151,7 @@ class FeeSettingsForm(SeenForm):
         return str(iban.compact(self.cleaned_data["iban"]))
 
     def clean_entry_fee(self) -> Decimal:
-        """Take an empty field for no entry fee."""
+        """Return the entry fee, which is zero if the field is empty."""
         return self.cleaned_data["entry_fee"] or ZERO
 
     def clean(self) -> dict[str, Any]:
@@ -196,7 +196,7 @@ class FeeSettingsForm(SeenForm):
         return len(typed) == len(classes) and all(values in classes for values in typed)
 
     def why_stale(self) -> str:
-        """Say what somebody else has saved meanwhile."""
+        """Return the error for an outdated page, which lists the settings that somebody else has saved meanwhile."""
         if self.stored is None:
             return _("While you were writing, somebody switched fees off. Save again to switch them on.")
         entry_fee = _("Entry fee")

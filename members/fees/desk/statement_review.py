@@ -55,7 +55,7 @@ class RowAnswer:
 
     @property
     def needs_no_tick(self) -> bool:
-        """Return whether choosing the fee has said all that there is to say."""
+        """Return whether the entry can be recorded without a tick, because a fee chosen by hand takes all of it."""
         finding = self.finding
         if finding.ground is not Ground.ASSIGNED or len(finding.bookings) != 1:
             return False

@@ -106,7 +106,7 @@ class ReviewPage:
 
     @property
     def passed_over(self) -> str:
-        """Return one line about the entries that have no row, or "" if there are none."""
+        """Return a line that counts the entries which were recorded before or skipped, or "" if there are none."""
         statement = self.review.statement
         counts = [
             (_("Already recorded: %(count)d."), self.review.matching.recorded),
@@ -185,7 +185,7 @@ class ReviewPage:
         return options
 
     def _label(self, finding: EntryFinding, booking: Booking) -> str:
-        """Return the answer that chooses this booking."""
+        """Return the label of the checkbox or radio button that chooses this booking."""
         if booking.reverses:
             reversed_payment = f"{euros(booking.reverses.remaining)}, {self._day(booking.reverses.day)}"
             return _("Undo the payment (%(payment)s): %(fee)s") % {
@@ -208,7 +208,7 @@ class ReviewPage:
         return _("Yes, record it: %(fee)s") % {"fee": self._shares(booking)}
 
     def _shares(self, booking: Booking) -> str:
-        """Return the booking's fee, or each of its fees with its amount."""
+        """Return the booking's fee in words. If it is split between several fees, name each with its amount."""
         first = booking.shares[0][0]
         if len(booking.shares) == 1:
             return self._fee(first)

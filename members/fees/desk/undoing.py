@@ -58,14 +58,14 @@ class UndoPayment(Step[Payment]):
         return fee_admin.run_step(request, cls(submitted_data(request), record=payment))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Propose all that remains of the payment, and offer the other unpaid fees."""
+        """Prefill the amount with all that remains of the payment, and list the unpaid fees that it can move to."""
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.remaining
         cast(UnpaidFeeField, self.fields["other_fee"]).queryset = unpaid_fees().exclude(pk=self.record.fee_id)
 
     @classmethod
     def obstacle(cls, payment: Payment) -> str:
-        """Refuse a payment of which nothing remains."""
+        """Return a refusal if the payment has been undone in full, or else ""."""
         if payment.remaining:
             return ""
         return _("This payment has already been undone.")
@@ -75,7 +75,7 @@ class UndoPayment(Step[Payment]):
         return str(self.record.remaining)
 
     def clean_amount(self) -> Decimal:
-        """Refuse more than remains of the payment."""
+        """Return the amount to undo. Raise ValidationError if it is more than remains of the payment."""
         amount: Decimal = self.cleaned_data["amount"]
         if amount > self.record.remaining:
             message = _("The amount cannot be more than %(most)s.")
@@ -125,11 +125,11 @@ class UndoPayment(Step[Payment]):
         return _("A payment of %(amount)s is undone.") % {"amount": euros(amount)}
 
     def back_url(self) -> str:
-        """Return to the overview of the payment's fee."""
+        """Return the URL of the overview of the payment's fee."""
         return Subject(Fee, self.record.fee_id).address
 
     def extra_context(self) -> dict[str, Any]:
-        """Name the fee and the payer below the title."""
+        """Give the template the fee and the payer, to show below the title."""
         lines = [str(self.record.fee)]
         if self.record.bank_entry and self.record.bank_entry.payer_name:
             lines.append(self.record.bank_entry.payer_name)

@@ -47,7 +47,7 @@ class FeeList:
         return len(self.rows)
 
     def showing(self, name: str) -> "FeeList":
-        """Return the fees that the filter with this name lists."""
+        """Return a list of only those rows whose state belongs to the filter with this name in `FILTERS`."""
         _title, states = FILTERS[name]
         return FeeList([row for row in self.rows if row.state in states])
 

@@ -65,7 +65,7 @@ def _reference(entry: CamtEntry, part: CamtPart) -> str:
 
 
 def _transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> BankTransfer:
-    """Return the payment that one part describes."""
+    """Build a `BankTransfer` of this amount, with the payer and purpose from one part (`TxDtls`) of the entry."""
     return BankTransfer(
         amount=amount,
         reference=_reference(entry, part),
@@ -77,7 +77,7 @@ def _transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> BankTransfer
 
 
 def _lump(entry: CamtEntry, parts: list[CamtPart], amount: Decimal) -> BankTransfer:
-    """Return one payment for these parts together, with all their payers and purposes."""
+    """Build one `BankTransfer` for parts that cannot be told apart, joining their payers' names and purposes."""
     return BankTransfer(
         amount=amount,
         reference=reference_in(entry["reference"]),

@@ -80,7 +80,7 @@ class CamtFile(TypedDict):
 
 
 def extract(content: bytes, ibans: Collection[str]) -> CamtFile:
-    """Return what the file says about these accounts. Exit the process with a status above if it is refused."""
+    """Return the file's sections and credits for these IBANs. Exit with an `EXIT_*` status if the file is refused."""
     root = _parse(_decode(content))
     sections = [
         (message, section)
@@ -140,7 +140,7 @@ def _parse(text: str) -> Element:
     depth = 0
 
     def start(tag: str, attributes: dict[str, str]) -> None:
-        """Open an element without its prefix."""
+        """Open an element under its tag without the namespace prefix. Exit if the XML is nested too deeply."""
         nonlocal depth
         depth += 1
         if depth > DEPTH_MAX:
@@ -206,7 +206,7 @@ def _credits(entries: list[Element], first_number: int, account: str, found: Cam
 
 
 def _part(details: Element, account: str, is_reversal: bool) -> CamtPart:
-    """Return the details of one payment."""
+    """Copy the reference, amount, payer and purpose of one payment out of its `TxDtls` element."""
     payer = "RltdPties/Dbtr"
     # In a reversal, some banks keep the parties of the original payment, and others name the payer as the creditor.
     names_another_debtor = _account(details, "RltdPties/DbtrAcct") not in ("", account)

@@ -20,7 +20,7 @@ HandPayments = tuple[Receipt, ...]
 
 
 def book_credits(credits: Sequence[EntryFinding], books: Books) -> None:
-    """Give each of these credits, whose fees are known, its bookings. Preselect one where that is safe."""
+    """Add to each credit, whose fees are known, the ways to record it. Preselect one where that is safe."""
     possible = {credit: _possible(credit, books) for credit in credits}
     clear = _clear_pairs({credit: _offers(credit, payments) for credit, payments in possible.items()})
     used = {payment for payments in clear.values() for payment in payments}
@@ -66,7 +66,7 @@ def _possible(credit: EntryFinding, books: Books) -> list[Receipt]:
 
 
 def _offers(credit: EntryFinding, possible: Sequence[Receipt]) -> list[HandPayments]:
-    """Return the nearest of these payments, alone or together, as the credit could be them.
+    """Return the groups of payments recorded by hand that the credit may stand for, from the nearest in time.
 
     If some have the credit's amount, the only others that are offered are those of which it could be a part.
     """
@@ -107,7 +107,7 @@ def _clear_pairs(offers: dict[EntryFinding, list[HandPayments]]) -> dict[EntryFi
     """Return the payments that each credit clearly is. Of two equal credits, only the likelier one gets a payment."""
 
     def unlikeliness(pair: tuple[EntryFinding, HandPayments]) -> tuple[bool, bool, int, timedelta]:
-        """Put credits that stand before reversed ones, sure ones before suggested ones, and then the nearest first."""
+        """Return the pair's sort key. Unreversed credits come first, then sure ones, fewer payments, nearer days."""
         credit, payments = pair
         is_suggested = credit.ground is not Ground.NOTICE
         return bool(credit.reversal), is_suggested, len(payments), _distance(credit, payments[0])
@@ -158,7 +158,7 @@ def _received(payments: HandPayments) -> Decimal:
 
 
 def _is_owed(credit: EntryFinding) -> bool:
-    """Return whether the credit's fees have room for it as another payment."""
+    """Return whether at least the credit's amount is left to pay of its fees."""
     return credit.amount <= sum(fee.left for fee in credit.fees)
 
 
@@ -168,7 +168,7 @@ def _is_for_its_fees(credit: EntryFinding, payment: Receipt) -> bool:
 
 
 def _distance(credit: EntryFinding, payment: Receipt) -> timedelta:
-    """Return how far apart the days of the two are."""
+    """Return the time between the day of the credit and that of the payment."""
     return abs(credit.entry.day - payment.day)
 
 

@@ -15,7 +15,7 @@ from members.models import BankEntry, Fee
 
 
 def unrecorded(entries: Sequence[StatementEntry], books: Books) -> list[EntryFinding]:
-    """Return a blank finding for each entry that is new, that may be new, or of which a part is free again."""
+    """Return a finding without bookings for each entry that is new, may be new, or has been undone in part."""
     findings = []
     used_keys = {entry.key for entry in entries} | books.entries.keys()
     for position, entry in enumerate(_with_stored_keys(entries, books)):

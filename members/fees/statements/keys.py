@@ -61,7 +61,7 @@ class EqualPayments:
     """A counter that gives each of a file's equal payments its own key, and a repeated payment the same key again."""
 
     def __init__(self) -> None:
-        """Start with no payment seen."""
+        """Create a counter that has seen no payment yet."""
         self.latest: dict[str, tuple[Coverage, str]] = {}
 
     def key_for(self, first: str, coverage: Coverage, day: date, *, has_reference: bool) -> str:

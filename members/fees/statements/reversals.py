@@ -115,7 +115,7 @@ def _clues(entry: BankEntry | StatementEntry, recogniser: Recogniser) -> list[Ha
 
 
 def _is_clear(reversal: EntryFinding, candidates: list[Receipt], recogniser: Recogniser) -> bool:
-    """Return whether the reversal takes back the latest of these credits, or one that comes to the same."""
+    """Return whether the reversal surely takes back the latest of these credits, or one with the same effect."""
     if not candidates:
         return False
     latest = candidates[0]

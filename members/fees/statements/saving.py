@@ -127,7 +127,7 @@ class _Reverser:
             self.replaced.add(payment)
 
     def take(self, identity: str | int | None, amount: Decimal, cause: Payment.Cause, day: date) -> list[Payment]:
-        """Add and return the unsaved reversals of this amount of a receipt, or of as much as remains of it."""
+        """Reverse this amount of a receipt, or as much as remains of it. Collect and return the unsaved reversals."""
         reversals = []
         for payment in self.payments[identity]:
             if part := min(amount, self.remaining[payment]):

@@ -66,7 +66,7 @@ def line_of(text: str, length: int) -> str:
 
 
 def shortened_purpose(text: str, length: int) -> str:
-    """Return a purpose as one clean line of at most this length. Words give way to notice numbers, which stay whole."""
+    """Return a purpose as one clean line of at most this length. Words are cut first, so notice numbers survive."""
     text = " ".join(text.split())
     if len(text) <= length:
         return line_of(text, length)
