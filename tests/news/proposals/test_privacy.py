@@ -3,6 +3,8 @@
 from datetime import timedelta
 
 import pytest
+from django.test import Client
+from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
@@ -10,10 +12,12 @@ from cluster_portal.operations.backup.files import named_files
 from cluster_portal.operations.retention import RULES
 from members.privacy.erasure import anonymise, effects
 from news.models import Picture, Post, Proposal
+from news.tasks import mail_new_posts
 from tests import factories
-from tests.members.test_my_data import downloaded
-from tests.news.calls.answers import logged_in
-from tests.news.proposals.factories import proposal
+from tests.forms import filled_in
+from tests.members.test_my_data import ADDRESS, NAME, downloaded, named_in
+from tests.news.calls.answers import answer, logged_in
+from tests.news.proposals.factories import picture, proposal
 from tests.news.proposals.test_upkeep import queued, write
 from tests.news.test_access import represent
 
@@ -59,9 +63,27 @@ def test_an_erasure_deletes_her_proposals_and_leaves_the_post_to_the_member(alfa
     assert set(OutgoingMail.objects.values_list("status", "content")) == {("discarded", None)}
 
 
+def test_no_table_names_the_author_after_her_erasure_whatever_the_desk_has_decided(desk, alfa):
+    """Her name is in everything that she typed and was not published. Every column is searched, sealed ones too."""
+    author = represent(alfa, ADDRESS.partition("@")[0], first_name="Žygimantė", last_name=NAME)
+    returned = proposal(alfa, author, title=f"Kalba {NAME}", body=ADDRESS, picture=picture(NAME))
+    desk.post(reverse("admin:news_post_proposal_return", args=[returned.pk]), {"note": f"Ačiū, {NAME}."})
+    review = reverse("admin:news_post_proposal", args=[proposal(alfa, author, "call").pk])
+    desk.post(review, filled_in(desk.get(review), "seen"))
+    mail_new_posts()
+    represent(factories.member("Beta"), "beta")
+    answer(Post.objects.get(), "beta", "Galime padėti.")
+    assert OutgoingMail.objects.filter(to=ADDRESS).count() == 3
+    assert {"news_proposal", "news_picture", "mail_content"} <= named_in()
+
+    anonymise(author)
+    assert named_in() == set()
+    assert "Alfa" in Client().get(Post.objects.get().get_absolute_url()).text
+
+
 def test_backups_and_the_move_of_files_include_the_picture(ona):
-    picture = Proposal.objects.get().picture
-    assert named_files() == {f"media/{picture.name}", f"media/{picture.small.name}"}
+    shown = Proposal.objects.get().picture
+    assert named_files() == {f"media/{shown.name}", f"media/{shown.small.name}"}
 
 
 def test_what_nobody_has_touched_for_the_period_is_erased(alfa):
