@@ -80,3 +80,9 @@ def test_a_representatives_roles_are_read_once_for_all_menus(client):
     with CaptureQueriesContext(connection) as queries:
         client.get("/atviri-duomenys/")
     assert len([query for query in queries if "members_representative" in query["sql"]]) == 2
+
+
+def test_the_account_menu_has_the_button_to_log_out(client, applicant):
+    client.force_login(applicant)
+    account_menu = re.search(r'<div class="account-links">(.*?)</div>', markup(client.get("/")), re.DOTALL)
+    assert '<form method="post" action="/paskyra/logout/">' in account_menu[1]

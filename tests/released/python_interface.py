@@ -38,6 +38,7 @@ FUNCTIONS = {
     "cluster_portal.page_cache.pages": ["public_page"],
     "cluster_portal.reports.tables": ["ReportRow"],
     "members.desk.steps": ["MemberStep"],
+    "members.permissions": ["members_only_page"],
     "news.events.registering": ["RegistrationRefused", "call_off", "cancel", "register"],
     "news.kinds": ["PostKind"],
     "news.publishing": ["publish", "take_back"],
