@@ -39,13 +39,14 @@ def feed(request: HttpRequest) -> HttpResponse:
         feed_url=site + reverse("news:feed"),
         feed_copyright=f"{licence.label}, {licence.url}",
     )
-    for post in Post.objects.published().in_news()[:POSTS_IN_FEED]:
+    for post in Post.objects.published().in_news().select_related("member")[:POSTS_IN_FEED]:
+        source = render_to_string("news/source.html", {"post": post}).strip()
         facts = render_to_string("news/facts.html", {"post": post}).strip()
         html_with_absolute_urls = LOCAL_URL.sub(rf'\1="{site}/', post.html)
         news.add_item(
             title=post.title,
             link=site + post.get_absolute_url(),
-            description=facts + html_with_absolute_urls,
+            description=source + facts + html_with_absolute_urls,
             # A tag URI (RFC 4151) stays the same when the slug, the title or the URL scheme changes.
             unique_id=f"tag:{urlsplit(site).hostname},2026:news/{language}/{post.pk}",
             pubdate=post.published_at,

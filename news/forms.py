@@ -6,7 +6,6 @@ from typing import Any, ClassVar, cast
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
-from django.core.files.base import ContentFile
 from django.http import QueryDict
 from django.utils import timezone
 from django.utils.translation import gettext
@@ -19,8 +18,8 @@ from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesFi
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from news.documents import as_choice, refuse_too_many
 from news.kinds import PostKind, registered_kinds
-from news.models import Document, Post
-from news.pictures import insert_picture, refuse_missing, resize_upload, store_picture
+from news.models import Document, Picture, Post
+from news.pictures import insert_picture, refuse_missing, resize_upload
 from news.text import refuse_foreign_pictures
 
 DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
@@ -162,12 +161,12 @@ class PostForm(EditForm):
             # The base class has replaced the data with a mutable copy.
             cast(QueryDict, self.data)["members_only"] = "on"
 
-    def clean_picture(self) -> ContentFile | None:
+    def clean_picture(self) -> Picture | None:
         """Return the uploaded picture scaled down, or None. The widget keeps it in case the form is shown again."""
         if not self.cleaned_data["picture"]:
             return None
         picture = resize_upload(self.cleaned_data["picture"])
-        self.fields["picture"].widget.keep(self.cleaned_data["picture"].name, picture)
+        self.fields["picture"].widget.keep(self.cleaned_data["picture"].name, picture.file)
         return picture
 
     def clean_slug(self) -> str:
@@ -268,8 +267,10 @@ class PostForm(EditForm):
         """Store an uploaded picture and insert it into the texts, then save the post."""
         data = self.cleaned_data
         post = self.instance
-        if data.get("picture"):
-            picture = store_picture(data["picture"], data["picture_alt_lt"], data["picture_alt_en"])
+        if picture := data.get("picture"):
+            picture.alt_lt = data["picture_alt_lt"]
+            picture.alt_en = data["picture_alt_en"]
+            picture.save()
             post.body_lt = insert_picture(post.body_lt, picture, picture.alt_lt)
             if post.body_en:
                 post.body_en = insert_picture(post.body_en, picture, picture.alt_en)

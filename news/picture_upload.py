@@ -3,13 +3,13 @@
 from http import HTTPStatus
 
 from django import forms
-from django.core.files.base import ContentFile
 from django.http import HttpRequest, JsonResponse
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_POST
 
 from cluster_portal.base.forms.prompts import Prompts
-from news.pictures import resize_upload, store_picture
+from news.models import Picture
+from news.pictures import resize_upload
 
 
 class PictureForm(Prompts, forms.Form):
@@ -20,7 +20,7 @@ class PictureForm(Prompts, forms.Form):
     file = forms.FileField()
     description = forms.CharField(max_length=200)
 
-    def clean_file(self) -> ContentFile:
+    def clean_file(self) -> Picture:
         """Return the picture scaled down and re-encoded."""
         return resize_upload(self.cleaned_data["file"])
 
@@ -35,5 +35,7 @@ def upload_picture(request: HttpRequest) -> JsonResponse:
     if not form.is_valid():
         first_errors = next(iter(form.errors.values()))
         return JsonResponse({"error": first_errors[0]}, status=HTTPStatus.BAD_REQUEST)
-    picture = store_picture(form.cleaned_data["file"], form.cleaned_data["description"], "")
+    picture = form.cleaned_data["file"]
+    picture.alt_lt = form.cleaned_data["description"]
+    picture.save()
     return JsonResponse({"url": picture.file.url})

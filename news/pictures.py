@@ -27,10 +27,11 @@ QUALITY = 82
 UNSAVED_FOR = timedelta(days=7)
 
 
-def resize_upload(upload: UploadedFile) -> ContentFile:
-    """Scale an uploaded picture down to at most `LARGE_SIDE` pixels and give it its final file name.
+def resize_upload(upload: UploadedFile) -> Picture:
+    """Return the upload as an unsaved `Picture` of at most `LARGE_SIDE` pixels. A large one also gets a small copy.
 
-    Raises ValidationError with a message for the user if the file is too large or is not a valid picture.
+    Raises ValidationError with a message for the user if the file is too large or is not a valid picture, or if the
+    portal is too busy to read it.
     """
     if required(upload.size) > settings.PICTURE_MAX_BYTES:
         raise ValidationError(
@@ -38,30 +39,14 @@ def resize_upload(upload: UploadedFile) -> ContentFile:
             code="too_big",
             params={"max": settings.PICTURE_MAX_BYTES // 1024**2},
         )
-    picture = scale_to_webp(upload.read(), LARGE_SIDE)
-    width, height = get_image_dimensions(picture)
-    picture.name = f"{uuid4().hex[:16]}-{width}x{height}.webp"
-    return picture
-
-
-def store_picture(file: ContentFile, alt_lt: str, alt_en: str) -> Picture:
-    """Save a resized picture with its descriptions."""
-    picture = unsaved_picture(file)
-    picture.alt_lt = alt_lt
-    picture.alt_en = alt_en
-    picture.save()
-    return picture
-
-
-def unsaved_picture(file: ContentFile) -> Picture:
-    """Return a resized picture as an unsaved `Picture` without descriptions. A large one also gets a small copy."""
-    picture = Picture(file=file)
-    file.seek(0)
+    file = scale_to_webp(upload.read(), LARGE_SIDE)
     width, height = get_image_dimensions(file)
+    file.name = f"{uuid4().hex[:16]}-{width}x{height}.webp"
+    picture = Picture(file=file)
     if max(required(width), required(height)) > SMALL_SIDE:
         file.seek(0)
         picture.small = scale_to_webp(file.read(), SMALL_SIDE)
-        picture.small.name = small_copy(str(file.name))
+        picture.small.name = small_copy(file.name)
     file.seek(0)
     return picture
 

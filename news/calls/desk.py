@@ -63,10 +63,10 @@ def keep_emails_true(post: Post, before: Post) -> None:
     """Cancel or replace the unsent emails about a call for partners that an edit has made out of date.
 
     Closing the call cancels its invitations. Changing its text, deadline, offers or the readers of answers queues them
-    again with the new details. Answers are not sent to an author who does not act for the post's new member. `before`
+    again with the new details. A change of the member ends the authorship, so unsent answers are cancelled. `before`
     is the post as it was before the edit.
     """
-    if post.member_id != before.member_id and post.acting_author() is None:
+    if post.member_id != before.member_id:
         forwarding.recall(post.answers.all())
     if not post.takes_answers or post.answer_by != before.answer_by:
         OutgoingMail.objects.filter(topic=post.topic, kind="closes").recall()

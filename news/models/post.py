@@ -380,6 +380,11 @@ class Post(EventDetails, CallDetails):
             if getattr(self, f"{name}_lt") and not getattr(self, f"{name}_en")
         ]
 
+    def is_only_in_english(self, name: str) -> bool:
+        """Return whether a part, such as "title", is that of an English proposal, and has not been translated."""
+        english = getattr(self, f"{name}_en")
+        return bool(english) and english == getattr(self, f"{name}_lt") and self.is_from_member
+
     @property
     def state(self) -> str:
         """Return the status for display. A published post whose time is still in the future reads "scheduled"."""

@@ -15,7 +15,12 @@ from cluster_portal.mail.placeholders import lazy_url
 from members.emails import to_people
 from news.models import Post, PostQuerySet, Proposal
 
-ACCEPTED = "proposal:post:"
+_ACCEPTED = "proposal:post:"
+
+
+def topic_of_accepted(post: Post) -> str:
+    """Return the topic of the emails that tell the author what became of the post that they proposed."""
+    return f"{_ACCEPTED}{post.pk}"
 
 
 def tell_of_return(proposal: Proposal, note: str, put: Callable[..., None] = queue_mails) -> None:
@@ -35,13 +40,13 @@ def tell_of_return(proposal: Proposal, note: str, put: Callable[..., None] = que
 
 def with_untold_author() -> PostQuerySet:
     """Return the proposed posts whose author has not been emailed that they have appeared."""
-    topic = Concat(Value(ACCEPTED), Cast(OuterRef("pk"), CharField()))
+    topic = Concat(Value(_ACCEPTED), Cast(OuterRef("pk"), CharField()))
     return Post.objects.filter(~Exists(_emails_with_topic(topic)), author__isnull=False)
 
 
 def author_awaits_news(post: Post) -> bool:
     """Return whether the post has an author who has access and has not been told that it has appeared."""
-    return post.acting_author() is not None and not _emails_with_topic(f"{ACCEPTED}{post.pk}").exists()
+    return post.acting_author() is not None and not _emails_with_topic(topic_of_accepted(post)).exists()
 
 
 def tell_of_publication(post: Post) -> None:
@@ -56,7 +61,7 @@ def tell_of_deletion(post: Post) -> None:
 
 def recall_news_of_publication(post: Post) -> int:
     """Cancel the unsent email which says that the post has appeared, and return how many emails that was."""
-    return OutgoingMail.objects.filter(topic=f"{ACCEPTED}{post.pk}").recall()
+    return OutgoingMail.objects.filter(topic=topic_of_accepted(post)).recall()
 
 
 def _emails_with_topic(topic: str | Concat) -> OutgoingMailQuerySet:
@@ -68,7 +73,7 @@ def _tell_once(post: Post, template: str) -> None:
     """Queue the email for the post's author, if they still wait to hear of it. The caller must lock the post's row."""
     if post.author is None or not author_awaits_news(post):
         return
-    topic = f"{ACCEPTED}{post.pk}"
+    topic = topic_of_accepted(post)
     # The title is read when the email is rendered, so that it is in the author's language.
     context = {"title": lambda: post.title, "link": post.emailed_link}
     queue_notification(template, to_people([post.author]), context, topic=topic, series=topic)

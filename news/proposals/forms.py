@@ -6,6 +6,7 @@ from datetime import timedelta
 from html import unescape
 from typing import Any, cast
 
+from bs4 import BeautifulSoup
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
@@ -30,13 +31,15 @@ from news.events.checks import event_faults
 from news.forms import DAY_AND_TIME
 from news.models import Picture, Post, Proposal
 from news.models.proposal import BODY_LENGTH
-from news.pictures import resize_upload, unsaved_picture
+from news.pictures import resize_upload
 
 # The text is converted and rendered like that of a post. The toolbar fits a phone, and has no button for pictures.
 _PROFILE = replace(text.FULL, tools=("bold", "italic", "bullets", "numbers", "link", "undo"), upload_url_name="")
 # The suggested time for answers allows for a coordinator who comes to the desk once a week.
 _TIME_TO_ANSWER = timedelta(days=30)
 PICTURES_AN_HOUR = 20
+# A browser shows all the words in these tags. They are the editor's, and those that people type without the editor.
+_VISIBLE_TAGS = _PROFILE.converter.tags | {"thead", "b", "i", "u"}
 _FIELDS_OF_KIND = {Proposal.Kind.EVENT: ("starts_at", "ends_at", "venue"), Proposal.Kind.CALL: ("answer_by", "offers")}
 
 
@@ -51,7 +54,7 @@ def read_picture(upload: UploadedFile | None, user: User) -> Picture | Validatio
         message = gettext("You have sent many pictures in a short time. Try again in an hour, or do without a picture.")
         return ValidationError(message, code="too_many")
     try:
-        return unsaved_picture(resize_upload(upload))
+        return resize_upload(upload)
     except ValidationError as refusal:
         return refusal
 
@@ -67,6 +70,18 @@ def _refuse_pictures(markdown: str) -> None:
     if "<img" in html or text.pictures_in(readings):
         message = gettext("Pictures and links to the portal’s pictures cannot go here. Use “Add a picture” instead.")
         raise ValidationError(message, code="picture")
+
+
+def _refuse_hidden_words(markdown: str) -> None:
+    """Raise ValidationError if the text has HTML that could hide words from the coordinator who reviews it.
+
+    A browser hides or folds the content of tags such as `rp` and `details`, but emails and link previews show it. A
+    link's title appears only under the pointer.
+    """
+    for tag in BeautifulSoup(_PROFILE.as_html(markdown), "html.parser").find_all():
+        if tag.name not in _VISIBLE_TAGS or tag.has_attr("title"):
+            message = gettext("The text has formatting that cannot go here. Remove its HTML tags and links’ titles.")
+            raise ValidationError(message, code="hidden")
 
 
 class ProposalForm(EditForm):
@@ -109,7 +124,7 @@ class ProposalForm(EditForm):
             "answer_by",
             "members_only",
         )
-        labels = {"member": _("On behalf of which organisation?"), "venue": _("Venue (optional)")}
+        labels = {"member": _("On behalf of which organisation?")}
         widgets = {
             "member": forms.RadioSelect,
             "starts_at": forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
@@ -175,8 +190,9 @@ class ProposalForm(EditForm):
         return self.cleaned_data["member"] or self.members[0]
 
     def clean_body(self) -> str:
-        """Return the text unless it refers to a picture. A validator would also render a text that is far too long."""
+        """Return the text unless it has pictures or hidden words. A validator would also render an overlong text."""
         _refuse_pictures(self.cleaned_data["body"])
+        _refuse_hidden_words(self.cleaned_data["body"])
         return self.cleaned_data["body"]
 
     def clean_picture_description(self) -> str:
@@ -193,9 +209,9 @@ class ProposalForm(EditForm):
         return self.upload
 
     def clean(self) -> dict[str, Any]:
-        """Validate the chosen kind's dates and the picture, and reject an outdated page once."""
+        """Validate the chosen kind's fields and the picture, and reject an outdated page once."""
         self._ignore_other_kinds()
-        for name, message in self._date_faults().items():
+        for name, message in self._faults_of_kind().items():
             if name not in self.errors:
                 self.add_error(name, message)
         self._check_picture()
@@ -217,8 +233,8 @@ class ProposalForm(EditForm):
                 self.errors.pop(name, None)
                 self.cleaned_data[name] = own_field(Proposal, name).get_default()
 
-    def _date_faults(self) -> dict[str, str]:
-        """Return error messages by field name for the dates of an event or a partner search.
+    def _faults_of_kind(self) -> dict[str, str]:
+        """Return error messages by field name for the fields of an event or a partner search.
 
         The desk's rules for a new post apply. Unlike the coordinator, a member cannot record what is already past.
         """
@@ -228,6 +244,9 @@ class ProposalForm(EditForm):
             start = self.cleaned_data.get("starts_at")
             if start and start <= timezone.now():
                 faults["starts_at"] = gettext("This time has passed. To tell of a past event, propose news instead.")
+            # An event without a venue would be announced as an online one.
+            if not self.cleaned_data.get("venue"):
+                faults["venue"] = gettext("Enter the venue.")
             times = {"starts_at": start, "ends_at": self.cleaned_data.get("ends_at")}
             registration = {"last_day": None, "admits_guests": False, "places": None}
             faults |= event_faults({"is_event": True, **times, **registration}, Post())

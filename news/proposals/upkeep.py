@@ -7,12 +7,12 @@ from django.db.models.functions import Lower
 from django.utils.translation import ngettext
 
 from cluster_portal.mail.models import OutgoingMail
-from members.models import Member, User
-from members.people.represented import was_removed
+from members.models import Member
 from members.people.shutting_out import Loss
 from news.models import Post, Proposal
 from news.models.proposal import ProposalQuerySet
 from news.proposals.discarding import discard
+from news.proposals.emails import topic_of_accepted
 
 
 def preview(loss: Loss) -> list[str]:
@@ -56,11 +56,10 @@ def describe_deletion_for_author(proposals: ProposalQuerySet) -> list[str]:
 def carry_out(loss: Loss) -> None:
     """Delete the proposals of those who lose access for good, and cancel the unsent emails about their proposals.
 
-    If a contact person only gets a new email address, their proposals and posts follow them instead.
+    A contact person who only gets a new email address keeps them, and sees them again once their account has it.
     """
-    if loss.new_address:
-        _move_to_new_account(loss)
-    elif loss.member_leaves or not loss.is_whole_membership:
+    is_suspension = loss.is_whole_membership and not loss.member_leaves
+    if not is_suspension and not loss.new_address:
         discard(_concerned(loss))
     _recall_mails(loss)
 
@@ -76,29 +75,12 @@ def _concerned(loss: Loss) -> ProposalQuerySet:
     proposals = Proposal.objects.filter(member=loss.member)
     if loss.is_whole_membership:
         return proposals
-    return proposals.filter(author__in=_accounts_with(loss.addresses))
-
-
-def _accounts_with(addresses: set[str]) -> list[User]:
-    """Return the users whose primary email address is one of these, which must be in lower case."""
-    return list(User.objects.alias(lower_email=Lower("email")).filter(lower_email__in=addresses))
-
-
-def _move_to_new_account(loss: Loss) -> None:
-    """Make the account with the contact person's new address the author of their proposals and posts.
-
-    If there is no such account, the present one stays the author. It regains access when it takes the new address.
-    """
-    new_account = User.objects.filter(email__iexact=loss.new_address).first()
-    if new_account is None or was_removed(loss.new_address, loss.member):
-        return
-    _concerned(loss).update(author=new_account)
-    Post.objects.filter(member=loss.member, author__in=_accounts_with(loss.addresses)).update(author=new_account)
+    return proposals.alias(address=Lower("author__email")).filter(address__in=loss.addresses)
 
 
 def _recall_mails(loss: Loss) -> None:
     """Cancel the unsent emails that tell those who lose access about the decisions on the member's proposals."""
     topics = [proposal.topic for proposal in Proposal.objects.filter(member=loss.member).only("pk")]
-    topics += [f"proposal:{post.topic}" for post in Post.objects.filter(member=loss.member).only("pk")]
+    topics += [topic_of_accepted(post) for post in Post.objects.filter(member=loss.member).only("pk")]
     decisions = OutgoingMail.objects.filter(topic__in=topics)
     decisions.alias(address=Lower("to")).filter(address__in=loss.addresses).recall()

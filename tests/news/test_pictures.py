@@ -6,6 +6,7 @@ from importlib import import_module
 
 import pytest
 from django.apps import apps
+from django.core.exceptions import ValidationError
 from django.core.files.storage import default_storage
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
@@ -14,6 +15,7 @@ from PIL import Image
 
 from cluster_portal.base.uploads.storages import file_storage
 from cluster_portal.operations import seals
+from news import pictures
 from news.models import Picture, Post
 from news.pictures import remove_unshown
 from news.tasks import remove_abandoned_pictures
@@ -204,6 +206,20 @@ def test_the_editor_is_told_why_an_upload_is_refused(desk):
     assert "kas pavaizduota" in refusal(file=upload((10, 10)))
     assert "per ilgas" in refusal(file=upload((10, 10)), description="a" * 201)
     assert not Picture.objects.exists()
+
+
+def test_a_portal_that_is_too_busy_for_the_small_copy_says_so_and_keeps_the_text(desk, monkeypatch):
+    redrawn = pictures.redrawn
+
+    def busy_for_small_copy(content, bytes_max, side, quality):
+        if side == pictures.SMALL_SIDE:
+            raise ValidationError("Užimta", "busy")
+        return redrawn(content, bytes_max, side, quality)
+
+    monkeypatch.setattr(pictures, "redrawn", busy_for_small_copy)
+    form = send(desk).context["adminform"].form
+    assert (form.errors, form["body_lt"].value()) == ({"picture": ["Užimta"]}, "Tekstas")
+    assert desk.post(UPLOAD, {"file": upload(), "description": "Salė"}).json() == {"error": "Užimta"}
 
 
 def test_only_staff_who_write_posts_upload_pictures(client):

@@ -47,8 +47,11 @@ def field_order(name: str) -> tuple[str, str]:
 def text_language(instance: object, name: str) -> str:
     """Return the language ("lt" or "en") in which the bilingual attribute `name` of the instance is displayed.
 
-    That is the current language, unless only the other language has a text.
+    That is the current language, unless only the other language has a text. A model whose Lithuanian field may hold an
+    English text says so in a method `is_only_in_english(name)`.
     """
+    if hasattr(instance, "is_only_in_english") and instance.is_only_in_english(name):
+        return "en"
     preferred, fallback = field_order(name)
     shown_field = preferred
     if not getattr(instance, preferred) and getattr(instance, fallback):

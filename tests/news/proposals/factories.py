@@ -7,7 +7,7 @@ from django.utils import timezone
 from PIL import Image
 
 from news.models import Proposal
-from news.pictures import resize_upload, store_picture
+from news.pictures import resize_upload
 from tests.cluster_portal.test_pictures import encoded
 
 
@@ -25,4 +25,7 @@ def proposal(member, author, kind="news", **fields):
 def picture(alt="Staklės", colour="green"):
     """Store a picture that is large enough to get a small copy."""
     upload = SimpleUploadedFile("a.jpg", encoded(Image.new("RGB", (800, 40), colour), "JPEG"))
-    return store_picture(resize_upload(upload), alt, "")
+    stored = resize_upload(upload)
+    stored.alt_lt = alt
+    stored.save()
+    return stored

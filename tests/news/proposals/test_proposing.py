@@ -87,11 +87,11 @@ def test_mistakes_in_the_fields_of_other_kinds_are_ignored(signed_in):
 
 
 def test_each_mistake_is_named_at_its_field_and_nothing_is_stored(signed_in):
-    event = {"kind": "event", "starts_at": f"{day(5)}T10:00", "ends_at": f"{day(5)}T12:00"}
+    event = {"kind": "event", "starts_at": f"{day(5)}T10:00", "ends_at": f"{day(5)}T12:00", "venue": "Kaunas"}
     cases = [
         ({"kind": "", "title": "", "body": ""}, {"kind", "title", "body"}),
         ({"body": "a" * (BODY_LENGTH + 1)}, {"body"}),
-        ({"kind": "event"}, {"starts_at", "ends_at"}),
+        ({"kind": "event"}, {"starts_at", "ends_at", "venue"}),
         ({**event, "starts_at": "rytoj"}, {"starts_at"}),
         ({**event, "starts_at": f"{day(-2)}T10:00"}, {"starts_at"}),
         ({**event, "ends_at": f"{day(5)}T09:00"}, {"ends_at"}),
@@ -121,6 +121,18 @@ def test_each_mistake_is_named_at_its_field_and_nothing_is_stored(signed_in):
 def test_no_text_can_show_a_picture_or_name_a_stored_one(signed_in, typed):
     assert "Čia negalima dėti" in markup(signed_in.post(NEW, NEWS | typed))
     assert not Proposal.objects.exists()
+
+
+@pytest.mark.parametrize(
+    "body", ["Labas <rp>slapta</rp>", "<details>slapta</details>", '[Kainos](https://example.org "slapta")']
+)
+def test_no_text_can_have_words_that_the_review_page_would_hide(signed_in, body):
+    assert signed_in.post(NEW, NEWS | {"body": body}).context["form"].has_error("body", "hidden")
+
+
+def test_a_text_that_is_typed_without_the_editor_may_use_markdown(signed_in):
+    body = "## Kainos\n\n| a | b |\n| - | - |\n| 1 < 2 | **3** |\n\n> [Čia](https://example.org) <b>ir</b> <vardas>"
+    assert signed_in.post(NEW, NEWS | {"body": body}).url == LIST
 
 
 def test_a_person_of_several_members_must_choose_one_of_their_own(signed_in, author):

@@ -188,6 +188,10 @@ def test_an_english_proposal_fills_both_languages_and_its_author_is_emailed_in_e
     desk.post(review_url(proposed), open_review(desk, proposed))
     post = Post.objects.get()
     assert (post.title_lt, post.body_lt, post.title_en, post.body_en) == ("Laser", "We cut.") * 2
+    page = desk.get("/naujienos/laser/").text
+    assert '<h1 lang="en">Laser' in page
+    assert '<div class="prose" lang="en">' in page
+    assert 'class="notice"' not in page
     mail_new_posts()
     assert "/en/news/laser/" in to_author().get().content.text
 

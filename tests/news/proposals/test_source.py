@@ -1,5 +1,7 @@
 """A published proposal names its member, and appears on that member's page."""
 
+from html import unescape
+
 import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
@@ -29,6 +31,11 @@ def test_the_page_names_the_member_but_not_the_person_and_links_only_to_an_activ
     page = client.get(post.get_absolute_url()).text
     assert NAMED in page
     assert alfa.get_absolute_url() not in page
+
+
+def test_the_feed_names_the_member(client, alfa):
+    factories.call(member=alfa, is_from_member=True)
+    assert NAMED in unescape(client.get(reverse("news:feed")).text)
 
 
 @pytest.mark.parametrize("url_name", ["news:list", "events:list"])

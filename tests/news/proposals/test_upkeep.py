@@ -146,12 +146,11 @@ def test_a_replaced_contact_person_loses_his_unless_he_is_a_representative(alfa,
     assert authors(alfa) == ["ona", "vadovas"]
 
 
-@pytest.mark.parametrize(("address", "author"), [("naujas@example.org", "naujas"), ("nera@example.org", "jonas")])
-def test_they_follow_a_contact_person_to_his_new_address_if_it_has_an_account(alfa, address, author):
+def test_they_stay_with_the_account_of_a_contact_person_who_gets_a_new_address(alfa):
     factories.person("naujas@example.org")
-    replace_contact(alfa, address, "Jonas Jonaitis")
-    assert authors(alfa) == [author, "ona", "vadovas"]
-    assert alfa.posts.filter(author=account(author)).count() == 1
+    replace_contact(alfa, "naujas@example.org", "Jonas Jonaitis")
+    assert authors(alfa) == ["jonas", "ona", "vadovas"]
+    assert alfa.posts.filter(author=account("jonas")).count() == 1
     assert "jonas" not in still_emailed()
 
 
