@@ -264,7 +264,8 @@ class OutgoingMail(models.Model):
         """
         if not self.announcement:
             return words
-        return words.replace(LEAVE_MARK, self.leave_url)
+        # Only the last marker is the footer's. An earlier one was typed, perhaps into a link to the writer's own site.
+        return self.leave_url.join(words.rsplit(LEAVE_MARK, maxsplit=1))
 
     @property
     def leave_url(self) -> str:

@@ -74,9 +74,8 @@ class LongText(str):
     def __new__(cls, short: str, *, text: str, html: SafeString) -> "LongText":
         """Create the value from its short form, and its long form as plain text and as sanitised HTML."""
         value = super().__new__(cls, short)
-        # The outbox would replace this marker with the recipient's own unsubscribe URL.
-        value.text = text.replace(LEAVE_MARK, "")
-        value.html = mark_safe(html.replace(LEAVE_MARK, ""))
+        value.text = text
+        value.html = html
         return value
 
 

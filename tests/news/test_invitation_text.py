@@ -3,7 +3,7 @@
 import pytest
 from lxml import html
 
-from cluster_portal.mail.models import LEAVE_MARK, OutgoingMail, Wording
+from cluster_portal.mail.models import OutgoingMail, Wording
 from cluster_portal.mail.outbox import Recipient
 from news import email_text, emails, text
 from tests import factories
@@ -65,8 +65,8 @@ def test_each_reader_gets_the_text_in_their_language():
 
 @pytest.mark.django_db
 def test_the_text_adds_no_placeholder_and_no_button():
-    mail = invitation(factories.event(body_lt=f"{{link}} {{nėra}}\n\n[Spausk](https://b.lt/?{LEAVE_MARK})"))
-    assert "{link} {nėra}\n\nSpausk <https://b.lt/?>" in mail.text
+    mail = invitation(factories.event(body_lt="{link} {nėra}\n\n[Spausk](https://b.lt/)"))
+    assert "{link} {nėra}\n\nSpausk <https://b.lt/>" in mail.text
     assert (buttons(mail), mail.html.count("/nuoroda/")) == (["Registruotis"], 1)
 
 

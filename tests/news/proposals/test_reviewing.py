@@ -10,7 +10,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone, translation
 
-from cluster_portal.mail.models import OutgoingMail, Subscription
+from cluster_portal.mail.models import LEAVE_MARK, OutgoingMail, Subscription
 from members.models import Member, Representative
 from news import publishing
 from news.events.copying import moved_copy
@@ -168,6 +168,16 @@ def test_an_event_invites_members_and_subscribers_by_default(desk, alfa):
     # The members get the invitation and the subscriber gets the news email. Both name the member.
     for mail in OutgoingMail.objects.filter(topic=post.topic):
         assert "Nario įrašas: Alfa" in mail.content.text
+
+
+@pytest.mark.parametrize("kind", ["news", "event"])
+def test_a_members_text_cannot_put_a_readers_unsubscribe_link_into_its_own(desk, alfa, kind):
+    Subscription.objects.choose("skaitytojas@example.org", "news", wanted=True, language="lt")
+    proposed = proposal(*alfa, kind, body=f"https://example.org/?{LEAVE_MARK}")
+    desk.post(review_url(proposed), open_review(desk, proposed) | {"to_members": "on"})
+    mail_new_posts()
+    mails = OutgoingMail.objects.exclude(announcement="")
+    assert [(mail.text.count(mail.leave_url), mail.html.count(mail.leave_url)) for mail in mails] == [(1, 1)] * 2
 
 
 def test_a_partner_search_goes_to_the_other_matching_members(desk, alfa):
