@@ -56,6 +56,8 @@ def admit(
     Representative.objects.create(member=member, user=application.applicant, role=Representative.Role.OWNER)
     for editor in User.objects.filter(pk__in=Colleague.objects.editors_of(application).values("accepted_by")):
         Representative.objects.create(member=member, user=editor, role=Representative.Role.EDITOR)
+    for person in User.objects.filter(representations__member=member):
+        person.ask_again_about_contacts()
     FirstFees(member).charge()
     set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
     issue_admission(application)

@@ -276,8 +276,11 @@ class ForMember(Access):
 
         An editor who becomes a main representative loses the editor role.
         """
+        roles = self.organisation.representatives.filter(user=person)
+        if not roles.exists():
+            person.ask_again_about_contacts()
         if self.gives == Representative.Role.OWNER:
-            self.organisation.representatives.filter(user=person, role=Representative.Role.EDITOR).delete()
+            roles.filter(role=Representative.Role.EDITOR).delete()
         Representative.objects.create(member=self.organisation, user=person, role=self.gives)
 
     def outcome(self, person: User) -> "list[tuple[User, list[StrOrPromise]]]":
@@ -310,7 +313,8 @@ class ForMember(Access):
     def work_page(self) -> tuple[str, str]:
         """Return the URL name and argument of the page on which the person works in the new role.
 
-        It is the member's People page for a voter, and the page that edits the member for anyone else.
+        It is the member's People page for a voter, and the page that edits the member for anyone else. The portal
+        itself uses `welcome_url`. This stays because earlier releases offered it.
         """
         if self.role == MemberRole.VOTER:
             return "organisation-people", self.organisation.slug

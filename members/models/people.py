@@ -156,6 +156,15 @@ class User(AbstractBaseUser, PermissionsMixin):
         """Return the first and last name, or an empty string if the user has neither."""
         return f"{self.first_name} {self.last_name}".strip()
 
+    def ask_again_about_contacts(self) -> None:
+        """Stop listing the user in the contacts until they agree again. An earlier refusal stays.
+
+        Call this when the user gets their first role in a member. They did not agree to be shown with that member, and
+        their job title, phone number and email address may still be those of their previous employer.
+        """
+        if User.objects.filter(pk=self.pk, in_contacts=True).update(in_contacts=None):
+            self.in_contacts = None
+
 
 class AccountChange(models.Model):
     """A change to a user's email addresses, password or second factor.

@@ -173,8 +173,13 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
         invitations. `self.consequences` is set to sentences that say what they lost.
         """
         roles = Representative.objects.filter(**{self.fk.name: self.instance})
+        before = set(roles.values_list("member", "user"))
         with announcing(roles, self.by), removing(roles) as self.consequences:
-            return super().save(commit)
+            saved = super().save(commit)
+        for role in saved:
+            if (role.member_id, role.user_id) not in before:
+                role.user.ask_again_about_contacts()
+        return saved
 
 
 class PersonForm(EditForm):

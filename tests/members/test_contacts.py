@@ -9,10 +9,12 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
+from applications.workflow.admission import admit
 from members.contacts.listing import contact_counts, entries_of, listed_people, search_people
 from members.contacts.question import question_for
 from members.contacts.views import PAGE_SIZE
-from members.models import Member, Representative, User
+from members.models import Member, MemberAccessRequest, Representative, User
+from members.people import invitations
 from members.privacy.erasure import anonymise
 from tests import factories
 from tests.forms import filled_in
@@ -238,3 +240,31 @@ def test_the_choice_is_in_the_download_and_is_erased(client, ona):
     name = next(name for name in archive.namelist() if name.endswith(".json"))
     assert json.loads(archive.read(name))["person"]["account"][0]["in_contacts"] is True
     assert anonymise(ona).in_contacts is None
+
+
+def give_role_by_request(client, coordinator, person, member, role):
+    request = MemberAccessRequest.objects.create(organisation=member, person=person, asked_for=member.name)
+    invitations.answer(request, coordinator, role)
+
+
+def give_role_at_the_desk(client, coordinator, person, member, role):
+    """Change the person's only role on their page at the desk."""
+    client.force_login(coordinator)
+    url = reverse("admin:members_user_change", args=[person.pk])
+    row = {"representations-0-member": member.pk, "representations-0-role": role}
+    assert client.post(url, filled_in(client.get(url), "phone") | row).status_code == 302
+
+
+@pytest.mark.parametrize("give_role", [give_role_by_request, give_role_at_the_desk])
+def test_a_yes_outlasts_a_change_of_role_but_does_not_cover_another_member(client, coordinator, alfa, ona, give_role):
+    give_role(client, coordinator, ona, alfa, "owner")
+    assert choice_of(ona) is True
+    give_role(client, coordinator, ona, factories.member(), "editor")
+    assert choice_of(ona) is None
+
+
+@pytest.mark.parametrize(("before", "after"), [(True, None), (False, False)])
+def test_an_admitted_applicant_is_asked_again_only_after_a_yes(applicant, coordinator, founders, before, after):
+    User.objects.filter(pk=applicant.pk).update(in_contacts=before)
+    admit(factories.approved(applicant, coordinator, founders), coordinator)
+    assert choice_of(applicant) is after
