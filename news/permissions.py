@@ -10,9 +10,8 @@ from django.contrib.auth.models import AnonymousUser
 from django.db.models import QuerySet
 from django.http import HttpRequest
 
-from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
+from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import User
-from members.people.represented import represented_by
 from news.models import Document, Post, PostQuerySet
 from news.pictures import is_shown
 from news.proposals.permissions import own_proposals
@@ -51,17 +50,6 @@ def may_use_link(person: Respondent, post: Post) -> bool:
     if not post.members_only or person.member():
         return True
     return post.kind.expects_guest(person.email)
-
-
-def may_read_call_results(user: User | AnonymousUser) -> bool:
-    """Return whether the user may read the shared answers and the outcome of a call for partners.
-
-    The coordinator's staff and the representatives of active members may, once logged in. An emailed link is not
-    enough, because it can be forwarded.
-    """
-    if not user.is_authenticated:
-        return False
-    return is_coordinator(user) or represented_by(user.email).exists()
 
 
 def may_manage_posts(request: HttpRequest) -> bool:

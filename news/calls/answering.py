@@ -19,11 +19,12 @@ from cluster_portal.base.forms.editing import SeenForm, digests
 from cluster_portal.base.required import required
 from members.models import Member, User
 from members.people.represented import represented_by
+from members.permissions import may_read_for_members
 from news.calls import forwarding
 from news.calls.upkeep import withdraw
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
-from news.permissions import may_read_call_results, readable_posts
+from news.permissions import readable_posts
 from news.respondents import Respondent, logged_in
 from news.slugs import find_post
 
@@ -111,7 +112,8 @@ def panel(
         "others": [],
         "outcome": "",
     }
-    if post.pk and may_read_call_results(user):
+    # An emailed link is not enough to read the results, because it can be forwarded.
+    if post.pk and may_read_for_members(user):
         context |= _results(post, user, members)
     return context
 

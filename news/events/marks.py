@@ -48,7 +48,7 @@ class MarkedEvent:
 def coming_events(user: User) -> list[MarkedEvent]:
     """Return the next events that the user may read, soonest first, with their marks.
 
-    An event that is under way or was cancelled is included only if the user has a registration for it.
+    An event that is under way or was cancelled is included only if the user has registered somebody for it.
     """
     now = timezone.now()
     is_ahead = Q(starts_at__gt=now, cancelled_at=None)
