@@ -92,11 +92,11 @@ class CallKind(PostKind):
         who_reads = _("The coordinator only")
         has_author = post.acting_author() is not None
         if post.shares_answers and has_author:
-            who_reads = _("The coordinator, the search’s author and the members")
+            who_reads = _("The coordinator, the call’s author and the members")
         elif post.shares_answers:
             who_reads = _("The coordinator and the members")
         elif has_author:
-            who_reads = _("The coordinator and the search’s author")
+            who_reads = _("The coordinator and the call’s author")
         return [
             (_("last day to answer"), date_format(required(post.answer_by), "DATE_FORMAT")),
             (_("offers that it concerns"), ", ".join(str(tag) for tag in post.tags())),

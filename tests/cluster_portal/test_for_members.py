@@ -233,7 +233,7 @@ def test_only_the_persons_own_waiting_proposals_are_counted(client, member, owne
     proposal(member, owner)
     proposal(member, owner, returned_at=timezone.now(), note="Kada?")
     proposal(member, representative(member, "editor"))
-    assert "1 waits for review" in page_of(client, owner)
+    assert "1 is waiting for review" in page_of(client, owner)
 
 
 def test_the_list_of_own_proposals_can_be_reached_after_the_last_one_was_published(client, member, owner):

@@ -62,7 +62,7 @@ def test_a_draft_is_saved_and_published_after_a_page_that_says_how_many_are_emai
     assert "Būsena: juodraštis → paskelbta" in done  # This line is in the post's history.
     assert client.get("/naujienos/svente/").status_code == 200
     assert mailed() == readers
-    assert "Ji jau paskelbta." in desk.get(answer.url).content.decode()
+    assert "Įrašas jau paskelbtas." in desk.get(answer.url).content.decode()
 
 
 def test_a_post_is_published_without_emails(desk, readers):

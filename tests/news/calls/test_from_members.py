@@ -120,7 +120,7 @@ def test_an_answer_that_the_coordinator_records_does_not_reach_the_author(desk, 
     assert (said(call), forwarded(), "Telefonu" in page) == ({"Beta": "Telefonu"}, [], False)
     assert "Koordinatorius turi atsakymų, kurie čia nerodomi" in page
     overview = markup(desk.get(reverse("admin:news_post_overview", args=[call.pk])))
-    assert ("Atsakymus gauna ir paiešką gali baigti" in overview, "utorius jo nemato" in overview) == (True, True)
+    assert ("Šis asmuo taip pat gauna atsakymus" in overview, "utorius jo nemato" in overview) == (True, True)
 
 
 def test_answers_written_while_the_author_had_no_access_never_reach_her(desk, call, author):

@@ -103,7 +103,7 @@ def test_every_form_says_who_sees_the_registration(client):
     event = factories.event()
     member = as_user(representative("alfa"))
     for page in (markup(member.get(PAGE)), markup(member.get(FORM)), by_link(event, "alfa")):
-        assert "Kiti nariai matys, kad dalyvaus Jūsų organizacija" in page
+        assert "Kiti nariai matys, kad Jūsų organizacija dalyvaus" in page
     guest = as_user(factories.person())
     for page in (markup(client.get(PAGE)), markup(guest.get(PAGE)), by_link(event, "guest")):
         assert "Nariai mato, kurios klasterio organizacijos dalyvaus." in page

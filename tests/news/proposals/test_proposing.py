@@ -16,7 +16,7 @@ from tests.news.proposals.proposing import LIST, NEW, NEWS, client_of, edit_url,
 from tests.processes import after
 
 pytestmark = pytest.mark.django_db
-AT_LIMIT = "Koordinatoriaus sprendimo jau laukia 5 organizacijos „Metalas“ pasiūlyti įrašai."
+AT_LIMIT = "Metalas: koordinatoriaus sprendimo jau laukia 5 pasiūlyti įrašai."
 STORED_PICTURE = "/media/news/0123456789abcdef-10x10.webp"
 
 

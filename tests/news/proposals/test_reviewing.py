@@ -228,7 +228,7 @@ def begin_event():
 OBSTACLES = {
     "jau prasidėjo": begin_event,
     "terminas jau praėjo": lambda: Proposal.objects.update(kind="call", answer_by=timezone.localdate() - timedelta(1)),
-    "nėra aktyvus narys": lambda: Member.objects.update(status="suspended"),
+    "šiuo metu neaktyvus": lambda: Member.objects.update(status="suspended"),
     "nebeatstovauja": lambda: Representative.objects.all().delete(),
     "grąžintas autoriui": lambda: Proposal.objects.update(returned_at=timezone.now(), note="Ne"),
 }
@@ -326,9 +326,9 @@ def test_an_author_who_has_lost_access_is_not_emailed(alfa):
 
 def test_the_publishing_page_warns_if_the_member_is_no_longer_active(desk, alfa):
     url = reverse("admin:news_post_publish", query={"post": accept(proposal(*alfa)).pk})
-    assert "nėra aktyvus narys" not in desk.get(url).text
+    assert "šiuo metu neaktyvus" not in desk.get(url).text
     Member.objects.update(status="suspended")
-    assert "nėra aktyvus narys" in desk.get(url).text
+    assert "šiuo metu neaktyvus" in desk.get(url).text
 
 
 def test_deleting_an_accepted_draft_tells_its_author(desk, alfa):

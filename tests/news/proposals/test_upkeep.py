@@ -19,7 +19,7 @@ from tests.news.proposals.factories import picture, proposal
 from tests.news.test_access import represent
 
 pytestmark = pytest.mark.django_db
-DELETED = "pasiūlytas įrašas ištrinamas negrįžtamai"
+DELETED = "Bus negrįžtamai ištrintas 1 dar nepaskelbtas šio asmens pasiūlytas įrašas."
 
 
 def queued(topic, person):
@@ -75,7 +75,7 @@ def beta(alfa):
 def test_those_of_a_member_that_leaves_are_deleted_as_the_preview_says(desk, alfa, beta, step, status):
     Member.objects.filter(pk=alfa.pk).update(status=status)
     page = reverse(f"admin:members_member_{step}", args=[alfa.pk])
-    assert "3 dar nepaskelbti nario pasiūlyti įrašai ištrinami negrįžtamai." in desk.get(page).text
+    assert "Bus negrįžtamai ištrinti 3 dar nepaskelbti šio nario pasiūlyti įrašai." in desk.get(page).text
     assert desk.post(page, {"reason": "Paprašė."}).status_code == 302
     assert (authors(alfa), authors(beta), Picture.objects.count()) == ([], ["ona"], 1)
     assert still_emailed() == ["ona", "ona"]
@@ -100,7 +100,7 @@ def test_the_posts_of_a_member_entered_by_mistake_are_nobodys(desk, alfa):
 def test_those_of_a_suspended_member_stay_but_no_email_about_them_leaves(desk, alfa):
     Member.objects.update(is_founder=True)
     page = f"/admin/members/member/{alfa.pk}/step/suspend/"
-    assert "3 nario pasiūlyti įrašai bus paslėpti" in desk.get(page).text
+    assert "bus paslėpti 3 šio nario pasiūlyti įrašai" in desk.get(page).text
     desk.post(page, {"reason": "Nemoka."})
     # Every step on a member that is not active shuts its people out once more.
     take_step(alfa, MembershipStep.Kind.END_FOUNDING, reason="Paprašė.")
@@ -110,7 +110,7 @@ def test_those_of_a_suspended_member_stay_but_no_email_about_them_leaves(desk, a
 def test_a_removed_person_loses_only_hers_at_that_member_and_colleagues_read_no_title(alfa, beta):
     page = reverse("organisation-person-remove", args=[alfa.slug, account("ona").pk])
     preview = logged_in("vadovas").get(page).text
-    assert f"1 dar nepaskelbtas šio asmens {DELETED}." in preview
+    assert DELETED in preview
     assert Proposal.objects.first().title not in preview
     logged_in("vadovas").post(page)
     assert (authors(alfa), authors(beta)) == (["jonas", "vadovas"], ["ona"])
