@@ -103,6 +103,7 @@ class PostQuerySet(SearchQuerySet):
             "published_at",
             "members_only",
             "answer_by",
+            "is_from_member",
             "is_closed_early",
             "starts_at",
             "cancelled_at",
