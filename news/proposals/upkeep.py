@@ -1,6 +1,7 @@
 """What happens to proposals when their author loses access, or when their member leaves or is merged.
 
-The proposals of a suspended member stay, because a suspension ends. Nobody sees them in the meantime.
+The proposals of a suspended member stay, because a suspension ends. In the meantime their authors cannot open them,
+and the desk neither lists nor publishes them.
 """
 
 from django.db.models.functions import Lower
