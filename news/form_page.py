@@ -116,14 +116,18 @@ class FormPage(DeskAdmin):
         form_url: str = "",
         obj: Post | None = None,
     ) -> HttpResponse:
-        """Render the form under the title of its kind. The form of a new post keeps its kind in its URL."""
+        """Render the form under the title of its kind, unless the context has an `add_title` for a new post.
+
+        The form of a new post keeps its kind in its URL.
+        """
         kind = context["adminform"].form.only_kind
         if obj:
             # The post is loaded again, because an invalid form has written its values into `obj`.
             stored = Post.objects.get(pk=obj.pk)
             context |= {"title": stored.kind.change_title, "section": stored.kind.desk_section, "stored": stored}
         elif kind:
-            context |= {"title": kind.add_title, "section": kind.desk_section, "back_link": kind.link_to_list()}
+            title = context.get("add_title", kind.add_title)
+            context |= {"title": title, "section": kind.desk_section, "back_link": kind.link_to_list()}
             form_url = form_url or f"?kind={kind.name}"
         return super().render_change_form(request, context, add, change, form_url, obj)
 

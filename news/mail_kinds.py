@@ -26,6 +26,8 @@ def _source_line(post: Post) -> str:
     """
     if post.source is None:
         return ""
+    if post.is_call:
+        return gettext("%(member)s writes:") % {"member": post.source.name}
     return gettext("From %(member)s") % {"member": post.source.name}
 
 

@@ -38,11 +38,13 @@ def forward(answer: CallAnswer, author: User, *, has_changed: bool) -> None:
     if latest and not latest.recalled and not has_changed:
         return
     _cancel(mails)
+    # If every earlier version was cancelled, the answer is new to the author.
+    is_known = mails.filter(status=Status.SENT).exists()
     recent = mails.exclude(status=Status.DISCARDED).filter(created_at__gt=timezone.now() - PERIOD).count()
     queue_notification(
         "news/emails/call_answer",
         to_people([author]),
-        {"post": answer.post, "answer": answer},
+        {"post": answer.post, "answer": answer, "is_known": is_known},
         topic=answer.topic,
         series=key_of(answer.post),
         reply_to=answer.email,

@@ -32,12 +32,28 @@ def full_text_url(context: Context) -> object:
     return LINK(context)
 
 
+def _who_is_looking(context: Context) -> str:
+    """Return the sentence that names the member that proposed the call, or "" for the cluster's own call."""
+    source = context["post"].source
+    if source is None:
+        return ""
+    return gettext("%(member)s, a member of the cluster, is looking for a partner.") % {"member": source.name}
+
+
 def _writer(context: Context) -> str:
     """Return the name and the email address of the person who wrote the answer."""
     answer = context["answer"]
     if answer.name:
         return f"{answer.name} ({answer.email})"
     return answer.email
+
+
+def _what_happened(context: Context) -> str:
+    """Return the words that say which member has answered, or has changed an answer that the author already got."""
+    message = gettext("%(member)s has answered your partner search")
+    if context["is_known"]:
+        message = gettext("%(member)s has changed its answer to your partner search")
+    return message % {"member": context["answer"].member.name}
 
 
 def _answers_url(context: Context) -> str:
@@ -55,6 +71,12 @@ KINDS = [
         _("Call for partners: who is interested?"),
         (
             TITLE,
+            Placeholder(
+                "source",
+                _("the member that is looking for a partner, if a member proposed the call"),
+                _("Alfa, a member of the cluster, is looking for a partner."),
+                _who_is_looking,
+            ),
             WHOLE_TEXT,
             DAY,
             link_placeholder("post", PAGE.meaning, full_text_url),
@@ -81,6 +103,12 @@ KINDS = [
         (
             TITLE,
             text_placeholder("member", _("the member that answered"), "Alfa", "answer.member.name"),
+            Placeholder(
+                "answered",
+                _("who has answered, or has changed the answer"),
+                _("Alfa has answered your partner search"),
+                _what_happened,
+            ),
             text_placeholder("text", _("the answer"), _("We can weld the frames."), "answer.text", required=True),
             Placeholder(
                 "person",

@@ -159,8 +159,14 @@ class EventKind(PostKind):
     panel_template = "news/events/post_panel.html"
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
-        """Return the context of the registration panel on the event's page, and the organisations that are coming."""
-        return {**answering.panel(self.post, person), "organisations": organisations_coming(self.post, user)}
+        """Return the context of the registration panel on the event's page, and the organisations that are coming.
+
+        The person who proposed the event also gets the number of people who have a place.
+        """
+        context = {**answering.panel(self.post, person), "organisations": organisations_coming(self.post, user)}
+        if user.is_authenticated and self.post.acting_author() == user:
+            context["places_given"] = self.post.registrations.coming().count()
+        return context
 
     def linked_data(self) -> list[dict[str, Any]]:
         """Return a list of one item: the event as a schema.org object for the page's JSON-LD."""

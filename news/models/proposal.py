@@ -2,6 +2,7 @@
 
 from django.conf import settings
 from django.contrib.postgres.fields import ArrayField
+from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import models
 from django.db.models import CheckConstraint, F, Q
 from django.utils import timezone
@@ -12,6 +13,7 @@ from cluster_portal.base.text.cleaning import LineField, LongTextField
 from members.models import Member, User
 from members.models.organisation import TAG_LENGTH
 from news import text
+from news.models.event import PLACES_MAX
 from news.models.post import Picture
 
 # A member may have this many proposals waiting for the coordinator. Returned ones do not count.
@@ -54,10 +56,13 @@ class Proposal(models.Model):
         Picture, models.SET_NULL, null=True, blank=True, related_name="proposal", verbose_name=_("picture")
     )
     members_only = models.BooleanField(_("for members only"), default=False)
-    # These three fields belong to an event.
+    # These four fields belong to an event.
     starts_at = models.DateTimeField(_("starts"), null=True, blank=True)
     ends_at = models.DateTimeField(_("ends"), null=True, blank=True)
     venue = LineField(_("venue"), max_length=200, blank=True)
+    places = models.PositiveSmallIntegerField(
+        _("number of places"), null=True, blank=True, validators=[MinValueValidator(1), MaxValueValidator(PLACES_MAX)]
+    )
     # These two fields belong to a partner search.
     answer_by = models.DateField(_("last day to answer"), null=True, blank=True)
     offers = ArrayField(

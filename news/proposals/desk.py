@@ -1,14 +1,18 @@
 """The desk's pages on which the coordinator reads a proposal, and publishes or returns it."""
 
+from typing import Any
+
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import URLPattern, path
 
 from cluster_portal.desk.admin import submitted_data
+from cluster_portal.desk.to_do import waiting_for
 from news.form_page import FormPage
 from news.permissions import may_email_all_members
 from news.proposals.accepting import GONE, find_proposal
+from news.proposals.start_page import TO_REVIEW
 from news.proposals.steps import PublishProposal, ReturnProposal, preview_of
 
 
@@ -24,6 +28,11 @@ class ProposalPages(FormPage):
             path("proposal/<int:pk>/look/", wrap(self.proposal_look_view), name="news_post_proposal_look"),
             *super().get_urls(),
         ]
+
+    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """Show the list of news, and above it how many proposals wait in the user's to-do list."""
+        count = sum(group.total for group in waiting_for(request.user, [TO_REVIEW]))
+        return super().changelist_view(request, {"waiting_proposals": count, **(extra_context or {})})
 
     def review_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Show the proposal and what publishing it would do. On POST, publish it."""

@@ -76,7 +76,7 @@ class EditingFirst(FormPage):
             # That page says what is in the way.
             return redirect("admin:news_post_proposal", pk)
         form_url = "?" + urlencode({"kind": request.GET.get("kind", ""), "proposal": str(pk)})
-        return super().add_view(request, form_url, extra_context)
+        return super().add_view(request, form_url, {"add_title": gettext("Edit the proposed post")})
 
     def get_form(
         self, request: HttpRequest, obj: Post | None = None, change: bool = False, **kwargs: Any

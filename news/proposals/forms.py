@@ -40,7 +40,10 @@ _TIME_TO_ANSWER = timedelta(days=30)
 PICTURES_AN_HOUR = 20
 # A browser shows all the words in these tags. They are the editor's, and those that people type without the editor.
 _VISIBLE_TAGS = _PROFILE.converter.tags | {"thead", "b", "i", "u"}
-_FIELDS_OF_KIND = {Proposal.Kind.EVENT: ("starts_at", "ends_at", "venue"), Proposal.Kind.CALL: ("answer_by", "offers")}
+_FIELDS_OF_KIND = {
+    Proposal.Kind.EVENT: ("starts_at", "ends_at", "venue", "places"),
+    Proposal.Kind.CALL: ("answer_by", "offers"),
+}
 
 
 def read_picture(upload: UploadedFile | None, user: User) -> Picture | ValidationError | None:
@@ -120,11 +123,12 @@ class ProposalForm(EditForm):
             "starts_at",
             "ends_at",
             "venue",
+            "places",
             "offers",
             "answer_by",
             "members_only",
         )
-        labels = {"member": _("On behalf of which organisation?")}
+        labels = {"member": _("On behalf of which organisation?"), "places": _("Number of places (optional)")}
         widgets = {
             "member": forms.RadioSelect,
             "starts_at": forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
@@ -133,7 +137,8 @@ class ProposalForm(EditForm):
         }
         help_texts = {
             "venue": _("The address and the room, or “online”."),
-            "members_only": _("Otherwise the post is public."),
+            "places": _("If left empty, there is no limit."),
+            "members_only": _("Otherwise anybody can read the post."),
         }
 
     prompts = {
@@ -162,8 +167,10 @@ class ProposalForm(EditForm):
             # The page also shows whether the proposal has been returned, so a change of that makes it out of date.
             self.stored["returned_at"] = self.instance.returned_at
             self.initial["seen"] = json.dumps(digests(self.stored))
+        megabytes = {"max": settings.PICTURE_MAX_BYTES // 1024**2}
+        self.fields["picture_file"].help_text = gettext("JPEG, PNG or WebP, up to %(max)d MB.") % megabytes
         # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
-        too_large = gettext("The file is larger than %(max)d MB.") % {"max": settings.PICTURE_MAX_BYTES // 1024**2}
+        too_large = gettext("The file is larger than %(max)d MB.") % megabytes
         self.fields["picture_file"].widget.attrs |= {
             "data-bytes-max": settings.PICTURE_MAX_BYTES,
             "data-too-much": too_large,

@@ -12,9 +12,10 @@ from members.people.represented import represented_by
 from news.models import Picture, Proposal
 from news.models.proposal import WAITING_MAX
 from news.pictures import remove_unshown
+from news.proposals.accepting import SHARED_FIELDS
 
 # Two proposals are the same if they agree in these fields and in the description of the picture.
-_CONTENT = ("member", "kind", "title", "body", "members_only", "starts_at", "ends_at", "venue", "answer_by", "offers")
+_CONTENT = ("member", "kind", "title", "body", *SHARED_FIELDS)
 
 
 class TooManyWaiting(Exception):

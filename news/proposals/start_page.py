@@ -21,21 +21,22 @@ def _describe(row: Row) -> str:
     return facts(row.details["member"], Proposal.Kind(row.details["kind"]).label, row.age)
 
 
+TO_REVIEW = Source(
+    name="proposals",
+    title=_("Review the posts that members have proposed"),
+    records=lambda user: _proposals_to_decide(),
+    page="admin:news_post_proposal",
+    label="title",
+    moment="sent_at",
+    row_title=_("Review the proposed post “%(name)s”"),
+    describe=_describe,
+    details={"member": "member__name", "kind": "kind"},
+    icon="newspaper",
+    urgency=Urgency.DECISION,
+    button=pgettext_lazy("to do", "Review"),
+)
 WAITING = [
-    Source(
-        name="proposals",
-        title=_("Review the posts that members have proposed"),
-        records=lambda user: _proposals_to_decide(),
-        page="admin:news_post_proposal",
-        label="title",
-        moment="sent_at",
-        row_title=_("Review the proposed post “%(name)s”"),
-        describe=_describe,
-        details={"member": "member__name", "kind": "kind"},
-        icon="newspaper",
-        urgency=Urgency.DECISION,
-        button=pgettext_lazy("to do", "Review"),
-    ),
+    TO_REVIEW,
     # After "Edit first" the proposal is gone, and nothing else would remind the desk that its author is waiting.
     Source(
         name="proposed-drafts",

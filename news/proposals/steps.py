@@ -61,6 +61,11 @@ class PublishProposal(PublishingStep[Proposal]):
     def preview(self) -> Preview:
         """Describe what publishing does, and say first if the proposal is in English."""
         sentences = list(super().preview().sentences)
+        if self.post.is_event:
+            # The first sentence states the event's terms, but mentions the places only if they are limited.
+            if not self.post.places:
+                sentences[0] += " " + gettext("The number of places is not limited.")
+            sentences[0] += " " + gettext("To change these terms, press “Edit first”.")
         if self.record.language == "en":
             in_english = gettext(
                 "It is written in English, so Lithuanian pages and emails show the English text too. To translate it,"

@@ -3,18 +3,20 @@
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.db import transaction
+from django.db.models import OuterRef
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
+from cluster_portal.base.database import count_of
 from cluster_portal.base.forms import unsent
 from members.models import Member, User
 from members.people.represented import represented_by
 from members.permissions import has_member_access, signed_in
 from news import text
-from news.models import Post, Proposal
+from news.models import CallAnswer, Post, Proposal
 from news.models.proposal import ProposalQuerySet
 from news.proposals.discarding import discard
 from news.proposals.forms import ProposalForm, read_picture
@@ -29,12 +31,16 @@ def proposal_list(request: HttpRequest) -> HttpResponse:
     members = represented_by(author.email)
     proposals = own_proposals(author).select_related("member").order_by("-sent_at", "-pk")
     posts = Post.objects.filter(author=author, member__in=members).select_related("member")
+    answer_count = count_of(CallAnswer.objects.for_author().filter(post=OuterRef("pk")))
+    at_limit = members_at_limit(members)
     context = {
         "returned": proposals.returned(),
         "waiting": proposals.waiting(),
         "accepted": posts.hidden(),
-        "published": posts.live(),
-        "names_member": members.count() > 1,
+        "published": posts.live().annotate(answer_count=answer_count),
+        "names_member": len(members) > 1,
+        "limit_messages": [limit_message(member) for member in at_limit],
+        "may_propose": len(at_limit) < len(members),
     }
     return render(request, "news/proposals/list.html", context)
 

@@ -77,6 +77,31 @@ def test_both_forms_and_the_invitation_say_first_that_the_author_gets_the_answer
         assert page.text.index(WARNING) < page.text.index("<textarea")
 
 
+def test_the_invitation_names_the_member_first_and_the_readers_after_its_text(call):
+    mail_new_posts()
+    text = mails("alfa")[0].text
+    parts = ["Klasterio narys Gama ieško partnerio.", "Ieškoma:", "Gama rašo:", "Mus domina", WARNING]
+    assert sorted(parts, key=text.index) == parts
+
+
+def test_the_invitations_page_names_the_member_and_stops_asking_for_an_answer_once_it_has_one(client, call):
+    assert "Pranešti, kad domina" in client.get(link(call, "beta"), follow=True).text
+    answer(call, "beta")
+    for page in (client.get(link(call, "beta"), follow=True), logged_in("beta").get(PAGE)):
+        assert ("Nario įrašas:" in page.text, "Pranešti, kad domina" in page.text) == (True, False)
+
+
+def test_an_answer_is_called_changed_only_if_the_author_got_an_earlier_version(call):
+    answer(call, "beta", "Klaida")
+    answer(call, "beta", "Pirmas")
+    deliver()
+    answer(call, "beta", "Antras")
+    assert [mail.subject for mail in mails("author")] == [
+        "Beta has answered your partner search",
+        "Beta has changed its answer to your partner search",
+    ]
+
+
 def test_only_a_changed_answer_is_emailed_again_and_an_unsent_one_is_replaced_or_recalled(call):
     answer(call, "beta", "Klaida")
     answer(call, "beta", "Pirmas")
@@ -212,6 +237,13 @@ def test_the_author_closes_the_search_after_a_confirmation(call, author):
     call.refresh_from_db()
     assert (call.takes_answers, call.sequence, mails("alfa")) == (False, 1, [])
     assert call.events.get(is_closed_early=True).pgh_context.metadata["user"] == author.pk
+
+
+def test_the_overview_says_that_the_author_can_close_the_search_only_while_it_is_open(desk, call):
+    url = reverse("admin:news_post_overview", args=[call.pk])
+    assert "gali ją baigti" in markup(desk.get(url))
+    logged_in("author").post(CLOSE)
+    assert "gali ją baigti" not in markup(desk.get(url))
 
 
 def test_the_desks_to_do_names_the_member_and_returns_when_it_closes_the_search(desk, call, coordinator, clock):

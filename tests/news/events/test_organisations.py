@@ -55,6 +55,17 @@ def test_only_active_members_whose_people_have_a_place_are_listed_once_each():
     assert [member.name for member in organisations_coming(event, reader)] == ["Alfa", "Beta"]
 
 
+def test_only_the_person_who_proposed_the_event_sees_how_many_have_a_place():
+    author = representative("alfa")
+    event = factories.event(places=2, member=Member.objects.get(name="Alfa"), is_from_member=True, author=author)
+    other = representative("beta")
+    register(event, "beta", "Pirmoji", "Antroji")
+    register(event, "alfa")
+    page = markup(as_user(author).get(PAGE))
+    assert ("turinčių žmonių: <strong>2</strong>" in page, "Pirmoji" in page) == (True, False)
+    assert "turinčių žmonių" not in markup(as_user(other).get(PAGE)) + by_link(event, "alfa")
+
+
 def test_nobody_is_listed_once_the_event_is_over_or_cancelled(clock):
     event = factories.event()
     reader = representative("alfa")

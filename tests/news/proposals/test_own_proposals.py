@@ -56,6 +56,15 @@ def test_the_list_has_the_authors_own_proposals_and_posts_and_links_only_to_publ
     assert "Svetimas" not in page
 
 
+def test_a_published_search_shows_its_kind_its_end_and_how_many_answers_the_author_may_read(signed_in, member, author):
+    call = factories.call(member=member, author=author, is_closed_early=True)
+    for fields in ({"is_for_author": True}, {"is_for_author": True, "is_withdrawn": True}, {}):
+        call.answers.create(member=factories.member(), **fields)
+    page = markup(signed_in.get(LIST))
+    for words in ("Partnerių paieška ·", "1 atsakymas", "Partnerių paieška baigėsi"):
+        assert words in page
+
+
 def test_the_list_takes_as_many_queries_for_many_rows_as_for_one(signed_in, member, author):
     Representative.objects.create(member=factories.member(), user=author, role="editor")
     assert "Pasiūlytų įrašų neturite" in markup(signed_in.get(LIST))
@@ -65,6 +74,7 @@ def test_the_list_takes_as_many_queries_for_many_rows_as_for_one(signed_in, memb
         give_back(proposal(member, author))
         factories.call(f"juodrastis-{number}", member=member, author=author, status="draft")
         factories.event(f"renginys-{number}", member=member, author=author)
+        factories.call(f"paieska-{number}", member=member, author=author)
         with CaptureQueriesContext(connection) as queries:
             signed_in.get(LIST)
         counts.append(len(queries))

@@ -64,13 +64,14 @@ def test_the_language_is_that_of_the_page_and_the_editors_text_renders_as_a_post
 
 @pytest.mark.parametrize(
     ("kind", "kept"),
-    [("news", set()), ("event", {"starts_at", "ends_at", "venue"}), ("call", {"answer_by", "offers"})],
+    [("news", set()), ("event", {"starts_at", "ends_at", "venue", "places"}), ("call", {"answer_by", "offers"})],
 )
 def test_only_the_fields_of_the_chosen_kind_are_stored(signed_in, kind, kept):
     fields = {
         "starts_at": f"{day(5)}T10:00",
         "ends_at": f"{day(5)}T12:00",
         "venue": "Kaunas",
+        "places": 15,
         "answer_by": day(5),
         "offers": "dažymas, suvirinimas",
     }
@@ -96,6 +97,7 @@ def test_each_mistake_is_named_at_its_field_and_nothing_is_stored(signed_in):
         ({**event, "starts_at": f"{day(-2)}T10:00"}, {"starts_at"}),
         ({**event, "ends_at": f"{day(5)}T09:00"}, {"ends_at"}),
         ({**event, "ends_at": "9999-12-31T23:59"}, {"ends_at"}),
+        ({**event, "places": 0}, {"places"}),
         ({"kind": "call"}, {"answer_by"}),
         ({"kind": "call", "answer_by": day(-2)}, {"answer_by"}),
         ({"kind": "call", "answer_by": "9999-12-31"}, {"answer_by"}),
@@ -175,6 +177,8 @@ def test_the_limit_is_told_before_typing_and_a_later_refusal_keeps_the_text(sign
     page = markup(signed_in.get(NEW))
     assert AT_LIMIT in page
     assert 'name="title"' not in page
+    own_list = markup(signed_in.get(LIST))
+    assert (AT_LIMIT in own_list, NEW in own_list) == (True, False)
     refused = signed_in.post(NEW, NEWS)
     assert AT_LIMIT in markup(refused)
     assert not Proposal.objects.filter(author=author).exists()
@@ -191,6 +195,7 @@ def test_one_members_limit_leaves_the_form_open_for_the_authors_other_member(sig
     page = markup(signed_in.get(NEW))
     assert AT_LIMIT in page
     assert 'name="title"' in page
+    assert NEW in markup(signed_in.get(LIST))
 
 
 def test_at_the_limit_a_waiting_proposal_can_be_corrected_but_a_returned_one_cannot_be_sent(signed_in, member, author):

@@ -117,7 +117,24 @@ def test_many_proposals_are_listed_with_as_many_queries_as_one(desk, alfa):
     assert review_url(last) in page.text
 
 
+def test_the_list_of_news_leads_to_the_proposals_while_some_wait(desk, alfa):
+    news_list = reverse("admin:news_post_changelist")
+    to_do = reverse("admin:to-do", args=["proposals"])
+    proposal(*alfa, returned_at=timezone.now(), note="Ne")
+    assert to_do not in desk.get(news_list).text
+    proposal(*alfa)
+    assert to_do in desk.get(news_list).text
+
+
 # Publishing
+
+
+@pytest.mark.parametrize(("places", "words"), [(15, "Vietų skaičius: 15."), (None, "Vietų skaičius neribojamas.")])
+def test_an_event_is_published_on_the_terms_that_the_review_states(desk, alfa, places, words):
+    proposed = proposal(*alfa, "event", places=places)
+    assert f"tik narių atstovai. {words} Šias sąlygas" in desk.get(review_url(proposed)).text
+    desk.post(review_url(proposed), open_review(desk, proposed))
+    assert Post.objects.values_list("places", "admits_guests").get() == (places, False)
 
 
 def test_publishing_makes_the_members_post_and_tells_its_author_once(desk, alfa, coordinator):
@@ -250,6 +267,7 @@ def test_what_cannot_be_published_is_refused_with_the_reason(desk, alfa, reason)
 def test_saving_the_form_replaces_the_proposal_with_a_draft(alfa, areas):
     desk = staff_of(*areas)
     proposed = proposal(*alfa, "call", picture=picture())
+    assert desk.get(edit_url(proposed)).context["title"] == "Redaguoti pasiūlytą įrašą"
     sent = open_form(desk, edit_url(proposed)) | {"title_lt": "Pataisyta", "_publish": "1"}
     response = desk.post(edit_url(proposed), sent)
 
