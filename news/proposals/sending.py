@@ -14,7 +14,7 @@ from news.models.proposal import WAITING_MAX
 from news.pictures import remove_unshown
 from news.proposals.accepting import SHARED_FIELDS
 
-# Two proposals are the same if they agree in these fields and in the description of the picture.
+# Two proposals are the same if they agree in these fields and have the same picture.
 _CONTENT = ("member", "kind", "title", "body", *SHARED_FIELDS)
 
 
@@ -84,4 +84,9 @@ def _is_repeated(proposal: Proposal, picture: Picture | None) -> bool:
     same_text = Proposal.objects.waiting().filter(author=proposal.author, **content)
     if picture is None:
         return same_text.filter(picture=None).exists()
-    return same_text.filter(picture__alt_lt=picture.alt_lt).exists()
+    uploaded = b"".join(picture.file.chunks())
+    for stored in Picture.objects.filter(proposal__in=same_text, alt_lt=picture.alt_lt):
+        with stored.file.open() as file:
+            if file.read() == uploaded:
+                return True
+    return False

@@ -60,6 +60,13 @@ def test_a_picture_is_kept_after_an_error_and_a_double_press_stores_it_once(sign
     assert default_storage.exists(picture.small.name)
 
 
+def test_the_same_text_with_another_picture_is_another_proposal(signed_in):
+    for size in ((300, 200), (200, 300)):
+        signed_in.post(NEW, {**NEWS, "picture_file": photo(size), "picture_description": "Cechas"})
+    names = [proposal.picture.name for proposal in Proposal.objects.all()]
+    assert [name.rpartition("-")[2] for name in names] == ["300x200.webp", "200x300.webp"]
+
+
 def test_a_file_that_is_no_picture_and_a_description_without_a_picture_are_refused(signed_in):
     for upload in ({"picture_file": SimpleUploadedFile("a.jpg", b"Tekstas")}, {}):
         refused = signed_in.post(NEW, {**NEWS, **upload, "picture_description": "Cechas"})
