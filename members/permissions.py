@@ -15,7 +15,7 @@ from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.entrance import asks_staff
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
 from members.models import Member, Representative, User
-from members.people.represented import represented_by, suspended_members_of
+from members.people.represented import naming, represented_by, suspended_members_of, with_role_of
 
 
 def signed_in(request: HttpRequest) -> User:
@@ -38,6 +38,11 @@ def may_read_for_members(user: User | AnonymousUser) -> bool:
     return is_coordinator(user) or has_member_access(user)
 
 
+def members_only_refusal(request: HttpRequest) -> HttpResponse:
+    """Return the 403 page that tells a logged-in user why the pages for members do not open for them."""
+    return render(request, "members/members_only.html", status=HTTPStatus.FORBIDDEN)
+
+
 def members_only_page(view: Callable[..., HttpResponse]) -> Callable[..., HttpResponseBase]:
     """Decorate a view so that it tells everybody who may not read for members whom the page is for, with status 403.
 
@@ -48,7 +53,7 @@ def members_only_page(view: Callable[..., HttpResponse]) -> Callable[..., HttpRe
     @wraps(view)
     def guarded_view(request: HttpRequest, *args: object, **kwargs: object) -> HttpResponse:
         if not may_read_for_members(request.user):
-            return render(request, "members/members_only.html", status=HTTPStatus.FORBIDDEN)
+            return members_only_refusal(request)
         return view(request, *args, **kwargs)
 
     return asks_staff(guarded_view)
@@ -156,10 +161,10 @@ class Roles:
         """Return whether the user may edit the page of at least one member."""
         return "representative" in self._held
 
-    @property
+    @cached_property
     def has_member_access(self) -> bool:
         """Return whether the user has access to the pages for members on behalf of an active member."""
-        return "access" in self._held
+        return "active" in self._held or ("named" in self._held and has_member_access(self.user))
 
     @property
     def may_read_for_members(self) -> bool:
@@ -174,17 +179,26 @@ class Roles:
         """
         if not self.user.is_authenticated:
             return False
-        return self.has_member_access or suspended_members_of(self.user.email).exists()
+        if self.has_member_access or "suspended" in self._held:
+            return True
+        return "named" in self._held and suspended_members_of(self.user.email).exists()
 
     @cached_property
     def _held(self) -> set[str]:
-        """Return the names of the user's roles at members. Every page needs them all, so one query reads them."""
+        """Return the names of the user's roles at members. Every page needs them all, so one query reads them.
+
+        "named" means that a member has the user's address as its contact or public address. Whether that gives access
+        takes a slow query, which is left to the few users who need it.
+        """
         if not self.user.is_authenticated:
             return set()
+        with_role = Member.objects.filter(with_role_of(self.user.email))
         conditions = {
             "voter": Exists(_founders_of(self.user)),
             "representative": Exists(organisations_of(self.user)),
-            "access": Exists(represented_by(self.user.email)),
+            "active": Exists(with_role.public()),
+            "suspended": Exists(with_role.filter(status=Member.Status.SUSPENDED)),
+            "named": Exists(Member.objects.filter(naming(self.user.email))),
         }
         answers = User.objects.filter(pk=self.user.pk).values(**conditions).first() or {}
         return {name for name, is_held in answers.items() if is_held}

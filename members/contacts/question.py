@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from members.contacts.forms import ListMeForm
 from members.contacts.listing import may_be_listed
 from members.models import User
-from members.permissions import signed_in
+from members.permissions import has_member_access, members_only_refusal, signed_in
 
 
 def question_for(user: User) -> ListMeForm | None:
@@ -26,6 +26,8 @@ def answer_question(request: HttpRequest) -> HttpResponse:
     user = signed_in(request)
     if request.method == "POST":
         user = get_object_or_404(User.objects.select_for_update(), pk=user.pk, is_active=True)
+    if not has_member_access(user):
+        return members_only_refusal(request)
     if not may_be_listed(user):
         raise PermissionDenied
     answer = request.POST.get("answer")

@@ -32,16 +32,26 @@ def suspended_members_of(address: str) -> QuerySet[Member]:
     return _represented_among(Member.objects.filter(status=Member.Status.SUSPENDED), address)
 
 
+def with_role_of(address: str) -> Q:
+    """Return a query condition: the email address is the primary address of an active representative of the member."""
+    return Q(pk__in=_open_roles().filter(user__email__iexact=address).values("member"))
+
+
+def naming(address: str) -> Q:
+    """Return a query condition: this is the member's contact or public email address, so it may be the listed one."""
+    return Q(contact_email__iexact=address) | Q(email__iexact=address)
+
+
 def _represented_among(members: QuerySet[Member], address: str) -> QuerySet[Member]:
     """Return those of the members for which the email address is a representative's or the listed one."""
     if not address:
         return Member.objects.none()
-    by_role = Q(pk__in=_open_roles().filter(user__email__iexact=address).values("member"))
-    naming = members.filter(Q(contact_email__iexact=address) | Q(email__iexact=address)).exclude(by_role)
+    by_role = with_role_of(address)
+    candidates = members.filter(naming(address)).exclude(by_role)
     # Most people have access through a role. Skip the query for listed addresses then, as it is slow to build.
-    if not naming.exists():
+    if not candidates.exists():
         return members.filter(by_role)
-    listing = naming.alias(listed=_listed_address()).filter(listed__iexact=address)
+    listing = candidates.alias(listed=_listed_address()).filter(listed__iexact=address)
     return members.filter(by_role | Q(pk__in=listing.values("pk")))
 
 

@@ -18,8 +18,6 @@ class OpenCall:
     """An open call as one person sees it."""
 
     post: Post
-    # The member that proposed the call, or None for a call of the coordinator.
-    proposer: Member | None
     # What the call seeks and the person's members offer.
     offered: list[Tag]
     has_answered: bool
@@ -54,7 +52,6 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
         rows.append(
             OpenCall(
                 post=post,
-                proposer=_proposer(post),
                 offered=_offered_by(matching, tags),
                 # An answer for another of the user's members does not settle a call that one of them matches.
                 has_answered=any((post.pk, member.pk) in answered for member in matching or candidates),
@@ -70,10 +67,3 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
 def _offered_by(members: list[Member], tags: list[Tag]) -> list[Tag]:
     """Return those of the tags that any of the members offers, by the rule of `Post.matching_members`."""
     return [tag for tag in tags if any(tag.name_lt in member.offers for member in members)]
-
-
-def _proposer(post: Post) -> Member | None:
-    """Return the member that proposed the call, if it is still active."""
-    if post.source and post.source.status == Member.Status.ACTIVE:
-        return post.source
-    return None

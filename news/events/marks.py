@@ -22,7 +22,7 @@ from news.permissions import readable_posts
 from news.respondents import Respondent
 
 # The members' start page shows this many events. The list of events has the others.
-COMING_SHOWN = 5
+COMING_SHOWN = 4
 # A mark names this many people. More of them would not fit a phone, so they are counted.
 NAMED_MAX = 2
 

@@ -52,6 +52,11 @@ class Document(KeptFile):
         return reverse("news:file", args=[self.pk])
 
     @property
+    def title(self) -> str:
+        """Return the file's name without its extension, for rows that show `file_type` beside it."""
+        return PurePath(self.name).stem
+
+    @property
     def file_type(self) -> str:
         """Return the type as people know it, such as "PDF". An upload's extension is corrected to match its content."""
         return PurePath(self.name).suffix.removeprefix(".").upper()

@@ -34,8 +34,8 @@ def preview(loss: Loss) -> list[str]:
         )
     else:
         sentence = ngettext(
-            "The member’s %(count)d proposed post is hidden until the suspension ends.",
-            "The member’s %(count)d proposed posts are hidden until the suspension ends.",
+            "The member’s %(count)d proposed post that has not been published is hidden until the suspension ends.",
+            "The member’s %(count)d proposed posts that have not been published are hidden until the suspension ends.",
             count,
         )
     return [sentence % {"count": count}]

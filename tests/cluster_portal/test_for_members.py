@@ -137,11 +137,9 @@ def test_a_fee_does_not_wait_while_there_is_no_page_that_says_how_to_pay(member,
     assert titles(owner) == []
 
 
-def test_a_returned_proposal_shows_the_start_of_the_note_as_text(client, member, owner):
-    proposal(member, owner, returned_at=timezone.now(), note="<b>Kada?</b> " + "ilgai " * 100 + "pabaiga")
-    page = page_of(client, owner)
-    assert "“Naujos lazerio staklės”: &lt;b&gt;Kada?&lt;/b&gt; ilgai" in page
-    assert "pabaiga" not in page
+def test_a_returned_proposal_is_named_by_its_title_as_text(client, member, owner):
+    proposal(member, owner, title="<b>Staklės</b>", returned_at=timezone.now(), note="Kada?")
+    assert "&lt;b&gt;Staklės&lt;/b&gt;" in page_of(client, owner)
 
 
 def test_a_ballot_waits_for_a_voter_who_can_still_vote_and_has_not(founders, applicant, coordinator):
@@ -269,6 +267,19 @@ def test_a_suspended_members_people_see_only_whom_to_ask_and_the_fee_if_they_may
         assert ("Pay €600" in page) == (user == owner)
         for text in ("Susirinkimas", "Protokolas", "Beta", "lazerio", "request for access", "proposals/", "documents/"):
             assert text not in page
+
+
+@pytest.mark.parametrize("path", ["documents/", "contacts/"])
+def test_a_refusal_tells_a_suspended_members_person_why_and_leads_to_the_start_page(
+    client, member, owner, applicant, path
+):
+    set_status(member, "suspended")
+    for user, is_suspended in ((owner, True), (contact_person(member), True), (applicant, False)):
+        client.force_login(user)
+        response = client.get(PAGE + path)
+        assert response.status_code == 403
+        assert ("To my start page" in response.text) == is_suspended
+        assert ("ask its main representative" in markup(response)) != is_suspended
 
 
 def test_the_people_of_a_former_member_are_refused(client, member, owner):

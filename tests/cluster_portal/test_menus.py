@@ -79,10 +79,17 @@ def test_a_representatives_roles_are_read_once_for_all_menus(client):
     client.force_login(editor())
     with CaptureQueriesContext(connection) as queries:
         client.get("/atviri-duomenys/")
-    assert len([query for query in queries if "members_representative" in query["sql"]]) == 2
+    assert len([query for query in queries if "members_representative" in query["sql"]]) == 1
 
 
 def test_the_account_menu_has_the_button_to_log_out(client, applicant):
     client.force_login(applicant)
     account_menu = re.search(r'<div class="account-links">(.*?)</div>', markup(client.get("/")), re.DOTALL)
     assert '<form method="post" action="/paskyra/logout/">' in account_menu[1]
+
+
+def test_the_search_can_be_repeated_in_the_contacts_by_those_who_may_open_them(client, applicant):
+    link = 'href="/nariams/kontaktai/?q=Tomas%20%26%20Ona"'
+    for user, is_shown in ((editor(), True), (applicant, False)):
+        client.force_login(user)
+        assert (link in client.get("/paieska/", {"q": "Tomas & Ona"}).text) == is_shown

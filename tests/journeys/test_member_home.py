@@ -73,7 +73,7 @@ def test_she_registers_opens_the_minutes_and_finds_a_partner(person, inbox, coor
     hand.press("link", "Visi dokumentai")
     arrived(ona, "Dokumentai")
     with ona.expect_response(f"**{minutes.get_absolute_url()}") as opened:
-        hand.press("link", "Protokolas.pdf")
+        hand.press("link", "Protokolas")
     assert (opened.value.status, opened.value.headers["content-type"]) == (200, "application/pdf")
     assert hand.presses == 2
 
@@ -107,7 +107,7 @@ def test_she_registers_opens_the_minutes_and_finds_a_partner(person, inbox, coor
 
     jonas = person("jonas@example.org", PHONE)
     hand = from_the_start_page(jonas)
-    hand.press("link", "Pranešti, kad domina")
+    hand.press("link", SEARCH)
     arrived(jonas, SEARCH)
     jonas.get_by_label("Kuo galėtumėte prisidėti?").fill("Nudažysime per savaitę.")
     hand.press("button", "Mus domina")

@@ -60,9 +60,9 @@ def test_files_are_ordered_by_the_time_from_which_they_could_be_opened(client, o
 def test_a_row_leads_to_the_file_and_to_its_post(client, ona):
     document = attached("Planas 2027.xlsx")
     page = markup(client.get(PAGE))
-    assert f'<a href="{document.get_absolute_url()}" translate="no">Planas 2027.xlsx</a>' in page
+    assert f'<a href="{document.get_absolute_url()}" translate="no">Planas 2027</a>' in page
     assert f'<a href="{document.post.get_absolute_url()}" lang="lt">Susirinkimas</a>' in page
-    assert "XLSX · 2,0\xa0KB" in page
+    assert "XLSX · <time" in page
 
 
 def test_an_empty_page_says_where_documents_come_from(client, ona):

@@ -1,7 +1,5 @@
 """The view of the members' start page."""
 
-from http import HTTPStatus
-
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_safe
@@ -15,7 +13,7 @@ from members.contacts.question import question_for
 from members.directory.partners import demand_for
 from members.models import Member, User
 from members.people.represented import represented_by, suspended_members_of
-from members.permissions import signed_in
+from members.permissions import members_only_refusal, signed_in
 from news.calls.card import open_calls_for
 from news.document_list import newest_documents
 from news.events.marks import coming_events
@@ -40,7 +38,7 @@ def for_members(request: HttpRequest) -> HttpResponse:
     if not members and is_coordinator(user):
         return redirect("admin:index")
     if not members:
-        return render(request, "members/members_only.html", status=HTTPStatus.FORBIDDEN)
+        return members_only_refusal(request)
     context: dict[str, object] = {
         "members": members,
         "acts_for_several": len(members) > 1,

@@ -9,7 +9,6 @@ from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.formats import date_format
-from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from applications.ballot.waiting import waiting_for_vote_of
@@ -21,9 +20,6 @@ from members.figures.years import foremost_figures
 from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
 from members.permissions import organisations_of, owning, waits_until
 from news.proposals.permissions import own_proposals
-
-# The most characters of the coordinator's note that a row has. The proposal's own page has all of it.
-NOTE_SHOWN = 80
 
 
 @dataclass(frozen=True)
@@ -72,7 +68,7 @@ def _payment(member: Member, fees: list[Fee]) -> WaitingItem:
     if any(fee.state == Fee.Standing.OVERDUE for fee in fees):
         overdue = _("The last day to pay was %(day)s") % {"day": date_format(min(due_days))}
     elif due_days:
-        details.append(_("Pay by %(day)s") % {"day": date_format(min(due_days))})
+        details.append(_("Pay by %(day)s") % {"day": date_format(min(due_days), "MONTH_DAY_FORMAT")})
     return WaitingItem(
         icon="euro",
         title=_("Pay %(amount)s") % {"amount": euros(sum((fee.left for fee in fees), ZERO))},
@@ -125,12 +121,12 @@ def _access_requests(user: User) -> list[WaitingItem]:
 
 
 def _returned_proposals(user: User) -> list[WaitingItem]:
-    """Return the user's proposals that the coordinator has returned, each with the start of the note."""
+    """Return the user's proposals that the coordinator has returned."""
     return [
         WaitingItem(
             icon="undo-2",
             title=_("Correct the returned post"),
-            detail=_("“%(title)s”: %(note)s") % {"title": proposal, "note": Truncator(proposal.note).chars(NOTE_SHOWN)},
+            detail=proposal.title,
             url=reverse("proposals:edit", args=[proposal.pk]),
             action=_("Correct"),
             member=proposal.member,
@@ -169,6 +165,7 @@ def _yearly_figures(user: User) -> list[WaitingItem]:
                 url=answer_url(member, figures.year),
                 action=_("Give the figures"),
                 member=member,
+                is_excerpt=True,
             )
             items.append(item)
     return items

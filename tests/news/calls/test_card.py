@@ -80,3 +80,9 @@ def test_the_start_page_shows_the_card_in_a_constant_number_of_queries(members):
     page = markup(client.get("/nariams/"))
     expected = ("Jūsų pasiūla: pjovimas", "Pranešti, kad domina", "Jūs atsakėte", "1 atsakymas")
     assert [words for words in expected if words not in page] == []
+
+
+def test_a_suspended_members_call_still_names_the_member(members):
+    proposed_by(members["Gama"], "pirma")
+    Member.objects.filter(name="Gama").update(status=Member.Status.SUSPENDED)
+    assert '<span translate="no">Gama</span>' in markup(logged_in("alfa").get("/nariams/"))

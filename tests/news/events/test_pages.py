@@ -176,7 +176,7 @@ def test_a_guest_who_has_cancelled_is_not_told_to_confirm(client):
     (ona,) = register(event, "ona")
     page = markup(client.post(own_page(client, event), {"cancel": ona.pk}, follow=True))
     assert "Apsigalvojote?" in page
-    assert "Registracija dar nebaigta" not in page
+    assert "Jūs dar neužsiregistravote" not in page
     assert "Ona</textarea>" in page
 
 

@@ -100,7 +100,7 @@ def test_the_posts_of_a_member_entered_by_mistake_are_nobodys(desk, alfa):
 def test_those_of_a_suspended_member_stay_but_no_email_about_them_leaves(desk, alfa):
     Member.objects.update(is_founder=True)
     page = f"/admin/members/member/{alfa.pk}/step/suspend/"
-    assert "bus paslėpti 3 šio nario pasiūlyti įrašai" in desk.get(page).text
+    assert "bus paslėpti 3 dar nepaskelbti šio nario pasiūlyti įrašai" in desk.get(page).text
     desk.post(page, {"reason": "Nemoka."})
     # Every step on a member that is not active shuts its people out once more.
     take_step(alfa, MembershipStep.Kind.END_FOUNDING, reason="Paprašė.")
