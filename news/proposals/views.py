@@ -1,7 +1,6 @@
 """The pages on which a member's person writes, lists, corrects and withdraws their proposals."""
 
 from django.contrib import messages
-from django.core.exceptions import PermissionDenied
 from django.db import transaction
 from django.db.models import OuterRef
 from django.http import HttpRequest, HttpResponse
@@ -14,7 +13,7 @@ from cluster_portal.base.database import count_of
 from cluster_portal.base.forms import unsent
 from members.models import Member, User
 from members.people.represented import represented_by
-from members.permissions import has_member_access, signed_in
+from members.permissions import has_member_access, members_only_refusal, signed_in
 from news import text
 from news.models import CallAnswer, Post, Proposal
 from news.models.proposal import ProposalQuerySet
@@ -27,7 +26,9 @@ from news.proposals.sending import TooManyWaiting, limit_message, lock_members_o
 @require_safe
 def proposal_list(request: HttpRequest) -> HttpResponse:
     """List the user's proposals, and the posts that the accepted ones have become."""
-    author = _author(request)
+    author = signed_in(request)
+    if not has_member_access(author):
+        return members_only_refusal(request)
     members = represented_by(author.email)
     proposals = own_proposals(author).select_related("member").order_by("-sent_at", "-pk")
     posts = Post.objects.filter(author=author, member__in=members).select_related("member")
@@ -51,7 +52,9 @@ def write_proposal(request: HttpRequest, pk: int | None = None) -> HttpResponse:
     typed_before = unsent.typed(request)
     if request.method == "POST":
         return _send(request, pk)
-    author = _author(request)
+    author = signed_in(request)
+    if not has_member_access(author):
+        return members_only_refusal(request)
     proposal = _find(own_proposals(author), pk)
     is_gone = pk is not None and proposal is None
     if is_gone and typed_before is None:
@@ -62,7 +65,10 @@ def write_proposal(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 
 def withdraw_proposal(request: HttpRequest, pk: int) -> HttpResponse:
     """Ask whether to withdraw the user's proposal, and on POST delete it."""
-    matching = own_proposals(_author(request)).filter(pk=pk)
+    author = signed_in(request)
+    if not has_member_access(author):
+        return members_only_refusal(request)
+    matching = own_proposals(author).filter(pk=pk)
     if request.method == "POST":
         if discard(matching):
             messages.success(request, _("The proposal has been withdrawn and deleted."))
@@ -70,13 +76,6 @@ def withdraw_proposal(request: HttpRequest, pk: int) -> HttpResponse:
     elif proposal := matching.first():
         return render(request, "news/proposals/withdraw.html", {"proposal": proposal})
     return _redirect_from_gone(request)
-
-
-def _author(request: HttpRequest) -> User:
-    """Return the logged-in user. Raises PermissionDenied unless they act for an active member."""
-    if not has_member_access(request.user):
-        raise PermissionDenied
-    return signed_in(request)
 
 
 def _find(proposals: ProposalQuerySet, pk: int | None) -> Proposal | None:

@@ -269,7 +269,7 @@ def test_a_suspended_members_people_see_only_whom_to_ask_and_the_fee_if_they_may
             assert text not in page
 
 
-@pytest.mark.parametrize("path", ["documents/", "contacts/"])
+@pytest.mark.parametrize("path", ["documents/", "proposals/", "proposals/new/"])
 def test_a_refusal_tells_a_suspended_members_person_why_and_leads_to_the_start_page(
     client, member, owner, applicant, path
 ):

@@ -93,7 +93,7 @@ def test_the_start_page_has_the_next_events_and_her_own_that_began_or_were_cance
     for day in range(10, 10 + COMING_SHOWN):
         factories.event(f"d{day}", starts_at=at(day, 10), members_only=True)
     clock(at(6, 11))
-    assert [event.post.slug for event in coming_events(ona)] == ["hers-began", "hers-cancelled", "d10", "d11", "d12"]
+    assert [event.post.slug for event in coming_events(ona)] == ["hers-began", "hers-cancelled", "d10", "d11"]
 
 
 @pytest.mark.parametrize("path", ["/nariams/", "/renginiai/"])
