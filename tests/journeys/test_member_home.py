@@ -112,7 +112,7 @@ def test_she_registers_opens_the_minutes_and_finds_a_partner(person, inbox, coor
     jonas.get_by_label("Kuo galėtumėte prisidėti?").fill("Nudažysime per savaitę.")
     hand.press("button", "Mus domina")
 
-    answer = email_to_ona("Atsakymas į Jūsų partnerių paiešką: Beta")
+    answer = email_to_ona("Beta atsakė į Jūsų partnerių paiešką")
     text = answer.get_body(["plain"]).get_content()
     assert "Nudažysime per savaitę." in text
     assert "jonas@example.org" in answer["Reply-To"]
