@@ -273,6 +273,7 @@ def test_my_organisation(visitor):
     successor.fill("Vardas", "Nauja")
     successor.fill("Pavardė", "Atstovė")
     successor.press("Priimti kvietimą")
+    successor.follow("Mano organizacija")
     successor.follow("Žmonės")
     successor.follow("Keisti : ona@example.org")
     assert set(alfa.representatives.values_list("user__email", "role")) == {
