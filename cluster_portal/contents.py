@@ -80,6 +80,7 @@ import members.privacy.tables
 import members.retention
 import news.admin
 import news.calls.forwarding
+import news.calls.leaving
 import news.calls.mail_kinds
 import news.calls.reports
 import news.calls.start_page
@@ -405,10 +406,16 @@ def register_account_hooks() -> None:
         news.events.registering.change_address,
         news.calls.upkeep.change_address,
     ]
-    members.people.shutting_out.PREVIEWS += [news.proposals.upkeep.preview, news.events.freeing.preview]
+    members.people.shutting_out.PREVIEWS += [
+        news.proposals.upkeep.preview,
+        news.calls.leaving.preview,
+        news.proposals.upkeep.preview_of_events,
+        news.events.freeing.preview,
+    ]
     members.people.shutting_out.CONSEQUENCES += [
         # Proposals are locked before posts.
         news.proposals.upkeep.carry_out,
+        news.calls.leaving.close_calls,
         news.events.freeing.free_places,
         news.recalling.recall_mails_for_members,
         news.calls.forwarding.recall_from_former_author,

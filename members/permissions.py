@@ -15,7 +15,7 @@ from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.entrance import asks_staff
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
 from members.models import Member, Representative, User
-from members.people.represented import naming, represented_by, suspended_members_of, with_role_of
+from members.people.represented import former_members_of, naming, represented_by, suspended_members_of, with_role_of
 
 
 def signed_in(request: HttpRequest) -> User:
@@ -40,7 +40,8 @@ def may_read_for_members(user: User | AnonymousUser) -> bool:
 
 def members_only_refusal(request: HttpRequest) -> HttpResponse:
     """Return the 403 page that tells a logged-in user why the pages for members do not open for them."""
-    return render(request, "members/members_only.html", status=HTTPStatus.FORBIDDEN)
+    context = {"has_left": former_members_of(signed_in(request).email).exists()}
+    return render(request, "members/members_only.html", context, status=HTTPStatus.FORBIDDEN)
 
 
 def members_only_page(view: Callable[..., HttpResponse]) -> Callable[..., HttpResponseBase]:

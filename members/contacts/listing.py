@@ -14,7 +14,7 @@ from cluster_portal.country.lt.sorting import sort_key_expression
 from members.models import Member, Representative, User
 
 # Too many unrelated words begin with a shorter root.
-_SHORTEST_ROOT = 5
+_SHORTEST_ROOT = 4
 
 
 class ContactEntry(NamedTuple):

@@ -32,6 +32,11 @@ def suspended_members_of(address: str) -> QuerySet[Member]:
     return _represented_among(Member.objects.filter(status=Member.Status.SUSPENDED), address)
 
 
+def former_members_of(address: str) -> QuerySet[Member]:
+    """Return the former members through which this email address would have access if they were active."""
+    return _represented_among(Member.objects.filter(status=Member.Status.FORMER), address)
+
+
 def with_role_of(address: str) -> Q:
     """Return a query condition: the email address is the primary address of an active representative of the member."""
     return Q(pk__in=_open_roles().filter(user__email__iexact=address).values("member"))

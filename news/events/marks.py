@@ -21,7 +21,7 @@ from news.models import Post, Registration
 from news.permissions import readable_posts
 from news.respondents import Respondent
 
-# The members' start page shows this many events. The list of events has the others.
+# The members' start page shows this many events, and any later ones for which the reader has a registration.
 COMING_SHOWN = 4
 # A mark names this many people. More of them would not fit a phone, so they are counted.
 NAMED_MAX = 2
@@ -43,18 +43,20 @@ class MarkedEvent:
     post: Post
     marks: list[Mark] = field(default_factory=list)
     invitation: str = ""
+    has_registration: bool = False
 
 
 def coming_events(user: User) -> list[MarkedEvent]:
     """Return the next events that the user may read, soonest first, with their marks.
 
-    An event that is under way or was cancelled is included only if the user has registered somebody for it.
+    An event that is under way or was cancelled is included only if the user has registered somebody for it. Later
+    events for which the user is registered or waiting follow the first few.
     """
     now = timezone.now()
     is_ahead = Q(starts_at__gt=now, cancelled_at=None)
     is_theirs = Q(pk__in=Registration.objects.listed().filter(email=user.email.lower()).values("post"))
-    events = readable_posts(user).agenda().filter(is_ahead | is_theirs, ends_at__gt=now)
-    return marked_events(events[:COMING_SHOWN], user)
+    events = marked_events(readable_posts(user).agenda().filter(is_ahead | is_theirs, ends_at__gt=now), user)
+    return events[:COMING_SHOWN] + [event for event in events[COMING_SHOWN:] if event.has_registration]
 
 
 def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[MarkedEvent]:
@@ -76,6 +78,7 @@ def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[Mar
     for event in current:
         post = event.post
         if post.pk in registrations:
+            event.has_registration = True
             event.marks = _marks_of_people(registrations[post.pk], own_name)
         elif not post.is_open:
             event.marks = [Mark(pgettext("event", "Registration closed"), "neutral", "circle-minus")]

@@ -41,6 +41,21 @@ def preview(loss: Loss) -> list[str]:
     return [sentence % {"count": count}]
 
 
+def preview_of_events(loss: Loss) -> list[str]:
+    """Return the sentence that says that a leaving member's coming events stay published, if it proposed any."""
+    if not loss.member_leaves:
+        return []
+    count = Post.objects.live().upcoming().filter(member=loss.member, is_from_member=True).count()
+    if not count:
+        return []
+    sentence = ngettext(
+        "%(count)d upcoming event that the member proposed stays published.",
+        "%(count)d upcoming events that the member proposed stay published.",
+        count,
+    )
+    return [sentence % {"count": count}]
+
+
 def describe_deletion_for_author(proposals: ProposalQuerySet) -> list[str]:
     """Return the sentence that says that these proposals of one person are deleted, or no sentence without any."""
     count = proposals.count()

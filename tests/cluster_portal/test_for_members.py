@@ -121,13 +121,13 @@ def test_a_members_fees_are_one_payment_that_is_late_as_soon_as_one_of_them_is(c
     fee_factories.fee_settings()
     bill(member, year=2026)
     page = page_of(client, owner)
-    assert "Membership fee for 2026 · Pay by" in page
+    assert "Membership fee for 2026 · due by" in page
     fee_factories.payment(bill(member, year=2025, due_in=-2), "450")
     page = page_of(client, owner)
     assert "Pay €750" in page
     assert "Membership fee for 2025 · Membership fee for 2026" in page
     assert '<span class="meta late">The last day to pay was' in page
-    assert "Pay by" not in page
+    assert "due by" not in page
 
 
 def test_a_fee_does_not_wait_while_there_is_no_page_that_says_how_to_pay(member, owner):
@@ -287,7 +287,10 @@ def test_the_people_of_a_former_member_are_refused(client, member, owner):
     set_status(member, "former")
     for user in (owner, contact):
         client.force_login(user)
-        assert client.get(PAGE).status_code == 403
+        response = client.get(PAGE)
+        assert response.status_code == 403
+        assert "membership has ended" in response.text
+        assert "ask its main representative" not in markup(response)
 
 
 def test_the_number_of_queries_does_not_grow_with_the_rows(client, member, owner, founders, coordinator):

@@ -50,7 +50,7 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     mail_new_posts()
 
     phone = person(width=360, java_script_enabled=False)
-    phone.goto(re.search(r"/renginiai/nuoroda/\S+", email("alfa", "Ieškome partnerių"))[0])
+    phone.goto(re.search(r"/renginiai/nuoroda/\S+", email("alfa", "Partnerių paieška:"))[0])
     phone.get_by_label("Kuo galėtumėte prisidėti?").fill("Išpjausime stendą.")
     Hand(phone).press("button", "Mus domina")
     expect(phone.get_by_role("status")).to_contain_text("perduotas koordinatoriui")

@@ -58,7 +58,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.said("Priimta: nario puslapis ir naujiena paskelbti")
 
     hand.begin()  # Publish a post with a picture.
-    hand.press("link", "Nauja naujiena")
+    hand.press("link", "Rašyti naujieną")
     desk.locator("[name=title_lt]").fill("Nariai parodoje")
     desk.locator("#id_body_lt_editor").fill("Susitikime Kaune.")
     with desk.expect_file_chooser() as chooser:  # Choosing a file is not counted.

@@ -56,7 +56,7 @@ def test_she_registers_opens_the_minutes_and_finds_a_partner(person, inbox, coor
     ona.locator("[name=login]").fill("ona@example.org")
     ona.locator("[name=password]").fill(factories.PASSWORD)
     ona.locator("[name=password]").press("Enter")
-    arrived(ona, "Laba diena")
+    arrived(ona, "Sveiki")
 
     hand = Hand(ona)
     hand.press("link", "Registruotis")

@@ -98,6 +98,11 @@ def test_every_word_must_begin_a_word_of_the_name_the_job_title_or_the_organisat
         assert not search_people(query), query
 
 
+def test_a_job_title_is_found_by_another_form_of_its_word(alfa):
+    buyer = representative(alfa, "Jonas Petraitis", job_title="Pirkimų vadovas")
+    assert list(search_people("pirkimai")) == [buyer]
+
+
 def test_the_page_links_the_email_address_the_phone_number_and_the_member(client, alfa, ona, newcomer):
     page = markup(client.get(CONTACTS))
     assert "Gamybos direktorė" in page

@@ -131,7 +131,7 @@ def test_the_message_says_for_which_member_it_is_written(client, member, writer)
     ("query", "subject"),
     [
         ("?offers=LED", "Jūsų siūlomi dalykai, kurių ieškome: LED"),
-        ("?seeks=plienas", "Jūsų ieškomi dalykai, kuriuos siūlome: plienas"),
+        ("?seeks=plienas", "Galime pasiūlyti: plienas"),
         ("?offers=LED&offers=optika", "Jūsų siūlomi dalykai, kurių ieškome: LED, optika"),
         ("?offers=plienas", ""),
         ("?offers=Pinigai+u%C5%BE+dyk%C4%85", ""),

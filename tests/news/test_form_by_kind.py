@@ -26,11 +26,11 @@ def change(post: Post) -> str:
 @pytest.mark.parametrize(
     ("query", "title", "fields"),
     [
-        ("?kind=news", "Nauja naujiena", set()),
+        ("?kind=news", "Rašyti naujieną", set()),
         ("?kind=event", "Naujas renginys", {"starts_at"}),
         ("?kind=call", "Nauja partnerių paieška", {"answer_by", "offers"}),
-        ("?kind=unknown", "Nauja naujiena", OF_KINDS),
-        ("", "Nauja naujiena", OF_KINDS),
+        ("?kind=unknown", "Rašyti naujieną", OF_KINDS),
+        ("", "Rašyti naujieną", OF_KINDS),
     ],
 )
 def test_a_new_post_has_the_title_and_the_fields_of_its_kind(desk, query, title, fields):

@@ -68,7 +68,7 @@ def _payment(member: Member, fees: list[Fee]) -> WaitingItem:
     if any(fee.state == Fee.Standing.OVERDUE for fee in fees):
         overdue = _("The last day to pay was %(day)s") % {"day": date_format(min(due_days))}
     elif due_days:
-        details.append(_("Pay by %(day)s") % {"day": date_format(min(due_days), "MONTH_DAY_FORMAT")})
+        details.append(_("due by %(day)s") % {"day": date_format(min(due_days), "MONTH_DAY_FORMAT")})
     return WaitingItem(
         icon="euro",
         title=_("Pay %(amount)s") % {"amount": euros(sum((fee.left for fee in fees), ZERO))},

@@ -78,7 +78,7 @@ def test_a_subscriber_from_outside_gets_the_news_and_no_link_to_answer():
         Subscription.objects.create(address=f"{who}@example.org", announcement="news", wanted=True, language="lt")
     factories.call(is_mailed=True)
     mail_new_posts()
-    assert (subjects("gama"), subjects("kitas")) == (["Ieškome partnerių: Stendas"], ["Stendas"])
+    assert (subjects("gama"), subjects("kitas")) == (["Partnerių paieška: Stendas"], ["Stendas"])
 
 
 def test_it_is_sent_to_more_members_but_to_nobody_twice_or_after_their_answer(desk):
@@ -98,7 +98,7 @@ def test_whoever_was_told_of_it_while_it_was_closed_can_be_sent_the_link(desk, c
     mail_new_posts()
     edit(desk, call, is_closed_early=None)
     desk.post(step(call, "send-call/"), {"to": "all"})
-    assert subjects("alfa") == ["Stendas", "Ieškome partnerių: Stendas"]
+    assert subjects("alfa") == ["Stendas", "Partnerių paieška: Stendas"]
 
 
 def test_publishing_names_who_matches_and_is_not_put_off_past_the_last_day(desk):

@@ -96,6 +96,17 @@ def test_the_start_page_has_the_next_events_and_her_own_that_began_or_were_cance
     assert [event.post.slug for event in coming_events(ona)] == ["hers-began", "hers-cancelled", "d10", "d11"]
 
 
+def test_a_later_event_is_shown_too_if_she_is_registered_or_waiting(ona, clock):
+    clock(at(1, 10))
+    events = [factories.event(f"d{day}", starts_at=at(day, 10), places=1) for day in range(10, 13 + COMING_SHOWN)]
+    *first, of_another, booked, full = events
+    register(of_another, "guest")
+    register(booked, "ona", ONA)
+    register(full, "guest")
+    register(full, "ona", ONA)
+    assert [event.post for event in coming_events(ona)] == [*first, booked, full]
+
+
 @pytest.mark.parametrize("path", ["/nariams/", "/renginiai/"])
 def test_both_pages_show_the_marks_in_a_constant_number_of_queries(client, ona, path):
     def count_queries() -> int:

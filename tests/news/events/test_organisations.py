@@ -62,8 +62,8 @@ def test_only_the_person_who_proposed_the_event_sees_how_many_have_a_place():
     register(event, "beta", "Pirmoji", "Antroji")
     register(event, "alfa")
     page = markup(as_user(author).get(PAGE))
-    assert ("turinčių žmonių: <strong>2</strong>" in page, "Pirmoji" in page) == (True, False)
-    assert "turinčių žmonių" not in markup(as_user(other).get(PAGE)) + by_link(event, "alfa")
+    assert ("Užsiregistravusių dalyvių: <strong>2</strong>" in page, "Pirmoji" in page) == (True, False)
+    assert "Užsiregistravusių dalyvių" not in markup(as_user(other).get(PAGE)) + by_link(event, "alfa")
 
 
 def test_nobody_is_listed_once_the_event_is_over_or_cancelled(clock):

@@ -65,6 +65,13 @@ def test_a_published_search_shows_its_kind_its_end_and_how_many_answers_the_auth
         assert words in page
 
 
+def test_a_search_without_answers_says_so_and_names_its_date(signed_in, member, author):
+    factories.call(member=member, author=author)
+    page = markup(signed_in.get(LIST))
+    assert "Atsakymų dar nėra" in page
+    assert "· paskelbta " in page
+
+
 def test_the_list_takes_as_many_queries_for_many_rows_as_for_one(signed_in, member, author):
     Representative.objects.create(member=factories.member(), user=author, role="editor")
     assert "Pasiūlytų įrašų neturite" in markup(signed_in.get(LIST))

@@ -12,7 +12,7 @@ from members.desk.steps import end_confirmed, take_step
 from members.models import Departure, Member, MembershipStep, User
 from members.people import shutting_out
 from members.people.roles import set_roles
-from news.models import Picture, Proposal
+from news.models import Picture, Post, Proposal
 from tests import factories
 from tests.news.calls.answers import logged_in
 from tests.news.proposals.factories import picture, proposal
@@ -69,6 +69,24 @@ def beta(alfa):
     member = factories.member("Beta")
     write(member, represent(member, "ona"))
     return member
+
+
+@pytest.mark.parametrize("change", ["leaving", "suspension", "removal"])
+def test_only_leaving_closes_the_members_own_searches_as_the_preview_says(alfa, beta, change):
+    factories.call("koordinatoriaus", member=alfa)
+    event = factories.event(member=alfa, is_from_member=True)
+    loss = shutting_out.loss_of_membership(alfa, leaves=change == "leaving")
+    if change == "removal":
+        loss = shutting_out.loss_of_person(alfa, account("ona"))
+    preview = shutting_out.preview(loss)
+    shutting_out.shut_out(loss)
+
+    leaves = change == "leaving"
+    assert ("Bus baigtos 3 nario partnerių paieškos." in preview) == leaves
+    assert ("Liks paskelbtas 1 nario pasiūlytas būsimas renginys." in preview) == leaves
+    closed = Post.objects.closed_calls().values_list("member", "is_from_member")
+    assert list(closed) == ([(alfa.pk, True)] * 3 if leaves else [])
+    assert event in Post.objects.live().upcoming()
 
 
 @pytest.mark.parametrize(("step", "status"), [("end", "active"), ("end", "suspended"), ("mistake", "active")])
