@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.mail.kinds import KINDS, SUBSCRIBED
-from cluster_portal.mail.models import REMINDER, Announcement, Content, OutgoingMail, OutgoingMailQuerySet, Subscription
+from cluster_portal.mail.models import REMINDER, Announcement, OutgoingMail, OutgoingMailQuerySet, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.placeholders import lazy_url
 from cluster_portal.mail.words import Words, filled, sendable
@@ -210,4 +210,4 @@ def recall_and_free_keys(mails: OutgoingMailQuerySet) -> int:
 def _delete_personal_bodies(mails: OutgoingMailQuerySet) -> None:
     """Delete the bodies of the cancelled invitations among these emails. Each has its own copy of the post's text."""
     cancelled = mails.filter(status=OutgoingMail.Status.DISCARDED, confidential=True)
-    Content.objects.filter(pk__in=cancelled.values("content")).only("pk").delete()
+    cancelled.delete_bodies()

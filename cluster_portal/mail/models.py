@@ -114,6 +114,13 @@ class OutgoingMailQuerySet(models.QuerySet):
             recalled=True, status=models.Case(unsent, default=models.F("status"))
         )
 
+    def delete_bodies(self) -> None:
+        """Delete the bodies of these emails, with their Reply-To addresses. The rows stay as a log.
+
+        A body may be shared, and every other email that has it then loses it too.
+        """
+        Content.objects.filter(pk__in=self.values("content")).only("pk").delete()
+
     def in_turn(self) -> "OutgoingMailQuerySet":
         """Exclude emails that must wait for an earlier, unsent email on the same topic to the same recipient.
 

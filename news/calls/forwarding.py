@@ -13,7 +13,7 @@ from django.db.models.signals import post_delete
 from django.dispatch import receiver
 from django.utils import timezone
 
-from cluster_portal.mail.models import Content, OutgoingMail, OutgoingMailQuerySet
+from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import queue_notification
 from members.emails import to_people
 from members.models import User
@@ -63,7 +63,7 @@ def erase(answers: Iterable[CallAnswer]) -> None:
     """Cancel the unsent emails with these answers, and delete the bodies of all of them."""
     mails = _mails_with(answers)
     mails.recall()
-    _delete_bodies(mails)
+    mails.delete_bodies()
 
 
 @receiver(post_delete, sender=CallAnswer)
@@ -86,9 +86,4 @@ def _mails_with(answers: Iterable[CallAnswer]) -> OutgoingMailQuerySet:
 def _cancel(mails: OutgoingMailQuerySet) -> None:
     """Cancel those of the emails that are unsent, and delete their bodies."""
     mails.recall()
-    _delete_bodies(mails.filter(recalled=True))
-
-
-def _delete_bodies(mails: OutgoingMailQuerySet) -> None:
-    """Delete the bodies of the emails, with their Reply-To addresses. The rows stay as a log."""
-    Content.objects.filter(pk__in=mails.values("content")).only("pk").delete()
+    mails.filter(recalled=True).delete_bodies()

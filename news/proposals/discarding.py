@@ -2,7 +2,7 @@
 
 from django.db import transaction
 
-from cluster_portal.mail.models import Content, OutgoingMail
+from cluster_portal.mail.models import OutgoingMail
 from news.models import Picture, Proposal
 from news.models.proposal import ProposalQuerySet
 from news.pictures import remove_unshown
@@ -28,4 +28,4 @@ def _erase_mails(proposals: list[Proposal]) -> None:
     """Cancel the unsent emails that return these proposals, and delete the texts of all, which quote title and note."""
     mails = OutgoingMail.objects.filter(topic__in=[proposal.topic for proposal in proposals])
     mails.recall()
-    Content.objects.filter(pk__in=mails.values("content")).only("pk").delete()
+    mails.delete_bodies()
