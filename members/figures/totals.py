@@ -28,7 +28,7 @@ class Total:
 
     @property
     def answers(self) -> int:
-        """Return how many members gave the figure."""
+        """Return the number of members whose answers are included in this total."""
         return len(self.given_by)
 
     @property

@@ -34,8 +34,8 @@ PAGE = "news/calls/answer.html"
 class CallAnswerForm(SeenForm):
     """The form for one member's answer to a call.
 
-    It is refused once if a colleague changed the answer, or its readers changed, after the page was
-    opened. So nobody overwrites or shares an answer unknowingly.
+    It is refused once if a colleague changed the answer, or its readers changed, after the page was opened. So nobody
+    overwrites or shares an answer unknowingly.
     """
 
     stale = _(

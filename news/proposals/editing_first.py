@@ -66,7 +66,9 @@ class ProposedPostForm(PostForm):
 class EditingFirst(FormPage):
     """The part of `PostAdmin` that fills the form of a new post from a proposal."""
 
-    def add_view(self, request: HttpRequest, form_url: str = "", extra_context: Any = None) -> HttpResponse:
+    def add_view(
+        self, request: HttpRequest, form_url: str = "", extra_context: dict[str, object] | None = None
+    ) -> HttpResponse:
         """Show or save the form of a new post. A POST first locks the proposal that the URL names, if any."""
         if "proposal" not in request.GET:
             return super().add_view(request, form_url, extra_context)
@@ -76,7 +78,8 @@ class EditingFirst(FormPage):
             # That page says what is in the way.
             return redirect("admin:news_post_proposal", pk)
         form_url = "?" + urlencode({"kind": request.GET.get("kind", ""), "proposal": str(pk)})
-        return super().add_view(request, form_url, {"add_title": gettext("Edit the proposed post")})
+        context = {"add_title": gettext("Edit the proposed post"), **(extra_context or {})}
+        return super().add_view(request, form_url, context)
 
     def get_form(
         self, request: HttpRequest, obj: Post | None = None, change: bool = False, **kwargs: Any

@@ -216,7 +216,11 @@ class ProposalForm(EditForm):
         return self.upload
 
     def clean(self) -> dict[str, Any]:
-        """Validate the chosen kind's fields and the picture, and reject an outdated page once."""
+        """Validate the picture and the fields of the chosen kind of post.
+
+        If the coordinator returned the proposal after the page was opened, show the form again with the note. The next
+        submission is then accepted.
+        """
         self._ignore_other_kinds()
         for name, message in self._faults_of_kind().items():
             if name not in self.errors:

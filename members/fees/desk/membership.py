@@ -116,7 +116,11 @@ class AsksAboutFees(DatedStep):
         return choices
 
     def _hint(self) -> str:
-        """Return the question's help text: the day that the amounts assume, later years' fees, and any email."""
+        """Return the help text below the choice of what a leaving member still owes.
+
+        It names the day of leaving for which the amounts were worked out. Where they apply, it also says that the fees
+        of later years are dropped, and that the member is emailed about a changed amount.
+        """
         message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
         sentences = [message % {"day": short_date(self.typed_day)}]
         if self._has_later_years():

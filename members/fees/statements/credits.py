@@ -20,7 +20,11 @@ HandPayments = tuple[Receipt, ...]
 
 
 def book_credits(credits: Sequence[EntryFinding], books: Books) -> None:
-    """Add to each credit, whose fees are known, the ways to record it. Preselect one where that is safe."""
+    """Fill each credit's `bookings` with the ways to record it, and preselect one where that is safe.
+
+    A credit can be a new payment, or the bank's record of payments that staff have entered by hand. Each credit must
+    already have been matched to its `fees`.
+    """
     possible = {credit: _possible(credit, books) for credit in credits}
     clear = _clear_pairs({credit: _offers(credit, payments) for credit, payments in possible.items()})
     used = {payment for payments in clear.values() for payment in payments}
