@@ -3,57 +3,25 @@
 import re
 from collections.abc import Iterable
 from datetime import timedelta
-from uuid import uuid4
 
-from django.conf import settings
 from django.core.exceptions import ValidationError
-from django.core.files.base import ContentFile
-from django.core.files.images import get_image_dimensions
 from django.core.files.uploadedfile import UploadedFile
 from django.db import models, transaction
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from cluster_portal.base.required import required
-from cluster_portal.base.uploads.pictures import redrawn
+from cluster_portal.base.uploads.photos import resize_photo
 from news.models import Picture, Post, PostQuerySet
-from news.text import SMALL_SIDE, pictures_in, small_copy
+from news.text import pictures_in
 
-# The longer side of a stored picture in pixels. It is twice the small copy's, for high-density screens.
-LARGE_SIDE = 2 * SMALL_SIDE
-# At this WebP quality the compression is not visible.
-QUALITY = 82
 # A form may stay open this long between the upload of a picture and the saving of its post.
 UNSAVED_FOR = timedelta(days=7)
 
 
 def resize_upload(upload: UploadedFile) -> Picture:
-    """Return the upload as an unsaved `Picture` of at most `LARGE_SIDE` pixels. A large one also gets a small copy.
-
-    Raises ValidationError with a message for the user if the file is too large or is not a valid picture, or if the
-    portal is too busy to read it.
-    """
-    if required(upload.size) > settings.PICTURE_MAX_BYTES:
-        raise ValidationError(
-            gettext("The file is larger than %(max)d MB."),
-            code="too_big",
-            params={"max": settings.PICTURE_MAX_BYTES // 1024**2},
-        )
-    file = scale_to_webp(upload.read(), LARGE_SIDE)
-    width, height = get_image_dimensions(file)
-    file.name = f"{uuid4().hex[:16]}-{width}x{height}.webp"
-    picture = Picture(file=file)
-    if max(required(width), required(height)) > SMALL_SIDE:
-        file.seek(0)
-        picture.small = scale_to_webp(file.read(), SMALL_SIDE)
-        picture.small.name = small_copy(file.name)
-    file.seek(0)
-    return picture
-
-
-def scale_to_webp(content: bytes, side: int) -> ContentFile:
-    """Convert a picture to a WebP that fits a square of `side` pixels. Raises ValidationError if it is invalid."""
-    return ContentFile(redrawn(content, settings.PICTURE_MAX_BYTES, side, QUALITY), name="picture.webp")
+    """Return the upload as an unsaved `Picture`. Raises ValidationError as `resize_photo` does."""
+    files = resize_photo(upload)
+    return Picture(file=files.large, small=files.small)
 
 
 def insert_picture(text: str, picture: Picture, alt: str) -> str:

@@ -12,6 +12,7 @@ from cluster_portal.base.forms.editor import FormattedField, Profile
 from cluster_portal.base.text import rendering
 from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.text.converting import FullConverter
+from cluster_portal.base.uploads.photos import source_attributes
 
 # About fifteen pages. A text of this length is rendered within a second, whichever characters it contains.
 LENGTH_MAX = 30_000
@@ -20,8 +21,6 @@ URL_SCHEMES = {"http", "https", "mailto", "tel"}
 
 # The file name of an uploaded picture contains its width and height, so a page is laid out without opening the file.
 PICTURE = re.compile(r"news/[0-9a-f]{16}-(\d+)x(\d+)\.webp")
-# A picture whose longer side has more pixels than this also gets a small copy.
-SMALL_SIDE = 720
 PICTURE_SRC = re.compile(rf'src="(/media/{PICTURE.pattern})"')
 # The width of the text column, as the `sizes` attribute of a picture.
 TEXT_WIDTHS = "(min-width: 48rem) 44rem, 100vw"
@@ -82,24 +81,8 @@ def for_page(html: str) -> str:
 
 
 def responsive_attributes(match: re.Match[str]) -> str:
-    """Return the `src`, `srcset`, size and lazy-loading attributes for an uploaded picture's `img` tag.
-
-    `match` is a match of `PICTURE_SRC`, with the picture's URL, width and height. A small picture gets no `srcset`.
-    """
-    url = match[1]
-    width = int(match[2])
-    height = int(match[3])
-    longer_side = max(width, height)
-    srcset = ""
-    if longer_side > SMALL_SIDE:
-        small_width = width * SMALL_SIDE // longer_side
-        srcset = f' srcset="{small_copy(url)} {small_width}w, {url} {width}w" sizes="{TEXT_WIDTHS}"'
-    return f'src="{url}"{srcset} width="{width}" height="{height}" loading="lazy"'
-
-
-def small_copy(name: str) -> str:
-    """Return the file name or URL of a large picture's small copy."""
-    return name.replace(".webp", "-small.webp")
+    """Return the `src`, `srcset`, size and lazy-loading attributes for a match of `PICTURE_SRC`."""
+    return f'{source_attributes(match[1], TEXT_WIDTHS)} loading="lazy"'
 
 
 def pictures_in(texts: Iterable[str]) -> set[str]:

@@ -21,6 +21,7 @@ from members.models.messages import ReceivedMessage
 from members.models.organisation import Area, Kind, Organisation
 from members.models.payments import BankEntry, Payment
 from members.models.people import AccountChange, ErasureRequest, User
+from members.models.photos import MemberPhoto
 from members.models.places import County, Municipality
 from members.models.register import MemberAddress, MembershipStep
 from members.models.requests import Departure, MemberRequest, RecordChange, YearlyConfirmation
@@ -63,6 +64,7 @@ __all__ = [
     "MemberAddress",
     "MemberArea",
     "MemberInvitation",
+    "MemberPhoto",
     "MemberRequest",
     "MemberRole",
     "MembershipStep",

@@ -7,6 +7,7 @@ import pghistory
 import pgtrigger
 from django.apps import apps
 from django.conf import settings
+from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchVectorField
 from django.db import models
@@ -26,7 +27,7 @@ from cluster_portal.base.uploads.files import RowImageField
 from cluster_portal.country.lt.names import LEGAL_FORMS
 from cluster_portal.country.lt.search import SearchQuerySet, bare, search_name_field
 from cluster_portal.country.lt.sorting import sort_key_field
-from members.models.organisation import Organisation
+from members.models.organisation import TAG_LENGTH, Organisation
 from members.models.people import User
 
 if TYPE_CHECKING:
@@ -165,10 +166,11 @@ MemberManager = _WithoutMistakes.from_queryset(MemberQuerySet)
         "updated_at",
         "edited_at",
         "confirmed_on",
-        # The contact person's details must be erasable, and history rows are not.
+        # The contact persons' details must be erasable, and history rows are not.
         "contact_name",
         "contact_email",
         "contact_phone",
+        "public_contact",
     ],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
@@ -190,6 +192,12 @@ class Member(Organisation):
     merged_into = models.ForeignKey("self", models.PROTECT, null=True, editable=False, related_name="merged")
     email = AddressField(_("public email"), blank=True)
     phone = PhoneNumberField(_("public phone"), blank=True)
+    # Unlike `contact_name`, which was promised to stay private, this name is on the member's page.
+    public_contact = LineField(_("public contact person"), max_length=120, blank=True, default="", db_default="")
+    # These are names such as "ISO 9001". The relation `certificates` has the member's membership certificates.
+    certifications = ArrayField(
+        LineField(max_length=TAG_LENGTH), verbose_name=_("certificates"), default=list, db_default=[], blank=True
+    )
     summary_en = LineField(_("summary (English)"), max_length=200, blank=True)
     description_en = FormattedField(_("description (English)"), max_length=5000, blank=True)
     founded = models.PositiveSmallIntegerField(_("year founded"), null=True, blank=True, validators=[year_until_now])

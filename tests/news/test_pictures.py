@@ -13,9 +13,9 @@ from django.test import Client
 from django.utils import timezone
 from PIL import Image
 
+from cluster_portal.base.uploads import photos
 from cluster_portal.base.uploads.storages import file_storage
 from cluster_portal.operations import seals
-from news import pictures
 from news.models import Picture, Post
 from news.pictures import remove_unshown
 from news.tasks import remove_abandoned_pictures
@@ -209,14 +209,14 @@ def test_the_editor_is_told_why_an_upload_is_refused(desk):
 
 
 def test_a_portal_that_is_too_busy_for_the_small_copy_says_so_and_keeps_the_text(desk, monkeypatch):
-    redrawn = pictures.redrawn
+    redrawn = photos.redrawn
 
     def busy_for_small_copy(content, bytes_max, side, quality):
-        if side == pictures.SMALL_SIDE:
+        if side == photos.SMALL_SIDE:
             raise ValidationError("Užimta", "busy")
         return redrawn(content, bytes_max, side, quality)
 
-    monkeypatch.setattr(pictures, "redrawn", busy_for_small_copy)
+    monkeypatch.setattr(photos, "redrawn", busy_for_small_copy)
     form = send(desk).context["adminform"].form
     assert (form.errors, form["body_lt"].value()) == ({"picture": ["Užimta"]}, "Tekstas")
     assert desk.post(UPLOAD, {"file": upload(), "description": "Salė"}).json() == {"error": "Užimta"}

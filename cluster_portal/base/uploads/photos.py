@@ -1,0 +1,81 @@
+"""Photographs for the public pages: each is stored as a large WebP file, and as a small copy for narrow places.
+
+The file name contains the width and the height, so a page is laid out without opening the file.
+"""
+
+import re
+from typing import NamedTuple
+from uuid import uuid4
+
+from django.conf import settings
+from django.core.exceptions import ValidationError
+from django.core.files.base import ContentFile
+from django.core.files.images import get_image_dimensions
+from django.core.files.uploadedfile import UploadedFile
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.required import required
+from cluster_portal.base.uploads.pictures import redrawn
+
+# A photograph whose longer side has more pixels than this also gets a small copy.
+SMALL_SIDE = 720
+# The longer side of the large file in pixels. It is twice the small copy's, for high-density screens.
+LARGE_SIDE = 2 * SMALL_SIDE
+# At this WebP quality the compression is not visible.
+QUALITY = 82
+SIZE_IN_NAME = re.compile(r"-(\d+)x(\d+)\.webp\Z")
+
+
+class PhotoFiles(NamedTuple):
+    """The files of one photograph, ready to be assigned to a model's fields. A small photograph has no small copy."""
+
+    large: ContentFile
+    small: ContentFile | None
+
+
+def resize_photo(upload: UploadedFile) -> PhotoFiles:
+    """Convert an upload to a WebP file of at most `LARGE_SIDE` pixels, and to a small copy if it needs one.
+
+    Raises ValidationError with a message for the user if the file is too large or is not a valid picture, or if the
+    portal is too busy to read it.
+    """
+    if required(upload.size) > settings.PICTURE_MAX_BYTES:
+        raise ValidationError(
+            _("The file is larger than %(max)d MB."),
+            code="too_big",
+            params={"max": settings.PICTURE_MAX_BYTES // 1024**2},
+        )
+    content = redrawn(upload.read(), settings.PICTURE_MAX_BYTES, LARGE_SIDE, QUALITY)
+    width, height = get_image_dimensions(ContentFile(content))
+    name = f"{uuid4().hex[:16]}-{width}x{height}.webp"
+    small = None
+    if max(required(width), required(height)) > SMALL_SIDE:
+        small = ContentFile(redrawn(content, settings.PICTURE_MAX_BYTES, SMALL_SIDE, QUALITY), name=small_copy(name))
+    return PhotoFiles(ContentFile(content, name=name), small)
+
+
+def small_copy(name: str) -> str:
+    """Return the file name or URL of a large photograph's small copy."""
+    return name.replace(".webp", "-small.webp")
+
+
+def size_of(name: str) -> tuple[int, int]:
+    """Return the width and the height of the photograph with this file name or URL."""
+    match = required(SIZE_IN_NAME.search(name))
+    return int(match[1]), int(match[2])
+
+
+def source_attributes(url: str, sizes: str) -> SafeString:
+    """Return the attributes of an `img` tag that name a photograph's files and reserve its place in the layout.
+
+    `sizes` tells the browser how wide the photograph is shown, so that it can choose a file.
+    """
+    width, height = size_of(url)
+    longer_side = max(width, height)
+    srcset = ""
+    if longer_side > SMALL_SIDE:
+        small_width = width * SMALL_SIDE // longer_side
+        srcset = format_html(' srcset="{} {}w, {} {}w" sizes="{}"', small_copy(url), small_width, url, width, sizes)
+    return format_html('src="{}"{} width="{}" height="{}"', url, srcset, width, height)

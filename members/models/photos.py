@@ -1,0 +1,33 @@
+"""The photographs on a member's page."""
+
+from django.db import models
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.text.bilingual import Bilingual
+from cluster_portal.base.text.cleaning import LineField
+from cluster_portal.base.uploads.files import RowFileField
+from members.models.member import Member
+
+
+class MemberPhoto(models.Model):
+    """A photograph of a member's products, machines or premises. `resize_photo` makes its two files."""
+
+    PER_MEMBER = 6
+
+    member = models.ForeignKey(Member, models.CASCADE, related_name="photos", verbose_name=_("member"))
+    file = RowFileField(_("photograph"), upload_to="photos/", unique=True)
+    small = RowFileField(upload_to="photos/", blank=True)
+    alt_lt = LineField(_("what the picture shows (Lithuanian)"), max_length=200, blank=True)
+    alt_en = LineField(_("what the picture shows (English)"), max_length=200, blank=True)
+    position = models.PositiveSmallIntegerField(_("position"), default=0)
+
+    alt = Bilingual()
+
+    class Meta:
+        verbose_name = _("photograph")
+        verbose_name_plural = _("photographs")
+        ordering = ["position", "pk"]
+
+    def __str__(self) -> str:
+        """Return the photograph's description in the active language, or else the name of its file."""
+        return self.alt or str(self.file.name)
