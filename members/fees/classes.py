@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 
+from django.db.models import Subquery
 from django.utils.translation import gettext as _
 
 from members.models import FeeClass, FeeSettings
@@ -35,7 +36,11 @@ class DescribedClass:
 
 def described_classes() -> list[DescribedClass]:
     """Return all classes: first those by size, from the smallest, and then those that are chosen by hand."""
-    classes = list(FeeClass.objects.all())
+    return _described(list(FeeClass.objects.all()))
+
+
+def _described(classes: Sequence[FeeClass]) -> list[DescribedClass]:
+    """Give each of all the classes its range of employees, which ends where the next class begins."""
     limits = [fee_class.from_employees for fee_class in classes if fee_class.from_employees is not None]
     return [DescribedClass(fee_class, _range_in_words(fee_class.from_employees, limits)) for fee_class in classes]
 
@@ -50,10 +55,12 @@ class PublicFees:
 
 def public_fees() -> PublicFees | None:
     """Return the classes and the entry fee, or None if the cluster charges no fees."""
-    entry_fee = FeeSettings.objects.values_list("entry_fee", flat=True).first()
-    if entry_fee is None:
+    # The entry fee is read with the classes, which saves the home page a query.
+    entry_fee = Subquery(FeeSettings.objects.values("entry_fee"))
+    classes = list(FeeClass.objects.annotate(entry_fee=entry_fee).filter(entry_fee__isnull=False))
+    if not classes:
         return None
-    return PublicFees(described_classes(), entry_fee)
+    return PublicFees(_described(classes), classes[0].entry_fee)
 
 
 def _range_in_words(first: int | None, limits: Sequence[int]) -> str:

@@ -1,0 +1,36 @@
+"""Template tags for an invitation to join: `{% fee_card %}` and `{% person_to_call %}`. They need `joining.css`."""
+
+from django import template
+from django.conf import settings
+
+from cluster_portal.identity.current import identity
+from members.fees.classes import public_fees
+from members.models import Member
+
+register = template.Library()
+
+
+@register.inclusion_tag("includes/fee_card.html")
+def fee_card(heading: str = "h3") -> dict[str, object]:
+    """Render what membership costs, with the button to apply. `heading` is the element of the card's title.
+
+    The cluster's own text about the fee replaces the classes of fee, which are then not queried.
+    """
+    cluster = identity()
+    fees = None
+    if not cluster.fee:
+        fees = public_fees()
+    return {"cluster": cluster, "fees": fees, "heading": heading, "demo": settings.DEMO}
+
+
+@register.inclusion_tag("includes/person_to_call.html")
+def person_to_call() -> dict[str, object]:
+    """Render the cluster's contact person, phone and email address, or nothing if nobody can be reached.
+
+    Without an email address, the coordinating member's form for messages is offered, which takes one query.
+    """
+    cluster = identity()
+    coordinator = None
+    if not cluster.contact_email:
+        coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
+    return {"cluster": cluster, "coordinator": coordinator}
