@@ -298,7 +298,7 @@ class ActivityForm(SectionForm):
             **dict.fromkeys(("description_lt", "description_en"), _("Description")),
         }
         help_texts = {
-            "areas": _("In which areas would you like to take part?"),
+            "areas": _("In which of the cluster’s activities would you like to take part?"),
             **dict.fromkeys(("summary_lt", "summary_en"), _("One or two sentences for the directory.")),
             "motivation": _("Seen by the coordinator and the founders only."),
         }

@@ -27,7 +27,7 @@ PROMPTS = {
     "legal_name": _("Enter the full legal name."),
     "kind": _("Choose the type of organisation."),
     "municipality": _("Choose the municipality."),
-    "areas": _("Choose at least one area of activity."),
+    "areas": _("Choose at least one interest in the cluster."),
     "summary_lt": SUMMARY,
     "summary_en": SUMMARY,
     "motivation": _("Explain why you want to join."),

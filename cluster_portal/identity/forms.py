@@ -132,7 +132,7 @@ class SetUpForm(Prompts, forms.Form):
         help_text=_("The founder that coordinates the cluster, as written above."),
     )
     areas = forms.CharField(
-        label=_("Areas of activity"),
+        label=_("Interests in the cluster"),
         widget=forms.Textarea(attrs={"rows": 6}),
         help_text=_("One per line: the Lithuanian name, a vertical bar, the English name."),
     )
@@ -157,7 +157,7 @@ class SetUpForm(Prompts, forms.Form):
                 )
             pairs.append(pair)
         if len({lt.casefold() for lt, _en in pairs}) < len(pairs):
-            raise ValidationError(gettext("An area is named twice."))
+            raise ValidationError(gettext("An interest is named twice."))
         return dict(pairs)
 
     def clean(self) -> dict[str, Any]:

@@ -36,7 +36,7 @@ class AreaForm(EditForm):
 class RemoveArea(Step[Area]):
     """Delete an area that no record uses."""
 
-    title = gettext_lazy("Remove the area")
+    title = gettext_lazy("Remove the interest")
     is_final = True
 
     def obstacles(self) -> list[str]:
@@ -57,7 +57,7 @@ class RemoveArea(Step[Area]):
         if not uses:
             return []
         message = _(
-            "This area is in use (%(uses)s). You can rename it; it can be removed only when nothing uses it any more."
+            "This interest is in use (%(uses)s). You can rename it; it can be removed only when nothing uses it."
         )
         return [message % {"uses": "; ".join(uses)}]
 
@@ -65,8 +65,8 @@ class RemoveArea(Step[Area]):
         """Explain on the confirmation page that the area disappears everywhere, and that this cannot be undone."""
         return Preview(
             [
-                _("Nothing uses this area. It disappears from the forms, the filters and the public pages at once."),
-                _("This cannot be undone; you can add an area with the same name again."),
+                _("Nothing uses this interest. It disappears from the forms, filters and public pages at once."),
+                _("This cannot be undone; you can add an interest with the same name again."),
             ]
         )
 
@@ -75,7 +75,7 @@ class RemoveArea(Step[Area]):
         area = self.record
         LogEntry.objects.log_actions(user_id=by.pk, queryset=Area.objects.filter(pk=area.pk), action_flag=DELETION)
         area.delete()
-        return _("The area “%(area)s” has been removed.") % {"area": area}
+        return _("The interest “%(area)s” has been removed.") % {"area": area}
 
     def success_url(self) -> str:
         """Return the URL of the list of areas, because the deleted area has no page to go back to."""
@@ -91,11 +91,11 @@ class AreaAdmin(DeskAdmin):
 
     section = "settings"
     area = DeskArea.MEMBERS
-    purpose = gettext_lazy("The fields by which the directory sorts members")
+    purpose = gettext_lazy("The cluster’s activities in which members can take part")
     form = AreaForm
-    list_title = gettext_lazy("Areas of activity")
-    add_title = gettext_lazy("New area of activity")
-    change_title = gettext_lazy("The area of activity")
+    list_title = gettext_lazy("Interests in the cluster")
+    add_title = gettext_lazy("New interest in the cluster")
+    change_title = gettext_lazy("Interest in the cluster")
     list_display = ["name_lt", "name_en", "position"]
     list_editable = ["position"]
     readonly_fields = ["slug"]

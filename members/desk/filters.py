@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 class AreaFilter(admin.RelatedFieldListFilter):
     """A filter by area of activity that labels its empty choice, where Django would show "–"."""
 
-    empty_label = _("no area")
+    empty_label = _("no interests")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Set up the list filter, and label its choice for an empty value with `empty_label` instead of a dash."""

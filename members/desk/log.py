@@ -70,9 +70,9 @@ def action_trail(
 def describe_area_change(row: MemberAreaEvent, before: None) -> Words:
     """Return (audit log sentence, []) for an area of activity that was added to a member or removed from it."""
     if row.pgh_label == "insert":
-        message = _("Area of activity added: %(area)s")
+        message = _("Interest in the cluster added: %(area)s")
     else:
-        message = _("Area of activity removed: %(area)s")
+        message = _("Interest in the cluster removed: %(area)s")
     return message % {"area": row.area}, []
 
 

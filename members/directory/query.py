@@ -21,7 +21,7 @@ PAGE_SIZE = 24
 VALUES_MAX = 20  # The most values of one parameter that are used. Further ones are ignored.
 # The label of each parameter.
 TITLES = {
-    "area": gettext_lazy("Area of activity"),
+    "area": gettext_lazy("Interests in the cluster"),
     "offers": gettext_lazy("Offers"),
     "seeks": gettext_lazy("Looking for"),
     "kind": gettext_lazy("Type of organisation"),

@@ -81,7 +81,7 @@ TITLES = {
         "interneto svetaine, svetaines adresas, tinklapis, tinklalapis, interneto puslapis, interneto adresas,"
         " puslapis, www, web, web site, web page, webpage, homepage, url"
     ),
-    "areas": "sritys, area",
+    "areas": "sritys, veiklos sritys, interesai, area, areas of activity, interests",
     "summary_lt": "santrauka, trumpas aprasymas, summary",
     "description_lt": "aprasymas, veiklos aprasymas, apie, apie imone, description",
     "offers": "siulome, pasiula, offer",

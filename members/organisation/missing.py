@@ -62,7 +62,7 @@ def parts(member: Member, waiting: RecordChange | None) -> list[PagePart]:
         ),
         PagePart(
             is_present=member.areas.exists(),
-            advice=_("Choose your areas of activity."),
+            advice=_("Choose your interests in the cluster."),
             url="#id_areas_0",
         ),
         PagePart(

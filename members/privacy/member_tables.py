@@ -20,7 +20,7 @@ OF_MEMBER = [
     Excerpt(
         key="areas",
         model="members.Member_areas",
-        title=_("Areas of activity"),
+        title=_("Interests in the cluster"),
         fields="area__name_lt area__name_en",
         of="member",
     ),

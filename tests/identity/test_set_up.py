@@ -88,11 +88,11 @@ def test_the_superuser_is_led_to_the_page_and_what_it_says_opens_the_portal(desk
         ({"founders": f"Beržo baldai\n{'a' * 300}"}, f"„{'a' * 59}…“: Sutrumpinkite"),
         ({"coordinator": ""}, "Užpildykite lauką „Koordinatorius“."),
         ({"coordinator": "Uosis"}, "Tokio steigėjo"),
-        ({"areas": ""}, "Užpildykite lauką „Veiklos sritys“."),
+        ({"areas": ""}, "Užpildykite lauką „Interesai klasteryje“."),
         ({"areas": "Pjovimas | Sawing\nStatyba"}, "Eilutėje „Statyba“ turi būti du pavadinimai"),
         ({"areas": "Pjovimas | Sawing | Sägen"}, "Eilutėje „Pjovimas | Sawing | Sägen“"),
         ({"areas": "Pjovimas | "}, "turi būti du pavadinimai"),
-        ({"areas": "Pjovimas | Sawing\npjovimas | Cutting"}, "Sritis įrašyta du kartus."),
+        ({"areas": "Pjovimas | Sawing\npjovimas | Cutting"}, "Interesų sritis įrašyta du kartus."),
         ({"primary_colour": "green"}, "Spalva rašoma ženklu #"),
         ({"primary_colour": "#ffff00"}, "jos kontrastas yra tik 1,0:1; turi būti bent 4,5:1"),
         ({"primary_colour": "#3c7278"}, "jos kontrastas yra tik 4,4:1"),  # The exact ratio is 4.4996.

@@ -74,7 +74,7 @@ def test_garbage_in_the_address_is_answered_readably(client, three, query):
 @pytest.mark.parametrize(
     ("name", "title"),
     [
-        ("area", "Veiklos sritis"),
+        ("area", "Interesai klasteryje"),
         ("kind", "Organizacijos rūšis"),
         ("role", "Vaidmuo klasteryje"),
         ("county", "Vieta"),

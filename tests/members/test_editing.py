@@ -215,8 +215,8 @@ def test_areas_alone_changed_are_in_the_record_and_told_to_who_edits_next(client
     assert "Ona" in markup(client.post(PAGE, stale | {"offers": "lazeriai"}))
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     history = timeline(client, member)
-    assert f"Pašalinta veiklos sritis: {first.name_lt} · Ona Pridėta veiklos sritis: {second.name_lt}" in history
-    assert f"Pridėta veiklos sritis: {first.name_lt}" in history
+    assert f"Pašalinta interesų sritis: {first.name_lt} · Ona Pridėta interesų sritis: {second.name_lt}" in history
+    assert f"Pridėta interesų sritis: {first.name_lt}" in history
 
 
 def test_every_change_of_rights_is_recorded_by_the_database(member, people):

@@ -88,7 +88,7 @@ def test_a_dry_run_changes_nothing(tmp_path):
         ("name,kind\nA,firm\n", "line 2, column kind: “firm” is not one of"),
         ("name,vat_code\nA,LT1\n", "line 2, column vat_code"),
         ("name,municipality\nA,Paris\n", "line 2, column municipality: “Paris” is not a municipality"),
-        ("name,areas\nA,x\n", "line 2, column areas: “x” is not an area"),
+        ("name,areas\nA,x\n", "line 2, column areas: “x” is not an interest in the cluster"),
         ("name,founded\nA,soon\n", "line 2, column founded"),
         ("name,founded\nA,3000\n", "line 2, column founded"),
         ("name,joined_on\nA,2020-13-01\n", "line 2, column joined_on"),
