@@ -53,9 +53,15 @@ class MemberAdmin(MemberList, CertificateSteps):
     change_title = _("The member’s record")
     fieldsets = [
         (None, {"fields": ["legal_name", "status", "kind", "company_code", "municipality", "joined_on"]}),
-        (_("Public contacts"), {"fields": ["website", "email", "phone", "address", "takes_messages"]}),
+        (
+            _("Public contacts"),
+            {"fields": ["public_contact", "website", "email", "phone", "address", "takes_messages"]},
+        ),
         (_("Contact person"), {"fields": ["contact_name", "contact_email", "contact_phone"]}),
-        (_("What it does"), {"fields": ["summary_lt", "summary_en", "offers", "seeks", "areas", "logo"]}),
+        (
+            _("What it does"),
+            {"fields": ["summary_lt", "summary_en", "offers", "certifications", "seeks", "areas", "logo"]},
+        ),
         (
             _("Description and other details"),
             {

@@ -25,7 +25,7 @@ from members.organisation.logo import LogoField, LogoInput
 TAGS_MAX = 12
 
 
-class TagsField(forms.Field):
+class PhrasesField(forms.Field):
     """A list of short phrases, typed with commas or line breaks between them (see `split_tags`).
 
     It cleans to a list of strings without duplicates.
@@ -36,21 +36,14 @@ class TagsField(forms.Field):
         "too_long": _("“%(tag)s” is too long: use at most %(max)d characters for one item."),
     }
 
-    def __init__(self, **kwargs: Any) -> None:
-        """Create a field for a list of tags, by default a text area with suggestions and a help text."""
-        kwargs.setdefault("help_text", _("Up to 12 short phrases, separated by commas, semicolons or new lines."))
-        # The widget is a text area, so that Enter starts another tag. `static/js/forms.js` shows suggestions below it.
-        kwargs.setdefault("widget", forms.Textarea({"rows": 2, "data-tags": reverse_lazy("suggest-tags")}))
-        super().__init__(**kwargs)
-
     def prepare_value(self, value: Any) -> Any:
-        """Join a list of tags into comma-separated text for the widget. Return any other value unchanged."""
+        """Join a list of phrases into comma-separated text for the widget. Return any other value unchanged."""
         if isinstance(value, list | tuple):
             return join_tags(value)
         return value
 
     def to_python(self, value: Any) -> list[str]:
-        """Split the text into tags, and drop duplicates that differ only in case."""
+        """Split the text into phrases, and drop duplicates that differ only in case."""
         if not isinstance(value, str):
             value = join_tags(value or [])
         tags = split_tags(value)
@@ -61,7 +54,7 @@ class TagsField(forms.Field):
         return list(reversed(unique.values()))
 
     def validate(self, value: list[str]) -> None:
-        """Raise ValidationError if there are too many tags, if one is too long, or if a required list is empty."""
+        """Raise ValidationError if there are too many phrases, if one is too long, or if a required list is empty."""
         super().validate(value)
         if len(value) > TAGS_MAX:
             raise forms.ValidationError(
@@ -79,8 +72,19 @@ class TagsField(forms.Field):
         """Skip the validators, which are meant for a string and not for a list."""
 
     def has_changed(self, initial: Any, data: Any) -> bool:
-        """Return whether the submitted list of tags differs from the initial one, after parsing both."""
+        """Return whether the submitted list differs from the initial one, after parsing both."""
         return self.to_python(initial) != self.to_python(data)
+
+
+class TagsField(PhrasesField):
+    """A list of phrases that become tags, such as offers or needs."""
+
+    def __init__(self, **kwargs: Any) -> None:
+        """Create a field for a list of tags, by default a text area with suggestions and a help text."""
+        kwargs.setdefault("help_text", _("Up to 12 short phrases, separated by commas, semicolons or new lines."))
+        # The widget is a text area, so that Enter starts another tag. `static/js/forms.js` shows suggestions below it.
+        kwargs.setdefault("widget", forms.Textarea({"rows": 2, "data-tags": reverse_lazy("suggest-tags")}))
+        super().__init__(**kwargs)
 
 
 def refuse_joining_too_late(day: date | None, member: Member, before: date | None) -> None:
@@ -120,11 +124,26 @@ class MemberForm(EditForm):
     # Subclasses remove a field by setting it to None.
     offers: TagsField | None = TagsField(label=_("We offer"), required=False)
     seeks: TagsField | None = TagsField(label=_("We are looking for"), required=False)
+    certifications: PhrasesField | None = PhrasesField(
+        label=_("Certificates"),
+        required=False,
+        help_text=_("Up to 12 names, separated by commas, for example, ISO 9001, EN 1090-2."),
+        widget=forms.Textarea({"rows": 2}),
+    )
     logo: LogoField | None = LogoField(
         label=_("Logo"),
         required=False,
         help_text=_("SVG, PNG, JPEG or WebP, up to 5 MB. It is scaled to 480 pixels, and empty margins are cut off."),
     )
+
+    class Meta:
+        labels = {"areas": _("Interests in the cluster")}
+        help_texts = {
+            "public_contact": _(
+                "Optional: a name, and a job title if you wish. Everyone will see it, so get the person’s agreement"
+                " first."
+            )
+        }
 
     def clean_company_code(self) -> str:
         """Reject a company code that another member already has."""
@@ -157,22 +176,24 @@ class ProfileForm(MemberForm):
     class Meta:
         model = Member
         fields = (
+            "offers",
             "summary_lt",
             "summary_en",
+            "certifications",
+            "public_contact",
+            "phone",
+            "email",
+            "website",
+            "address",
+            "takes_messages",
             "description_lt",
             "description_en",
-            "areas",
-            "offers",
-            "seeks",
-            "website",
-            "email",
-            "phone",
-            "address",
             "founded",
             "employees",
-            "takes_messages",
+            "seeks",
+            "areas",
         )
-        labels = {"takes_messages": _("Others may write to us through the portal")}
+        labels = {**MemberForm.Meta.labels, "takes_messages": _("Others may write to us through the portal")}
         widgets = {
             "areas": forms.CheckboxSelectMultiple,
             "summary_lt": forms.Textarea(attrs={"rows": 2}),
@@ -181,6 +202,7 @@ class ProfileForm(MemberForm):
             "description_en": forms.Textarea(attrs={"rows": 7}),
         }
         help_texts = {
+            **MemberForm.Meta.help_texts,
             "summary_lt": _("One or two sentences for the directory, up to 200 characters."),
             "summary_en": _("One or two sentences for the directory, up to 200 characters."),
             "takes_messages": _(
@@ -199,6 +221,7 @@ class RecordForm(MemberForm):
 
     offers = None
     seeks = None
+    certifications = None
 
     class Meta:
         model = Member

@@ -49,6 +49,8 @@ TEXTS = (
     "description_en",
     "offers",
     "seeks",
+    "certifications",
+    "public_contact",
     "website",
     "address",
     "reason",
@@ -121,7 +123,7 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
     """Show, preview or save the form for the texts and contacts of the member's public page.
 
     The page also lists what the profile still lacks. Saving counts as the yearly confirmation of the member's data, and
-    any changes are reported by email.
+    any changes except that of the contact person are reported by email.
     """
     typed_before = unsent.typed(request)
     form = ProfileForm(typed_before or request.POST or None, instance=member)
@@ -132,7 +134,9 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
         confirm(member, signed_in(request))
         if edits := form.edits():
             Member.objects.filter(pk=member.pk).update(edited_at=timezone.now())
-            emails.member_edited(member, signed_in(request), edits)
+            # The contact person's name must be erasable, and a sent email is not.
+            if reported := [edit for edit in edits if edit.field.name != "public_contact"]:
+                emails.member_edited(member, signed_in(request), reported)
         messages.success(request, _("The page of your organisation has been saved."))
         return redirect("edit-organisation", member.slug)
     # The form has written the submitted values into the instance. The rest of the page must show the stored ones.

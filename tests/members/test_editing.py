@@ -6,6 +6,7 @@ import re
 from datetime import timedelta
 
 import pytest
+from django.contrib.admin.models import LogEntry
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
 from django.urls import reverse
@@ -16,7 +17,7 @@ from PIL import Image
 from cluster_portal.base.required import required
 from cluster_portal.base.uploads.pictures import redrawn
 from cluster_portal.mail.models import BadAddress, OutgoingMail
-from members.models import Area, Member, RecordChange, Representative, RepresentativeEvent, User
+from members.models import Area, Member, RecordChange, Representative, RepresentativeEvent, Tag, User
 from members.organisation import logo
 from tests import factories
 from tests.markup import markup
@@ -45,7 +46,7 @@ def opened(client, user, page=PAGE) -> dict:
     client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
     form = client.get(page).context["form"]
     return {
-        name: ", ".join(value) if name in ("offers", "seeks") else value
+        name: ", ".join(value) if name in ("offers", "seeks", "certifications") else value
         for name in form.fields
         if name != "logo" and (value := form[name].value()) not in (None, "")
     } | {"seen": form["seen"].value()}
@@ -80,6 +81,49 @@ def test_the_coordinators_staff_are_told_what_was_changed_each_in_their_language
         assert "Ona" in mail.text
         assert re.search(rf"/admin/members/member/{member.pk}/(?!change)", mail.text)
         assert "alfa.example.org" not in mail.text  # The website was not changed.
+
+
+def test_certificates_are_a_list_without_repeats_that_makes_no_tags_and_has_a_history(client, member, people):
+    client.post(PAGE, opened(client, people[0]) | {"certifications": " ISO 9001 ,iso 9001\nEN 1090-2;"})
+    assert Member.objects.get().certifications == ["ISO 9001", "EN 1090-2"]
+    assert not Tag.objects.filter(name_lt__in=["ISO 9001", "EN 1090-2"]).exists()
+    assert "Sertifikatai: – → ISO 9001, EN 1090-2" in markup(client.get(f"{PAGE}istorija/"))
+
+
+def test_a_thirteenth_certificate_is_refused(client, member, people):
+    typed = ", ".join(f"ISO {number}" for number in range(13))
+    form = client.post(PAGE, opened(client, people[0]) | {"certifications": typed}).context["form"]
+    assert (form.has_error("certifications", "too_many"), form["certifications"].value()) == (True, typed)
+
+
+def test_the_private_contact_person_is_not_proposed_as_the_public_one(client, member, people):
+    Member.objects.update(contact_name="Rasa Slaptoji")
+    client.post(PAGE, opened(client, people[0]))
+    assert Member.objects.get().public_contact == ""
+    assert "Slaptoji" not in client.get(PAGE).text
+
+
+@pytest.mark.parametrize(("besides", "mails"), [({}, 0), ({"summary_lt": "Nauja"}, 1)])
+def test_the_public_contact_person_is_in_no_email_and_no_history(client, member, people, coordinator, besides, mails):
+    client.post(PAGE, opened(client, people[0]) | {"public_contact": "Rasa Viešoji, vadovė", **besides})
+    member.refresh_from_db()
+    assert (member.public_contact, OutgoingMail.objects.count()) == ("Rasa Viešoji, vadovė", mails)
+    assert member.edited_at is not None
+    assert "Viešoji" not in str([*OutgoingMail.objects.values(), *member.events.values()])
+
+
+def test_the_coordinator_enters_certificates_and_a_contact_person_whom_the_log_does_not_name(
+    client, member, coordinator
+):
+    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    page = reverse("admin:members_member_change", args=[member.pk])
+    form = client.get(page).context["adminform"].form
+    data = {name: value for name in form.fields if name != "logo" and (value := form[name].value())}
+    data |= dict.fromkeys(("representatives-TOTAL_FORMS", "representatives-INITIAL_FORMS"), "0")
+    client.post(page, data | {"certifications": "ISO 9001; ISO 14001", "public_contact": "Rasa Viešoji"})
+    member.refresh_from_db()
+    assert (member.certifications, member.public_contact) == (["ISO 9001", "ISO 14001"], "Rasa Viešoji")
+    assert "Viešoji" not in str(list(LogEntry.objects.values()))
 
 
 def test_saving_without_a_change_emails_nobody(client, member, people, coordinator):
