@@ -162,8 +162,8 @@ class PostKind:
     list_title: ClassVar["StrOrPromise"] = _("News")
     # Whether the post's page shows the publication date above its title.
     shows_date: ClassVar[bool] = False
-    # The text that replaces the publication date on the post's card in a list.
-    card_label: ClassVar["StrOrPromise"] = ""
+    # The template of the post's tile in a list. Another one must extend this one.
+    tile_template: ClassVar[str] = "news/base_tile.html"
     # Templates for a status badge and a line of facts below the title, and for the panel beside the text.
     badge_template: ClassVar[str] = ""
     facts_template: ClassVar[str] = ""

@@ -10,7 +10,7 @@ from django.db import models, transaction
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from cluster_portal.base.uploads.photos import resize_photo
+from cluster_portal.base.uploads.photos import large_file, resize_photo
 from news.models import Picture, Post, PostQuerySet
 from news.text import pictures_in
 
@@ -45,7 +45,7 @@ def pictures_in_use() -> set[str]:
 
 def is_shown(name: str, posts: PostQuerySet) -> bool:
     """Return whether one of `posts` shows the picture with this file name, which may be that of its small copy."""
-    large = name.replace("-small.webp", ".webp")
+    large = large_file(name)
     return posts.filter(models.Q(body_lt__contains=large) | models.Q(body_en__contains=large)).exists()
 
 

@@ -2,11 +2,13 @@
 
 import re
 from collections.abc import Iterable
+from typing import NamedTuple
 
 import nh3
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 from markdown_it import MarkdownIt
+from markdown_it.common.utils import unescapeAll
 
 from cluster_portal.base.forms.editor import FormattedField, Profile
 from cluster_portal.base.text import rendering
@@ -22,12 +24,23 @@ URL_SCHEMES = {"http", "https", "mailto", "tel"}
 # The file name of an uploaded picture contains its width and height, so a page is laid out without opening the file.
 PICTURE = re.compile(r"news/[0-9a-f]{16}-(\d+)x(\d+)\.webp")
 PICTURE_SRC = re.compile(rf'src="(/media/{PICTURE.pattern})"')
+# An uploaded picture that a text shows, in Markdown or as an HTML tag. A mere link to one does not match.
+SHOWN_PICTURE = re.compile(
+    rf"""(?:!\[(?P<alt>(?:\\.|[^\[\]\\])*)\]\(\s*<?|<img\s[^<>]*?src=["'])/media/(?P<name>{PICTURE.pattern})"""
+)
 # The width of the text column, as the `sizes` attribute of a picture.
 TEXT_WIDTHS = "(min-width: 48rem) 44rem, 100vw"
 TABLE = re.compile(r"<table>.*?</table>", re.DOTALL)
 MAIN_HEADING = re.compile(r"(</?)h1>")
 # The start of a picture in Markdown. The groups are its description and the first two characters of its URL.
 MARKDOWN_PICTURE = re.compile(r"!\[([^\[\]]*)\]\(\s*<?(\S?\S?)")
+
+
+class ShownPicture(NamedTuple):
+    """An uploaded picture in a text: the name of its file, and the description that the text gives it."""
+
+    name: str
+    alt: str
 
 
 def drop_foreign_pictures(element: str, attribute: str, value: str) -> str | None:
@@ -88,6 +101,14 @@ def responsive_attributes(match: re.Match[str]) -> str:
 def pictures_in(texts: Iterable[str]) -> set[str]:
     """Return the file names of the uploaded pictures that the texts refer to."""
     return {match[0] for text in texts for match in PICTURE.finditer(text)}
+
+
+def first_picture(text: str) -> ShownPicture | None:
+    """Return the first uploaded picture that the Markdown shows, without rendering the text."""
+    match = SHOWN_PICTURE.search(text)
+    if not match:
+        return None
+    return ShownPicture(match["name"], unescapeAll(match["alt"] or ""))
 
 
 def refuse_foreign_pictures(text: str) -> None:

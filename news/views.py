@@ -6,7 +6,7 @@ from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
 from django.contrib.auth.models import AnonymousUser
 from django.core.paginator import Paginator
-from django.db.models import Q
+from django.db.models import Case, Q, When
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
@@ -14,9 +14,11 @@ from django.utils.cache import add_never_cache_headers
 from django.utils.translation import gettext
 from django.views.decorators.http import require_safe
 
+from cluster_portal.base.addresses import address
 from cluster_portal.base.required import required
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.uploads.kept import attachment_response
+from cluster_portal.base.uploads.photos import size_of
 from cluster_portal.desk.entrance import asks_staff
 from cluster_portal.page_cache.pages import public_page
 from members.directory import schema_org
@@ -25,18 +27,26 @@ from news.models import Post
 from news.permissions import downloadable_files, readable_posts
 from news.respondents import logged_in
 from news.slugs import find_post
-from news.text import PICTURE
 
 PAGE_SIZE = 12
+# This many fill the first row of the list. Later events stay among the other posts.
+NEXT_EVENTS_SHOWN = 3
 
 
 @login_not_required
 @require_safe
 @public_page("page")
 def post_list(request: HttpRequest) -> HttpResponse:
-    """List the posts that the visitor may read, newest first. A page number out of range shows the nearest page."""
-    posts = readable_posts(request.user).in_news().select_related("member")
-    page = Paginator(posts, PAGE_SIZE).get_page(request.GET.get("page"))
+    """List the posts that the visitor may read: the next events, soonest first, and then the others, newest first.
+
+    A page number out of range shows the nearest page.
+    """
+    posts = readable_posts(request.user).in_news()
+    next_events = posts.upcoming()[:NEXT_EVENTS_SHOWN].values("pk")
+    marked = posts.for_tiles().annotate(is_next_event=Q(pk__in=next_events))
+    start_if_next = Case(When(is_next_event=True, then="starts_at"))
+    in_order = marked.order_by(start_if_next.asc(nulls_last=True), "-published_at", "-pk")
+    page = Paginator(in_order, PAGE_SIZE).get_page(request.GET.get("page"))
     return render(request, "news/list.html", {"page_obj": page})
 
 
@@ -76,10 +86,11 @@ def post_context(post: Post, user: User | AnonymousUser) -> dict[str, Any]:
         "linked_data": linked_data(post, member),
         "member": member,
     }
-    first_picture = PICTURE.search(post.body)
-    if first_picture:
-        width, height = first_picture.groups()
-        context["shared_picture"] = (f"/media/{first_picture[0]}", width, height)
+    picture = post.first_picture
+    # The service that makes a preview is not logged in, so it could not fetch the picture of a members-only post.
+    if picture and not post.members_only:
+        context["shared_picture"] = (address("media", picture.name), *size_of(picture.name))
+        context["shared_picture_alt"] = picture.alt
     return context
 
 

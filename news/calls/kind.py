@@ -131,6 +131,7 @@ class CallKind(PostKind):
 
     list_url_name = "events:list"
     list_title = _("Partner searches")
+    tile_template = "news/calls/tile.html"
     badge_template = "news/calls/badge.html"
     panel_template = "news/calls/post_panel.html"
 

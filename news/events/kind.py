@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.required import required
 from members.models import User
 from news import audiences
-from news.events import answering, calendar, checks, desk, overview, views
+from news.events import answering, calendar, checks, desk, marks, overview, views
 from news.events.copying import CopyEvent
 from news.events.organisations import organisations_coming
 from news.events.outsiders import addresses_of_outsiders
@@ -154,9 +154,13 @@ class EventKind(PostKind):
 
     list_url_name = "events:list"
     list_title = _("Events")
-    card_label = _("Event")
+    tile_template = "news/events/tile.html"
     facts_template = "news/events/facts.html"
     panel_template = "news/events/post_panel.html"
+
+    def tile_mark(self) -> marks.Mark:
+        """Return the state that the event's tile shows to everybody."""
+        return marks.state_with_places(self.post)
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
         """Return the context of the registration panel on the event's page, and the organisations that are coming.

@@ -1,6 +1,7 @@
-"""What lists of events tell a logged-in person: whether they are registered or waiting, and whether they can register.
+"""What lists say about an event: its state, and whether the reader is registered, is waiting or can register.
 
-The marks are personal, so an anonymous visitor gets none. Pages in the cache therefore do not depend on registrations.
+The state is the same for everybody. Cached pages may show it, because they are discarded when a registration changes
+and when an event closes, starts or ends. The other marks are personal, so an anonymous visitor gets none.
 """
 
 from collections import defaultdict
@@ -29,7 +30,7 @@ NAMED_MAX = 2
 
 @dataclass(frozen=True)
 class Mark:
-    """A state of an event for one person. The fields are the arguments of the template tag `status`."""
+    """A state of an event or of a registration. The fields are the arguments of the template tag `status`."""
 
     word: str
     tone: str
@@ -44,6 +45,30 @@ class MarkedEvent:
     marks: list[Mark] = field(default_factory=list)
     invitation: str = ""
     has_registration: bool = False
+
+
+def state_of(post: Post) -> Mark:
+    """Return where the event stands: open for registration, full, closed, under way, over or cancelled."""
+    if post.cancelled_at:
+        return Mark(pgettext("event", "Cancelled"), "late", "x")
+    if post.is_over:
+        return Mark(pgettext("event", "Over"), "neutral", "check")
+    if post.has_begun:
+        return Mark(pgettext("event", "Under way"), "good", "play")
+    if not post.is_open:
+        return Mark(pgettext("event", "Registration closed"), "neutral", "lock")
+    if post.free_places() == 0:
+        return Mark(pgettext("event", "Full"), "neutral", "users")
+    return Mark(pgettext("event", "Registration open"), "good", "circle")
+
+
+def state_with_places(post: Post) -> Mark:
+    """Return the number of free places while people can register for them, or else the event's state."""
+    free = post.free_places()
+    if not post.is_open or not free:
+        return state_of(post)
+    word = ngettext("%(count)d place left", "%(count)d places left", free) % {"count": free}
+    return Mark(word, "good", "circle")
 
 
 def coming_events(user: User) -> list[MarkedEvent]:
@@ -81,9 +106,9 @@ def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[Mar
             event.has_registration = True
             event.marks = _marks_of_people(registrations[post.pk], own_name)
         elif not post.is_open:
-            event.marks = [Mark(pgettext("event", "Registration closed"), "neutral", "circle-minus")]
+            event.marks = [Mark(pgettext("event", "Registration closed"), "neutral", "lock")]
         elif post.pk in full:
-            event.marks = [Mark(pgettext("event", "Full"), "neutral", "circle-minus")]
+            event.marks = [Mark(pgettext("event", "Full"), "neutral", "users")]
             event.invitation = pgettext("short label", "Join waiting list")
         else:
             event.invitation = pgettext("event", "Register")

@@ -1,7 +1,5 @@
 """The content of an event's overview at the desk: its state, its figures, its people and what comes next."""
 
-from typing import NamedTuple
-
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils import timezone
@@ -12,18 +10,11 @@ from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.navigation import Subject
 from news.actions import Action, invitation
 from news.events import door
+from news.events.marks import Mark, state_of
 from news.events.steps import AddAttendee
 from news.inviting import InvitationsSent, invitations_sent
 from news.models import Post, Registration
 from news.writing import mailings_about
-
-
-class EventState(NamedTuple):
-    """The arguments of the template tag `status`."""
-
-    word: str
-    tone: str
-    shape: str = ""
 
 
 def context(request: HttpRequest, post: Post) -> dict[str, object]:
@@ -98,21 +89,11 @@ def _tab(wanted: str, has_list: bool) -> str:
     return "details"
 
 
-def _state(post: Post) -> EventState | None:
+def _state(post: Post) -> Mark | None:
     """Return the state to show beside the title, or None if it is enough to say that the post is not published."""
-    if post.cancelled_at:
-        return EventState(pgettext("event", "Cancelled"), "late", "x")
-    if post.is_hidden:
+    if post.is_hidden and not post.cancelled_at:
         return None
-    if post.is_over:
-        return EventState(pgettext("event", "Over"), "neutral", "check")
-    if post.has_begun:
-        return EventState(pgettext("event", "Under way"), "good", "play")
-    if not post.is_open:
-        return EventState(pgettext("event", "Registration closed"), "neutral", "lock")
-    if post.free_places() == 0:
-        return EventState(pgettext("event", "Full"), "neutral", "users")
-    return EventState(pgettext("event", "Registration open"), "good")
+    return state_of(post)
 
 
 def _hours(post: Post) -> str:

@@ -32,17 +32,19 @@ def event_list(request: HttpRequest) -> HttpResponse:
     """Show the public list of events: the coming ones, soonest first, then the past ones, latest first.
 
     The first page also lists the open calls for partners and the latest closed ones. A logged-in person sees
-    which events they are registered for, and which are full.
+    which events they are registered for.
     """
-    posts = readable_posts(request.user).select_related("member")
+    posts = readable_posts(request.user).for_tiles()
     page = Paginator(posts.agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
+    events = marked_events(page, request.user)
     calls = []
     if page.number == 1:
         calls = [*posts.open_calls(), *posts.closed_calls()[:CLOSED_SHOWN]]
     calendar_url = settings.SITE_URL + reverse("events:calendar")
     context = {
         "page_obj": page,
-        "events": marked_events(page, request.user),
+        "coming": [event for event in events if not event.post.is_over],
+        "past": [event for event in events if event.post.is_over],
         "calls": calls,
         "subscription": f"webcal://{calendar_url.partition('://')[2]}",
     }

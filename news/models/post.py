@@ -10,8 +10,8 @@ from django.contrib.auth.models import AnonymousUser
 from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchVectorField
 from django.db import models
-from django.db.models import Case, Exists, F, Func, OuterRef, Subquery, TextField, Value, When
-from django.db.models.functions import Concat, Greatest, Replace, StrIndex
+from django.db.models import Case, Count, Exists, F, Func, OuterRef, Subquery, TextField, Value, When
+from django.db.models.functions import Coalesce, Concat, Greatest, Replace, StrIndex
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.safestring import SafeString, mark_safe
@@ -33,6 +33,7 @@ from news.kinds import PostKind, flag_fields, kind_of, registered_kinds
 from news.models.call import CallDetails
 from news.models.document import Document
 from news.models.event import EventDetails
+from news.models.registration import Registration
 
 TEXTS = [f"{part}_{language}" for part in ("title", "summary", "body") for language in ("lt", "en")]
 POSTS_ON_MEMBER_PAGE = 5
@@ -80,6 +81,11 @@ class PostQuerySet(SearchQuerySet):
     def in_news(self) -> "PostQuerySet":
         """Exclude the kinds of post that stay out of news lists, the feed and emails (`is_news = False`)."""
         return self.filter(**{kind.flag: False for kind in registered_kinds() if not kind.is_news})
+
+    def for_tiles(self) -> "PostQuerySet":
+        """Load the posts with their members and places taken, so that `news/tile.html` needs no further query."""
+        taken = Registration.objects.coming().filter(post=OuterRef("pk")).values("post").annotate(count=Count("pk"))
+        return self.select_related("member").annotate(places_taken=Coalesce(Subquery(taken.values("count")), 0))
 
     def formerly_at(self, slug: str) -> "PostQuerySet":
         """Return the posts that were once published under this slug and now have a different one.
@@ -259,6 +265,8 @@ class Post(EventDetails, CallDetails):
     corrections = Bilingual()
     # pghistory adds this manager of the post's history rows. They have nothing to do with the event kind.
     events: models.Manager
+    # Only `for_tiles` fills this in.
+    places_taken: int | None = None
 
     class Meta:
         verbose_name = _("post")
@@ -341,6 +349,11 @@ class Post(EventDetails, CallDetails):
     def page_html(self) -> SafeString:
         """Return the post's text as HTML for its own page, with responsive pictures and scrollable tables."""
         return mark_safe(text.for_page(self.html))
+
+    @property
+    def first_picture(self) -> text.ShownPicture | None:
+        """Return the first uploaded picture of the text in the current language, or else of the Lithuanian text."""
+        return text.first_picture(self.body) or text.first_picture(self.body_lt)
 
     @property
     def beginning(self) -> str:
@@ -445,7 +458,10 @@ class Post(EventDetails, CallDetails):
         """Return the number of free places at the event, or None if there is no limit."""
         if not self.places or not self.pk:
             return self.places
-        return max(self.places - self.registrations.coming().count(), 0)
+        taken = self.places_taken
+        if taken is None:
+            taken = self.registrations.coming().count()
+        return max(self.places - taken, 0)
 
     def raise_sequence(self) -> None:
         """Increase the version number of the post's calendar entry. The caller must hold the post's row lock."""

@@ -23,8 +23,12 @@ from cluster_portal.base.uploads.pictures import redrawn
 SMALL_SIDE = 720
 # The longer side of the large file in pixels. It is twice the small copy's, for high-density screens.
 LARGE_SIDE = 2 * SMALL_SIDE
-# At this WebP quality the compression is not visible.
+# The home page shows four small copies, and must stay under 300 KB with them and twelve logos.
+SMALL_BYTES = 40_000
+LARGE_BYTES = 250_000
+# At this WebP quality the compression is not visible. A file gets less only if it would exceed its bytes.
 QUALITY = 82
+SMALL_ENDING = "-small.webp"
 SIZE_IN_NAME = re.compile(r"-(\d+)x(\d+)\.webp\Z")
 
 
@@ -47,18 +51,26 @@ def resize_photo(upload: UploadedFile) -> PhotoFiles:
             code="too_big",
             params={"max": settings.PICTURE_MAX_BYTES // 1024**2},
         )
-    content = redrawn(upload.read(), settings.PICTURE_MAX_BYTES, LARGE_SIDE, QUALITY)
-    width, height = get_image_dimensions(ContentFile(content))
+    large = redrawn(upload.read(), LARGE_BYTES, LARGE_SIDE, QUALITY)
+    width, height = get_image_dimensions(ContentFile(large))
     name = f"{uuid4().hex[:16]}-{width}x{height}.webp"
-    small = None
     if max(required(width), required(height)) > SMALL_SIDE:
-        small = ContentFile(redrawn(content, settings.PICTURE_MAX_BYTES, SMALL_SIDE, QUALITY), name=small_copy(name))
-    return PhotoFiles(ContentFile(content, name=name), small)
+        small = redrawn(large, SMALL_BYTES, SMALL_SIDE, QUALITY)
+        return PhotoFiles(ContentFile(large, name=name), ContentFile(small, name=small_copy(name)))
+    # Phones get this file, so it must be as light as a small copy.
+    if len(large) > SMALL_BYTES:
+        large = redrawn(large, SMALL_BYTES, SMALL_SIDE, QUALITY)
+    return PhotoFiles(ContentFile(large, name=name), None)
 
 
 def small_copy(name: str) -> str:
     """Return the file name or URL of a large photograph's small copy."""
-    return name.replace(".webp", "-small.webp")
+    return name.replace(".webp", SMALL_ENDING)
+
+
+def large_file(name: str) -> str:
+    """Return the name of a photograph's large file, given that of either of its files."""
+    return name.replace(SMALL_ENDING, ".webp")
 
 
 def size_of(name: str) -> tuple[int, int]:

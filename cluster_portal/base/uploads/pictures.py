@@ -65,7 +65,8 @@ def redrawn(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> 
     - Without `side`, the picture keeps its format, and is scaled down if it would exceed `bytes_max`.
     - With `side`, it becomes a PNG without empty margins that fits a square of that many pixels. SVG drawings are
       accepted too. An almost white picture is rejected.
-    - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square.
+    - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square. Its quality is lowered as far
+      as `bytes_max` requires.
 
     Raises ValidationError with a message for the user if the content is not a picture, is damaged or is too large.
     """

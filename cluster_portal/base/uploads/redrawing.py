@@ -16,7 +16,7 @@ from math import sqrt
 from typing import Any
 from xml.etree import ElementTree
 
-from PIL import Image, ImageChops, ImageCms, ImageMath, ImageOps
+from PIL import Image, ImageChops, ImageCms, ImageFilter, ImageMath, ImageOps
 
 SRGB = ImageCms.createProfile("sRGB")
 FORMATS = ("PNG", "JPEG", "WEBP")
@@ -28,6 +28,11 @@ JPEG_PIXELS_MAX = 16 * PIXELS_MAX
 # A progressive JPEG, which no camera writes, has to be unpacked as a whole.
 PROGRESSIVE_PIXELS_MAX = 4 * PIXELS_MAX
 REFUSED = 3
+# A WebP that is too heavy loses quality in these steps. Below the lowest quality it would show blocks, so it is then
+# softened instead, by each of these radii in turn.
+QUALITY_STEP = 12
+QUALITY_MIN = 30
+SOFTENING = (0.5, 0.8, 1.2, 2, 4)
 # A grey of this brightness (out of 255) or more is hard to see on white.
 PALE = 220
 # The SVG elements that contain text. resvg omits flowRoot (Inkscape) and foreignObject (HTML).
@@ -63,14 +68,14 @@ def redrawn(content: bytes, side: int, bytes_max: int, quality: int = 0) -> byte
 
     - If `side` is 0, it keeps its format, and is scaled down only if it would exceed `bytes_max`.
     - With `side`, it becomes a PNG without empty margins that fits a square of that many pixels. It may be an SVG.
-    - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square.
+    - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square and `bytes_max`.
     """
     if is_drawing(content):
         content = drawn(content, 2 * side)
     picture, kind = read_picture(content, side)
     if side and quality:
         picture.thumbnail((side, side))
-        return encoded(picture, "WEBP", quality=quality)
+        return webp_within(picture, bytes_max, quality)
     if side:
         picture = without_margins(picture)
         picture.thumbnail((side, side))
@@ -83,6 +88,20 @@ def redrawn(content: bytes, side: int, bytes_max: int, quality: int = 0) -> byte
             return result
         shrink = 0.9 * sqrt(bytes_max / len(result))
         picture = picture.resize((max(1, int(picture.width * shrink)), max(1, int(picture.height * shrink))))
+
+
+def webp_within(picture: Image.Image, bytes_max: int, quality: int) -> bytes:
+    """Return the best WebP of the picture within `quality` and `bytes_max`, or else the lightest one tried."""
+    result = encoded(picture, "WEBP", quality=quality)
+    while len(result) > bytes_max and quality > QUALITY_MIN:
+        quality = max(quality - QUALITY_STEP, QUALITY_MIN)
+        result = encoded(picture, "WEBP", quality=quality, alpha_quality=quality)
+    for radius in SOFTENING:
+        if len(result) <= bytes_max:
+            break
+        softer = picture.filter(ImageFilter.GaussianBlur(radius))
+        result = encoded(softer, "WEBP", quality=quality, alpha_quality=quality)
+    return result
 
 
 def is_drawing(content: bytes) -> bool:

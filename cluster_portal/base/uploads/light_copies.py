@@ -1,0 +1,58 @@
+"""Light copies of stored pictures that are too heavy for a page. They are made on request, and kept only in memory.
+
+A logo is stored as a PNG, which the API offers to other sites. The small copies of photographs had no limit on their
+bytes up to release 1.1.0. Both are the output of `redrawing.py` and not what somebody uploaded, so they can be decoded
+without the restricted subprocess.
+"""
+
+from functools import lru_cache
+from io import BytesIO
+from typing import IO
+
+from django.core.files.storage import default_storage
+from PIL import Image
+
+from cluster_portal.base.uploads.photos import QUALITY, SMALL_BYTES, SMALL_ENDING
+from cluster_portal.base.uploads.redrawing import FORMATS, webp_within
+
+# The name of a logo's light copy is that of the logo with this suffix.
+LOGO_SUFFIX = ".webp"
+# The largest width and height in pixels. It is twice what pages show, for high-density screens.
+LOGO_BOX = (360, 128)
+LOGO_BYTES = 4_000
+
+
+def open_picture(name: str) -> IO[bytes]:
+    """Open the stored picture with this name, or its light copy. Raises OSError if it is missing or damaged."""
+    logo = name.removesuffix(LOGO_SUFFIX)
+    if name.startswith("logos/") and logo != name and "." in logo:
+        # The copy in memory must not outlive a deleted logo.
+        if not default_storage.exists(logo):
+            raise FileNotFoundError(logo)
+        return BytesIO(_light_logo(logo))
+    file = default_storage.open(name)
+    if name.endswith(SMALL_ENDING) and file.size > SMALL_BYTES:
+        file.close()
+        return BytesIO(_light_photo(name))
+    return file
+
+
+@lru_cache(maxsize=512)
+def _light_logo(name: str) -> bytes:
+    """Return a stored logo as a small WebP. It is put on white, as on every page, because transparency is heavy."""
+    logo = _decoded(name)
+    logo.thumbnail(LOGO_BOX)
+    on_white = Image.alpha_composite(Image.new("RGBA", logo.size, "white"), logo)
+    return webp_within(on_white, LOGO_BYTES, QUALITY)
+
+
+@lru_cache(maxsize=64)
+def _light_photo(name: str) -> bytes:
+    """Return the stored small copy of a photograph within the bytes that a new one may have."""
+    return webp_within(_decoded(name), SMALL_BYTES, QUALITY)
+
+
+def _decoded(name: str) -> Image.Image:
+    """Return the pixels of a stored picture."""
+    with default_storage.open(name) as file:
+        return Image.open(file, formats=FORMATS).convert("RGBA")
