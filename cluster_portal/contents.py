@@ -96,6 +96,8 @@ import news.events.start_page
 import news.involvement
 import news.mail_kinds
 import news.mistakes
+import news.pages.links
+import news.pages.start_page
 import news.permissions
 import news.proposals.mail_kinds
 import news.proposals.privacy
@@ -188,6 +190,7 @@ def register_start_page() -> None:
         *news.start_page.NEW,
         *news.events.start_page.NEW,
         *news.calls.start_page.NEW,
+        *news.pages.start_page.NEW,
         *members.desk.start_page.NEW,
     ]
 
@@ -201,7 +204,7 @@ def register_desk_navigation() -> None:
             Page(_("Events"), "admin:news_post_events", news.permissions.may_manage_posts),
             Page(_("Calls"), "admin:news_post_calls", news.permissions.may_manage_posts),
         ],
-        "news": [Post],
+        "news": [Post, Page(_("Pages"), "admin:news_post_pages", news.permissions.may_manage_posts)],
         "mail": [Mailing, OutgoingMail],
         "reports": [
             Page(_("Yearly report"), "admin:report-year", cluster_portal.reports.access.may_see),
@@ -382,6 +385,7 @@ def register_emails() -> None:
 def register_public_pages() -> None:
     """Register the data that apps add to public pages, and the scheduled changes that invalidate the page cache."""
     current.READ_ALONG["events_are_for_members"] = cluster_portal.pages.context.events_are_for_members
+    current.READ_ALONG["linked_pages"] = news.pages.links.linked_pages
     members.directory.member_page.FACTS |= {
         "decision": lambda member, reader: applications.member_facts.decision(member),
         "posts": Post.objects.newest_about,

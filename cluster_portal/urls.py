@@ -52,6 +52,7 @@ from members.people.access_pages import access_request, invitation
 from members.privacy.download import my_data
 from members.privacy.erasure import ask_erasure
 from news.document_list import documents
+from news.views import post_detail
 
 for_members_urls: list[URLPattern | URLResolver] = [
     path("", for_members, name="for-members"),
@@ -113,6 +114,7 @@ urlpatterns = [
         path(pgettext_lazy("url", "certificate/<slug:code>/"), certificate, name="certificate"),
         path(pgettext_lazy("url", "certificate/<slug:code>/pdf/"), certificate_pdf, name="certificate-pdf"),
         path(pgettext_lazy("url", "news/"), include("news.urls")),
+        path("p/<slug:slug>/", post_detail, name="page"),
         path(pgettext_lazy("url", "events/"), include("news.events.urls")),
         path(pgettext_lazy("url", "applications/"), include("applications.urls")),
         path(pgettext_lazy("url", "ballots/"), include((ballot_urls, "ballots"))),

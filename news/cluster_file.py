@@ -9,27 +9,33 @@ from django.utils import timezone
 from cluster_portal.base.dates import day_or_moment_to_come
 from cluster_portal.identity.cluster_file import TYPE_FAULTS, File, Table
 from members.models import Member
-from news.models import Post
+from news.models import TEXTS, Post
 
 # The file gives only the day of a post, so this is used as its time.
 NOON = time(12)
 
 
 class PostsTable(Table):
-    """Loads published posts. The key of each entry is the post's slug."""
+    """Loads published news and pages. The key of each entry is the post's slug."""
 
     name = "posts"
     model = Post
-    fields = ("title_lt", "title_en", "summary_lt", "summary_en", "body_lt", "body_en")
+    fields = (*TEXTS, "linked_from", "position", "short_title_lt", "short_title_en")
     notes = {"published_on": date, "member": str}
     refers_to = {"member": ("members", "founders")}
 
     def record(self, key: str, entry: dict[str, Any], file: File) -> Post:
         """Build an unsaved, published post with the slug `key` from an entry of the cluster's data file.
 
-        Raise ValidationError if the entry's `published_on` is missing or invalid.
+        An entry with the key `linked_from` is a page, and needs no date. For news, raise ValidationError if
+        `published_on` is missing or invalid.
         """
         post = super().record(key, entry, file)
+        post.slug = key
+        post.status = Post.Status.PUBLISHED
+        post.is_page = "linked_from" in entry
+        if post.is_page:
+            return post
         day = entry.get("published_on")
         if day is None:
             raise ValidationError({"published_on": str(TYPE_FAULTS[date])})
@@ -38,8 +44,6 @@ class PostsTable(Table):
         except ValidationError as error:
             raise ValidationError({"published_on": error}) from error
         post.published_at = datetime.combine(day, NOON, timezone.get_default_timezone())
-        post.slug = key
-        post.status = Post.Status.PUBLISHED
         return post
 
     def save(self, record: Post, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:

@@ -1,4 +1,4 @@
-"""The desk's lists of events and of calls. Plain news is in the admin's own list."""
+"""The desk's lists of events, of calls and of pages. Plain news is in the admin's own list."""
 
 from collections.abc import Mapping
 from typing import cast
@@ -34,14 +34,15 @@ def _found_posts(request: HttpRequest) -> PostQuerySet:
 
 
 class KindLists(DeskAdmin):
-    """The part of `PostAdmin` that lists events and calls."""
+    """The part of `PostAdmin` that lists events, calls and pages."""
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs of the two lists."""
+        """Add the URLs of the three lists."""
         wrap = self.admin_site.admin_view
         return [
             path("events/", wrap(self.events_view), name="news_post_events"),
             path("calls/", wrap(self.calls_view), name="news_post_calls"),
+            path("pages/", wrap(self.pages_view), name="news_post_pages"),
             *super().get_urls(),
         ]
 
@@ -68,6 +69,15 @@ class KindLists(DeskAdmin):
         current = {_("Open calls"): announced.open_calls(), _("Drafts"): calls.filter(IS_DRAFT)}
         past = announced.closed_calls()
         return self.show_list(request, "admin/news/post/calls.html", _("Calls"), current, _("Closed calls"), past)
+
+    def pages_view(self, request: HttpRequest) -> HttpResponse:
+        """List the pages of the menu and those of the footer in their order, and then the other pages."""
+        pages = _found_posts(request).pages()
+        places = (Post.LinkedFrom.MENU, Post.LinkedFrom.FOOTER)
+        linked = {str(place.label): pages.filter(linked_from=place) for place in places}
+        nowhere = Post.LinkedFrom.NOWHERE
+        others = pages.filter(linked_from=nowhere)
+        return self.show_list(request, "admin/news/post/pages.html", _("Pages"), linked, str(nowhere.label), others)
 
     def show_list(
         self,

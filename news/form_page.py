@@ -78,23 +78,26 @@ class FormPage(DeskAdmin):
             text_fields.append("removed_files")
         text_fields += ["new_files", "members_only"]
 
+        only_kind = kind_in_form(request, obj)
+        is_news = only_kind is None or only_kind.is_news
+        english_fields = ["title_en", "summary_en", "body_en", "picture_alt_en"]
         more_fields = ["slug"]
-        if may_choose_member(request.user):
+        if is_news and may_choose_member(request.user):
             more_fields.insert(0, "member")
 
         fieldsets: list[tuple[Any, Any]] = []
-        if only_kind := kind_in_form(request, obj):
+        if only_kind:
             fieldsets.append((None, {"fields": ["title_lt", *only_kind.form_rows(), *text_fields]}))
+            english_fields[1:1] = only_kind.english_form_fields
             more_fields += later_fields(only_kind, obj)
         else:
             fieldsets.append((None, {"fields": ["title_lt", *text_fields]}))
             for kind in registered_kinds():
-                fields = kind.form_fields + later_fields(kind, obj)
+                fields = kind.form_fields + kind.english_form_fields + later_fields(kind, obj)
                 fieldsets.append((None, {"fields": fields, "classes": ["desk-optional"]}))
 
-        english_fields = ["title_en", "summary_en", "body_en", "picture_alt_en"]
         fieldsets.append((_("English"), {"fields": english_fields, "classes": ["collapse"]}))
-        if may_have_been_read(obj):
+        if is_news and may_have_been_read(obj):
             correction_fields = ["corrections_lt", "corrections_en"]
             fieldsets.append((_("Corrections"), {"fields": correction_fields, "classes": ["collapse"]}))
         fieldsets.append((_("More"), {"fields": more_fields, "classes": ["collapse"]}))

@@ -64,6 +64,7 @@ class PostForm(EditForm):
             "corrections_en",
             "members_only",
             *(name for kind in registered_kinds() for name in kind.form_fields + kind.later_form_fields),
+            *(name for kind in registered_kinds() for name in kind.english_form_fields),
             "member",
             # The slug is cleaned last, because cleaning it locks the table.
             "slug",
@@ -74,6 +75,8 @@ class PostForm(EditForm):
             "body_lt": _("Text"),
             "is_event": _("People can come: an event with registration"),
             "is_call": _("Members can answer: a call for partners"),
+            "is_page": _("It has no date: a page of the website"),
+            "short_title_lt": _("Short title"),
             "is_closed_early": _("Close the call before its last day"),
         }
         widgets = {
@@ -121,6 +124,8 @@ class PostForm(EditForm):
         self.kinds = [kind for kind in registered_kinds() if kind.flag in self.fields]
         if self.only_kind and self.kinds:
             self.fix_flag(self.only_kind.flag)
+            for name, hint in self.only_kind.help_texts.items():
+                self.fields[name].help_text = hint
         self.fields["slug"].required = False
         for name in ("body_lt", "body_en"):
             self.fields[name].validators += [refuse_foreign_pictures, refuse_missing]
@@ -203,10 +208,10 @@ class PostForm(EditForm):
         return cleaned
 
     def check_kind(self, data: dict[str, Any]) -> None:
-        """Add form errors if the post is both an event and a call, or if its event or call fields are invalid."""
+        """Add form errors if the post has more than one kind, or if the fields of its kind are invalid."""
         ticked = [kind for kind in self.kinds if data[kind.flag]]
         if len(ticked) > 1:
-            self.add_error(ticked[-1].flag, gettext("A post is either an event or a call. Untick one of the two."))
+            self.add_error(ticked[-1].flag, gettext("A post is an event, a call or a page. Tick only one of them."))
         for kind in self.kinds:
             if self.errors.keys().isdisjoint(kind.form_fields):
                 for name, message in kind.validate(data, self.instance).items():

@@ -86,7 +86,7 @@ def _project_entries(member: Member) -> list[Entry]:
 
 def _posts() -> QuerySet:
     """Return the published posts, each dated by its publication."""
-    return Post.objects.live().annotate(at=F("published_at"))
+    return Post.objects.live().in_news().annotate(at=F("published_at"))
 
 
 def _posts_turnout(member: Member, since: datetime) -> Turnout:
@@ -96,7 +96,8 @@ def _posts_turnout(member: Member, since: datetime) -> Turnout:
 
 def _post_entries(member: Member) -> list[Entry]:
     """Return an entry for each published post about the member."""
-    return [_entry(post, post.published_at, "newspaper", _("Post published:")) for post in member.posts.live()]
+    posts = member.posts.live().in_news()
+    return [_entry(post, post.published_at, "newspaper", _("Post published:")) for post in posts]
 
 
 def _turnout(rows: QuerySet, since: datetime, out_of: int = 0) -> Turnout:

@@ -1,4 +1,4 @@
-"""The kinds of post: ordinary news, events and calls for partners.
+"""The kinds of post: ordinary news, events, calls for partners and pages.
 
 All posts share one table, in which each kind but news has a boolean column, its flag. Shared code does not test the
 flags. It asks `post.kind`, an instance of one of the classes that `KINDS` lists.
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 KINDS = [
     "news.events.kind.EventKind",
     "news.calls.kind.CallKind",
+    "news.pages.kind.PageKind",
 ]
 
 
@@ -49,7 +50,7 @@ class PostKind:
     flag: ClassVar[str]
 
     def __init__(self, post: "Post") -> None:
-        """Wrap the post for which this object supplies the behaviour of its kind (news, event or call)."""
+        """Wrap the post for which this object supplies the behaviour of its kind (news, event, call or page)."""
         self.post = post
 
     # The form at the desk
@@ -60,6 +61,10 @@ class PostKind:
     form_fields: ClassVar[tuple[str, ...]] = ()
     # Further fields, which are shown only once the post has appeared.
     later_form_fields: ClassVar[tuple[str, ...]] = ()
+    # Further fields, which belong to the form's English section.
+    english_form_fields: ClassVar[tuple[str, ...]] = ()
+    # The hints that the kind's own form shows instead of the usual ones, by field name.
+    help_texts: ClassVar["Mapping[str, StrOrPromise]"] = {}
 
     @classmethod
     def form_rows(cls) -> Sequence[str | tuple[str, str]]:
@@ -118,18 +123,21 @@ class PostKind:
         published_on = ""
         if post.status != post.Status.DRAFT:
             published_on = date_format(localdate(post.published_at), "DATE_FORMAT")
-        readers = _("Everyone")
-        if post.members_only:
-            readers = _("Members only")
         member_label = _("about the member")
         if post.is_from_member:
             member_label = _("From the member")
         return [
-            (_("Readers"), readers),
+            (_("Readers"), self.readers()),
             (_("Publication day"), published_on),
             (member_label, post.member),
             (_("Proposed by"), post.author),
         ]
+
+    def readers(self) -> "StrOrPromise":
+        """Return who may read the post, in a word or two."""
+        if self.post.members_only:
+            return _("Members only")
+        return _("Everyone")
 
     def desk_summary(self) -> str | datetime | None:
         """Return the value for the "event or call" column in the admin's list of posts, or None for plain news."""
@@ -138,6 +146,11 @@ class PostKind:
     # Publishing
 
     unpublishing_note = _("You can unpublish it at any time, but emails already sent cannot be recalled.")
+    # The sentences that the coordinator reads before unpublishing the post.
+    unpublishing_effects: ClassVar["tuple[StrOrPromise, ...]"] = (
+        _("It disappears from the site and the feed at once, and is a draft again; nothing of it is lost."),
+        _("Emails about it that have not been sent yet will be cancelled."),
+    )
 
     def publishing_notes(self) -> list[str]:
         """Return the sentences that the coordinator should read before publishing the post."""
@@ -153,10 +166,13 @@ class PostKind:
 
     # Public pages
 
-    # Whether posts of this kind appear in the lists of news, the feed and the news API, and are emailed.
+    # Whether posts of this kind appear in the lists of news, the feed and the news API, and are emailed. Other posts
+    # have no date, no dated corrections and no member that they are about.
     is_news: ClassVar[bool] = True
     # The name of the URL of the post's page. Its only argument is the slug.
     url_name: ClassVar[str] = "news:detail"
+    # The template of the post's page.
+    template: ClassVar[str] = "news/detail.html"
     # The list that the post's page links to above its title, and that the menu highlights.
     list_url_name: ClassVar[str] = "news:list"
     list_title: ClassVar["StrOrPromise"] = _("News")
@@ -177,7 +193,7 @@ class PostKind:
         return {}
 
     def linked_data(self) -> list[dict[str, Any]]:
-        """Return the schema.org objects that the post's page embeds in addition to the article."""
+        """Return the schema.org objects that the post's page embeds, in addition to the article if it is news."""
         return []
 
     def listed_at(self) -> datetime:
@@ -276,10 +292,9 @@ def flag_fields() -> list[str]:
 
 
 def kind_of(post: "Post") -> PostKind:
-    """Return the object that supplies the post's behaviour as an event, a call for partners or plain news.
+    """Return the object that supplies the post's behaviour as an event, a call for partners, a page or plain news.
 
-    The post's `is_event` or `is_call` flag decides. Both the form and a database constraint refuse a post that has
-    both.
+    The post's flag decides. Both the form and database constraints refuse a post that has more than one.
     """
     for kind in registered_kinds():
         if getattr(post, kind.flag):

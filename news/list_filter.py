@@ -54,11 +54,12 @@ class StateFilter(admin.SimpleListFilter):
         if not asks_for_any_kind(request):
             elsewhere = [kind for kind in registered_kinds() if kind.desk_list_url_name != NewsKind.desk_list_url_name]
             return posts.filter(**{kind.flag: False for kind in elsewhere})
+        news = posts.in_news()
         choices = {
-            "draft": posts.filter(status=Post.Status.DRAFT),
-            "scheduled": posts.scheduled(),
-            "published": posts.live(),
-            "members": posts.filter(members_only=True),
+            "draft": news.filter(status=Post.Status.DRAFT),
+            "scheduled": news.scheduled(),
+            "published": news.live(),
+            "members": news.filter(members_only=True),
             "projects": posts.joint_projects(),
         }
         for kind in registered_kinds():

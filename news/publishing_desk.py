@@ -61,8 +61,8 @@ class PublishingPages(DeskAdmin):
         """Show the confirmation page for publishing the posts. On POST, publish them or send the user a test email."""
         posts = _selected_posts(request)
         step = PublishStep(submitted_data(request), posts, may_email_all=may_email_all_members(request.user))
-        if TEST_BUTTON in request.POST:
-            _send_test_emails(request, posts)
+        if TEST_BUTTON in request.POST and posts.in_news().exists():
+            _send_test_emails(request, posts.in_news())
         return self.run_step(request, step)
 
     def unpublish_view(self, request: HttpRequest) -> HttpResponse:

@@ -281,10 +281,8 @@ class UnpublishStep(PostsStep):
 
     def preview(self) -> Preview:
         """Describe what unpublishing does, and how many people have already been emailed."""
-        sentences = [
-            gettext("It disappears from the site and the feed at once, and is a draft again; nothing of it is lost."),
-            gettext("Emails about it that have not been sent yet will be cancelled."),
-        ]
+        effects = [str(effect) for post in self.posts for effect in post.kind.unpublishing_effects]
+        sentences = list(dict.fromkeys(effects))
         sent = 0
         for post in self.posts:
             sent += emails.mails_about(post).filter(status=OutgoingMail.Status.SENT).values("to").distinct().count()
@@ -302,12 +300,19 @@ class UnpublishStep(PostsStep):
         drafts, cancelled_emails = publishing.take_back(self.posts)
         if not drafts:
             self.message_level = messages.WARNING
+        if _is_one_page(drafts):
+            return gettext("The page is a draft again.")
         message = ngettext("%(count)d post is a draft again.", "%(count)d posts are drafts again.", len(drafts))
         sentences = [message % {"count": len(drafts)}]
         if cancelled_emails:
             message = ngettext("%(count)d email was cancelled.", "%(count)d emails were cancelled.", cancelled_emails)
             sentences.append(message % {"count": cancelled_emails})
         return " ".join(sentences)
+
+
+def _is_one_page(posts: Sequence[Post]) -> bool:
+    """Return whether a step concerns a single post that is not news, which its messages call a page."""
+    return len(posts) == 1 and not posts[0].kind.is_news
 
 
 def is_usually_sent_to_all_members(post: Post) -> bool:
@@ -368,6 +373,8 @@ def describe_published(posts: Sequence[Post], at: datetime | None) -> str:
     )
     if at:
         message = ngettext("%(count)d post will appear on %(time)s.", "%(count)d posts will appear on %(time)s.", count)
+        if _is_one_page(posts):
+            message = gettext("The page will appear on %(time)s.")
         sentences = [message % {"count": count, "time": date_format(timezone.localtime(at), "DATETIME_FORMAT")}]
         if email_count:
             sentences.append(gettext("Emails will be sent then."))

@@ -1,6 +1,6 @@
 """What posts add to the desk's start page: things to do, coming dates, the menu "New", and records for its search.
 
-Events and calls have modules of their own.
+Events, calls and pages have modules of their own.
 """
 
 from django.db.models import Q, QuerySet, Value
@@ -80,7 +80,7 @@ DATES = [
     Source(
         name="posts-scheduled",
         title=_("Appears in the news"),
-        records=lambda user: Post.objects.scheduled(),
+        records=lambda user: Post.objects.scheduled().in_news(),
         page=POST_PAGE,
         label=TITLE,
         moment="published_at",
@@ -101,7 +101,7 @@ NEW = [
 SEARCHED = [
     Source(
         name="posts",
-        title=_("News, calls and events"),
+        title=_("News, calls, events and pages"),
         records=search_posts,
         page=POST_PAGE,
         label=TITLE,

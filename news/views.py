@@ -62,7 +62,7 @@ def post_detail(request: HttpRequest, slug: str) -> HttpResponse:
         # The old slug may be used again, and the next visitor may not be allowed to read the post.
         add_never_cache_headers(response)
         return response
-    return render(request, "news/detail.html", post_context(post, request.user))
+    return render(request, post.kind.template, post_context(post, request.user))
 
 
 @login_not_required
@@ -115,6 +115,8 @@ def linked_data(post: Post, member: Member | None) -> list[dict[str, Any]]:
 
     `member` is the member that the article is about, if any.
     """
+    if not post.kind.is_news:
+        return post.kind.linked_data()
     page_url = settings.SITE_URL + post.get_absolute_url()
     properties = {
         "@type": "NewsArticle",

@@ -146,6 +146,7 @@ TABLE = {
     "search": ALL,
     "news:list": ALL,
     "news:detail": ALL,
+    "page": ALL,
     "news:detail, for members": FOR_MEMBERS,
     "news:file": ALL,
     "news:file, for members": FOR_MEMBERS,
@@ -462,6 +463,7 @@ def create_records() -> World:
     person["former coordinator"].refresh_from_db()
 
     Post.objects.create(slug="naujiena", title_lt="Naujiena", body_lt="Tekstas", status="published")
+    Post.objects.create(slug="projektai", title_lt="Projektai", body_lt="Tekstas", status="published", is_page=True)
     proposed = proposal(member, person["editor"], picture=picture())
     hidden = factories.event("juodrastis", status="draft")
     event = factories.event()
@@ -506,6 +508,7 @@ def create_records() -> World:
         "certificate-pdf": [certificate.token],
         "proposals:edit": [proposed.pk],
         "proposals:withdraw": [proposed.pk],
+        "page": ["projektai"],
         "news:detail": ["naujiena"],
         "news:detail, for members": [inner_call.slug],
         "news:file": [factories.document(call).pk],

@@ -81,11 +81,11 @@ def evidence(year: int) -> list[ReportRow]:
         ),
         count_row(_("Founders’ decisions with minutes"), Application.objects.all(), minutes__isnull=False),
         count_row(
-            _("News posts in the last year"), Post.objects.live(), "&state=published", published_at__gte=year_ago
+            _("News posts in the last year"), Post.objects.live().in_news(), "&state=published", published_at__gte=year_ago
         ),
         count_row(
             _("News posts in English as well"),
-            Post.objects.live(),
+            Post.objects.live().in_news(),
             "&state=published",
             published_at__gte=year_ago,
             title_en__gt="",

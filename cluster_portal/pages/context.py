@@ -1,5 +1,7 @@
 """The context processor that adds the portal's variables to every template."""
 
+from typing import cast
+
 from django.conf import settings
 from django.contrib.auth.models import AnonymousUser
 from django.db.models import Subquery
@@ -13,12 +15,15 @@ from applications.models import Application
 from cluster_portal.base.addresses import address
 from cluster_portal.identity.current import cached_identity
 from members.directory.picture import SIZE
+from members.models import User
 from members.permissions import Roles
 from news.models import Post
+from news.pages.links import PageLinks, links_from
 
 
 def portal(request: HttpRequest) -> dict:
     """Return the variables that every template may use, such as the cluster's identity and the user's roles."""
+    roles = SimpleLazyObject(lambda: Roles(_user_of(request)))
     return {
         "cluster": cached_identity(),
         "demo": settings.DEMO,
@@ -30,8 +35,21 @@ def portal(request: HttpRequest) -> dict:
         "shared_picture": (address("picture"), *SIZE),
         "has_events": SimpleLazyObject(lambda: _has_events(request)),
         "has_applications": SimpleLazyObject(lambda: Application.objects.shown_to(request.user).exists()),
-        "roles": SimpleLazyObject(lambda: Roles(request.user)),
+        "roles": roles,
+        "page_links": SimpleLazyObject(lambda: _page_links(cast(Roles, roles))),
     }
+
+
+def _user_of(request: HttpRequest) -> User | AnonymousUser:
+    """Return the request's user. A request that was rejected before the authentication middleware has none."""
+    return getattr(request, "user", AnonymousUser())
+
+
+def _page_links(roles: Roles) -> PageLinks:
+    """Return the menu's and the footer's links to the pages that a user with these roles may read."""
+    # The identity's query annotates this value (see READ_ALONG in identity/current.py).
+    rows = getattr(cached_identity(), "linked_pages", [])
+    return links_from(rows, is_for_member=roles.may_read_for_members)
 
 
 def _language_links(request: HttpRequest) -> list[tuple[str, str, str, bool]]:
@@ -63,6 +81,5 @@ def _has_events(request: HttpRequest) -> bool:
         return False
     if not members_only:
         return True
-    # A request that was rejected before the authentication middleware has no user.
-    user = getattr(request, "user", AnonymousUser())
+    user = _user_of(request)
     return user.is_authenticated and Post.objects.visible_to(user).events_and_calls().exists()

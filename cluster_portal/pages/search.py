@@ -73,6 +73,7 @@ def search(request: HttpRequest) -> HttpResponse:
             "documents": found_documents[:DOCUMENTS_SHOWN],
             "has_more_documents": len(found_documents) > DOCUMENTS_SHOWN,
             "posts": found_posts,
+            "has_pages": any(not post.kind.is_news for post in found_posts),
             "page_obj": page,
             "words": words,
             "did_you_mean": did_you_mean,

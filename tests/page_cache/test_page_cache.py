@@ -371,6 +371,7 @@ def test_the_public_pages_are_these_and_no_others():
         "members:detail": set(),
         "news:list": {"page"},
         "news:detail": set(),
+        "page": set(),
         "news:feed": set(),
         "events:list": {"page"},
         "events:calendar": set(),

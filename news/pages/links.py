@@ -1,0 +1,75 @@
+"""The links to pages in the site's menu and footer.
+
+Every page of the portal shows them, so they are read along with the cluster's identity, without a query of their own.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+
+from django.contrib.postgres.expressions import ArraySubquery
+from django.db.models.functions import JSONObject
+from django.urls import reverse
+from django.utils.text import Truncator
+from django.utils.translation import get_language
+
+from news.models import Post
+from news.pages.kind import PageKind
+
+# A link is labelled with the first of these fields that is filled in. The end of a field's name is its language.
+TITLE_FIELDS = {
+    "lt": ("short_title_lt", "title_lt"),
+    "en": ("short_title_en", "title_en", "short_title_lt", "title_lt"),
+}
+TITLE_LENGTH_MAX = 40
+# The room that a wide screen's bar has beside a visitor's fixed entries, and the gap before an entry, in characters.
+ROOM_IN_BAR = 24
+GAP = 3
+
+
+@dataclass(frozen=True)
+class PageLink:
+    """A link to a page. `language` is that of the title."""
+
+    title: str
+    language: str
+    url: str
+
+
+@dataclass(frozen=True)
+class PageLinks:
+    """The links that one reader gets, in the coordinator's order."""
+
+    menu: Sequence[PageLink]
+    footer: Sequence[PageLink]
+
+    @property
+    def fit_in_bar(self) -> bool:
+        """Return whether the menu's links are few and short enough to stand beside a visitor's fixed entries."""
+        return sum(GAP + len(link.title) for link in self.menu) <= ROOM_IN_BAR
+
+
+def linked_pages() -> ArraySubquery:
+    """Return a subquery for the rows that `links_from` needs. They include the pages for members only."""
+    names = ("slug", "linked_from", "members_only", *TITLE_FIELDS["en"])
+    pages = Post.objects.live().pages().exclude(linked_from=Post.LinkedFrom.NOWHERE)
+    return ArraySubquery(pages.values(row=JSONObject(**{name: name for name in names})))
+
+
+def links_from(rows: Iterable[Mapping[str, object]], *, is_for_member: bool) -> PageLinks:
+    """Turn the result of `linked_pages` into links. Those to pages for members only need `is_for_member`."""
+    readable = [row for row in rows if is_for_member or not row["members_only"]]
+    return PageLinks(
+        menu=[_link(row) for row in readable if row["linked_from"] == Post.LinkedFrom.MENU],
+        footer=[_link(row) for row in readable if row["linked_from"] == Post.LinkedFrom.FOOTER],
+    )
+
+
+def _link(row: Mapping[str, object]) -> PageLink:
+    """Return the link to one page, in the current language as far as the page is translated."""
+    fields = TITLE_FIELDS.get(get_language(), TITLE_FIELDS["lt"])
+    field = next((name for name in fields if row[name]), "title_lt")
+    return PageLink(
+        title=Truncator(str(row[field])).chars(TITLE_LENGTH_MAX),
+        language=field.rpartition("_")[2],
+        url=reverse(PageKind.url_name, args=[row["slug"]]),
+    )
