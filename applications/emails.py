@@ -14,6 +14,7 @@ from django.utils import timezone
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
+from applications import welcome
 from applications.models import Application, Colleague, DecisionRule
 from applications.vote_links import VoteLink
 from cluster_portal.desk.permissions import DeskArea
@@ -147,7 +148,7 @@ def member_admitted(
     """
     welcomed, *others = admission_recipients(application)
     about = {"post": post, "member": member}
-    queue(application, "member_welcome", [welcomed], about, key=post.topic, put=put)
+    queue(application, "member_welcome", [welcomed], {**about, "event": welcome.next_event()}, key=post.topic, put=put)
     queue(application, "member_announcement", others, about, key=post.topic, put=put, words=words)
 
 

@@ -10,6 +10,7 @@ from django.utils.functional import Promise, lazy
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
+from applications import welcome
 from applications.models import Application, ClosingReason, Section, Status, Vote
 from applications.models.application import FOR_APPLICANT
 from applications.models.rule import voting_time
@@ -170,6 +171,21 @@ TITLE = text_placeholder("title", _("the news post’s title"), _("Example joins
 SUMMARY = text_placeholder(
     "summary", _("the news post’s summary; may be empty"), _("Makes precision metal parts."), "post.summary"
 )
+WHAT_NEXT = (
+    Placeholder(
+        "next_event",
+        _("a sentence about the next event with free places; may be empty"),
+        _("Come to our next event, “Factory visit”: 14 May 2027, 10:00–12:00."),
+        welcome.event_sentence,
+    ),
+    link_placeholder("event", _("link: that event; may be empty"), welcome.event_path),
+    Placeholder(
+        "whom_to_call",
+        _("a sentence with the cluster’s contact person, phone and email; may be empty"),
+        _("If you have questions, the coordinator will help you: info@example.org."),
+        welcome.contact_sentence,
+    ),
+)
 FOUNDER = text_placeholder("founder", _("the founder in whose name the vote is cast"), _("Founder"), "founder.name")
 ABOUT = Placeholder(
     "about",
@@ -313,6 +329,7 @@ KINDS = [
         MY_ORGANISATION,
         MEMBER,
         POST,
+        *WHAT_NEXT,
         comes_first=True,
     ),
     kind(

@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.identity.current import identity
+from cluster_portal.identity.contact import contact_url
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import context_value, link_placeholder, main_link, text_placeholder, view_path
@@ -152,7 +153,7 @@ NOTICE = (
     ),
 )
 # This is where to turn if somebody else has taken over the account. That page always shows a contact email address.
-CONTACTS = link_placeholder("contacts", _("link: the coordinator’s contacts"), view_path("personal-data"))
+CONTACTS = link_placeholder("contacts", _("link: the coordinator’s contacts"), lambda context: contact_url())
 REASON = text_placeholder("reason", _("the reason"), _("The member asked for it."), "reason", required=True)
 PAGE = main_link(_("link: the member’s page"), view_path("members:detail", "member.slug"))
 DAY = text_placeholder("day", _("from which day"), _("14 May 2027"), "day")

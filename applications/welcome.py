@@ -1,0 +1,47 @@
+"""What the welcome email tells a new member to do next: come to an event, and call if anything is unclear."""
+
+from django.utils.translation import gettext as _
+
+from cluster_portal.identity.current import identity
+from cluster_portal.mail.kinds import Context
+from news.models import Post
+
+
+def next_event() -> Post | None:
+    """Return the soonest event at which a member can still get a place, or None. It may be for members only."""
+    for event in Post.objects.live().upcoming():
+        if event.is_open and event.free_places() != 0:
+            return event
+    return None
+
+
+def event_sentence(context: Context) -> str:
+    """Return the sentence that invites to the email's `event`, or an empty string if there is none."""
+    event = context["event"]
+    if event is None:
+        return ""
+    return _("Come to our next event, “%(title)s”: %(when)s.") % {"title": event.title, "when": event.when}
+
+
+def event_path(context: Context) -> str:
+    """Return the path of the email's `event`, or an empty string if there is none."""
+    event = context["event"]
+    if event is None:
+        return ""
+    return event.url_for_readers
+
+
+def contact_sentence(context: Context) -> str:
+    """Return the sentence that says whom to call or write to, or an empty string if the cluster has not said how."""
+    cluster = identity()
+    ways = []
+    if cluster.contact_phone:
+        ways.append(cluster.contact_phone.as_international)
+    if cluster.contact_email:
+        ways.append(cluster.contact_email)
+    if not ways:
+        return ""
+    if not cluster.contact_person:
+        return _("If you have questions, the coordinator will help you: %(ways)s.") % {"ways": ", ".join(ways)}
+    sentence = _("If you have questions, %(name)s will help you: %(ways)s.")
+    return sentence % {"name": cluster.contact_person, "ways": ", ".join(ways)}
