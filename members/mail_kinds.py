@@ -9,8 +9,8 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.identity.current import identity
 from cluster_portal.identity.contact import contact_url
+from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import context_value, link_placeholder, main_link, text_placeholder, view_path

@@ -81,7 +81,10 @@ def evidence(year: int) -> list[ReportRow]:
         ),
         count_row(_("Founders’ decisions with minutes"), Application.objects.all(), minutes__isnull=False),
         count_row(
-            _("News posts in the last year"), Post.objects.live().in_news(), "&state=published", published_at__gte=year_ago
+            _("News posts in the last year"),
+            Post.objects.live().in_news(),
+            "&state=published",
+            published_at__gte=year_ago,
         ),
         count_row(
             _("News posts in English as well"),

@@ -33,6 +33,7 @@ from news.kinds import PostKind, flag_fields, kind_of, registered_kinds
 from news.models.call import CallDetails
 from news.models.document import Document
 from news.models.event import EventDetails
+from news.models.page import PageDetails
 from news.models.registration import Registration
 
 TEXTS = [f"{part}_{language}" for part in ("title", "summary", "body") for language in ("lt", "en")]
@@ -131,6 +132,10 @@ class PostQuerySet(SearchQuerySet):
         """Return the posts that are events or calls for partners."""
         return self.filter(models.Q(is_event=True) | models.Q(is_call=True))
 
+    def pages(self) -> "PostQuerySet":
+        """Return the pages of the website, in the order of their links."""
+        return self.filter(is_page=True).order_by(F("position").asc(nulls_last=True), "pk")
+
     def joint_projects(self) -> "PostQuerySet":
         """Return the published calls for partners whose recorded outcome is a joint project."""
         return self.live().filter(is_call=True, is_joint_project=True).exclude(outcome="")
@@ -202,8 +207,8 @@ class PostQuerySet(SearchQuerySet):
     ],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
-class Post(EventDetails, CallDetails):
-    """A post of any kind: news, an event or a call for partners.
+class Post(EventDetails, CallDetails, PageDetails):
+    """A post of any kind: news, an event, a call for partners or a page.
 
     The texts are stored as Markdown and sanitised when they are rendered. `kind` supplies the behaviour that differs
     between the kinds.
@@ -289,8 +294,9 @@ class Post(EventDetails, CallDetails):
             ),
             *EventDetails.Meta.constraints,
             *CallDetails.Meta.constraints,
+            *PageDetails.Meta.constraints,
         ]
-        triggers = [*CallDetails.Meta.triggers]
+        triggers = [*CallDetails.Meta.triggers, *PageDetails.Meta.triggers]
 
     def __str__(self) -> str:
         """Return the title in the current language."""
@@ -312,7 +318,7 @@ class Post(EventDetails, CallDetails):
 
     @property
     def kind(self) -> PostKind:
-        """Return the object that supplies the post's behaviour as plain news, an event or a call for partners."""
+        """Return the object that supplies the post's behaviour as plain news, an event, a call or a page."""
         return kind_of(self)
 
     @property

@@ -78,7 +78,10 @@ class PageKind(PostKind):
             post.LinkedFrom.FOOTER.value: gettext("The footer links to it."),
         }
         unlinked = gettext("Neither the menu nor the footer links to it.")
-        return [readers % {"address": settings.SITE_URL + post.get_absolute_url()}, links.get(post.linked_from, unlinked)]
+        return [
+            readers % {"address": settings.SITE_URL + post.get_absolute_url()},
+            links.get(post.linked_from, unlinked),
+        ]
 
     # Public pages
 

@@ -1,12 +1,15 @@
 """Tests of the desk's admission page and its email previews."""
 
 from copy import deepcopy
+from datetime import timedelta
 
 import pytest
+from django.utils import timezone
 
 from applications.models import Status
 from applications.workflow import admission, voting
 from cluster_portal.base.required import required
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Member
 from news.models import Post
@@ -42,6 +45,29 @@ def test_the_admission_page_names_number_address_titles_and_people(desk, applica
     desk.post(url(application, "admit"))
     assert Member.objects.get(slug="alfa").number == number
     assert Post.objects.get(member__slug="alfa").title_lt in page
+
+
+def test_the_welcome_names_the_next_event_with_a_place_and_whom_to_call(desk, application):
+    Identity.objects.update(contact_person="Rasa Vaitkė", contact_phone="+37060000100")
+    soon = timezone.now() + timedelta(days=3)
+    factories.event("juodrastis", starts_at=soon, status="draft")
+    factories.event("uzdarytas", starts_at=soon, last_day=timezone.localdate() - timedelta(days=1))
+    full = factories.event("pilnas", starts_at=soon, places=1)
+    full.registrations.create(name="Ona", email="ona@example.org", status="coming")
+    factories.event("nariams", title_lt="Vizitas", members_only=True)
+    desk.post(url(application, "admit"))
+    text = OutgoingMail.objects.get(kind="member_welcome").text
+    assert "artimiausią renginį „Vizitas“" in text
+    assert "?next=/naujienos/nariams/" in text
+    assert "Rasa Vaitkė: +370 600 00100." in text
+
+
+def test_the_welcome_leaves_out_an_event_and_a_contact_that_do_not_exist(desk, application):
+    desk.post(url(application, "admit"))
+    text = OutgoingMail.objects.get(kind="member_welcome").text
+    assert "Papildyti puslapį" in text
+    assert "renginį" not in text
+    assert "klausimų" not in text
 
 
 ANNOUNCEMENT = {

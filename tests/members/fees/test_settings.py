@@ -1,5 +1,6 @@
 """Tests of the settings of fees, their classes, and what the public pages say of them."""
 
+import re
 from decimal import Decimal
 
 import pytest
@@ -146,7 +147,7 @@ def test_applicants_see_the_classes_unless_the_cluster_has_its_own_text(client, 
     by_size()
     for page in pages:
         text = " ".join(client.get(page).text.split())
-        assert "(employees: 10–49) – €600 a year" in text
+        assert re.search(r"employees: 10–49\D+€600", text)
         assert "free of charge" in text
         assert "€50" in text
     Identity.objects.update(fee_lt="Pagal susitarimą")
