@@ -17,7 +17,7 @@ def test_a_page_is_written_previewed_published_hidden_and_deleted(desk, client):
 
     publish = desk.post(ADD, {**data, "_publish": "1"}).url
     asked = desk.get(publish).text
-    assert "The footer links to it." in asked
+    assert "Nuoroda į jį bus poraštėje." in asked
     assert 'name="_test"' not in asked
     desk.post(publish, {"_test": "1"})
     assert (Post.objects.get().is_hidden, OutgoingMail.objects.count()) == (True, 0)
@@ -29,8 +29,8 @@ def test_a_page_is_written_previewed_published_hidden_and_deleted(desk, client):
     assert not {"corrections_lt", "member", "is_event"} & set(form.fields)
 
     hide = f"{reverse('admin:news_post_take_back')}?post={written.pk}"
-    assert "feed" not in " ".join(desk.get(hide).context["preview"].lines)
-    assert "The page is a draft again." in desk.post(hide, follow=True).text
+    assert "Puslapis ir nuoroda į jį iškart dings" in desk.get(hide).text
+    assert "Puslapis vėl tapo juodraščiu." in desk.post(hide, follow=True).text
     assert client.get("/p/projektai/").status_code == 404
     deleted = desk.post(reverse("admin:news_post_delete", args=[written.pk]), {"post": "yes"})
     assert deleted.url == reverse("admin:news_post_pages")
@@ -41,6 +41,6 @@ def test_pages_are_listed_by_place_and_order_and_not_among_the_news(desk):
     second = page("komanda", linked_from="menu", position=2)
     first = page("projektai", linked_from="menu", position=1)
     groups = desk.get(reverse("admin:news_post_pages")).context["groups"]
-    assert groups == [("In the menu", [first, second], 2), ("In neither the menu nor the footer", [loose], 1)]
+    assert groups == [("Meniu juostoje", [first, second], 2), ("Nei meniu, nei poraštėje", [loose], 1)]
     for query in ("", "?state=published"):
         assert not desk.get(f"/admin/news/post/{query}").context["cl"].result_list

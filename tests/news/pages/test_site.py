@@ -20,7 +20,7 @@ pytestmark = pytest.mark.django_db
 def linked(client, part: str, path: str = "/apie/") -> list[str]:
     """Return the titles of the pages that the "header" or the "footer" links to, in order."""
     html = re.search(rf"<{part}\b.*?</{part}>", markup(client.get(path)))[0]
-    return list(dict.fromkeys(re.findall(r'<a href="(?:/en)?/p/[^>]* lang="\w+"[^>]*>([^<]+)</a>', html)))
+    return list(dict.fromkeys(re.findall(r'<a href="(?:/en)?/p/[^>]* lang="\w+"[^>]*> ?([^<]+?) ?</a>', html)))
 
 
 def test_a_page_has_one_address_to_which_the_others_lead(client):
