@@ -6,7 +6,9 @@ module fills it. The order of the entries here is the order in which they are sh
 
 from functools import cache
 
+from django.apps import apps
 from django.db.models import Exists
+from django.db.models.signals import post_migrate
 from django.utils.translation import gettext_lazy as _
 
 import applications.ballot.waiting
@@ -78,6 +80,7 @@ import members.privacy.erasure
 import members.privacy.member_tables
 import members.privacy.tables
 import members.retention
+import members.vocabulary.loading
 import news.admin
 import news.calls.forwarding
 import news.calls.leaving
@@ -472,6 +475,8 @@ def register_operations() -> None:
             news.cluster_file.PostsTable(),
         ]
     }
+    cluster_file.NAMED_FILES["vocabulary"] = members.vocabulary.loading.load_for_cluster
+    post_migrate.connect(members.vocabulary.loading.extend_after_migrating, apps.get_app_config("members"))
     checks.OF_DATABASE += [applications.tasks.ballots, members.checks.founders_voters, members.checks.demo_accounts]
     checks.WATCHED += [applications.tasks.ballots]
     metrics.FIGURES += [applications.tasks.OVERDUE]

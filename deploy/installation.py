@@ -10,7 +10,9 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import tomllib
 from argparse import ArgumentParser, Namespace, RawDescriptionHelpFormatter
+from contextlib import suppress
 from pathlib import Path
 
 from deploy import checks, releases
@@ -190,9 +192,19 @@ def fill_database(cluster: Path | None) -> None:
         # The user `portal` may be unable to read the original file, so it gets a copy.
         with tempfile.TemporaryDirectory() as folder:
             Path(folder).chmod(0o755)
-            run("portal", "load-cluster", shutil.copyfile(cluster, Path(folder, cluster.name)))
+            run("portal", "load-cluster", copy_cluster_file(cluster, Path(folder)))
     elif run_sql("SELECT count(*) FROM identity_identity", database="portal") == "0\n":
         run("portal", "seed-cluster")
+
+
+def copy_cluster_file(cluster: Path, folder: Path) -> Path:
+    """Copy the cluster file and the vocabulary file that it names into `folder`, and return the path of the first."""
+    # `load-cluster` says what is wrong with a broken or missing file.
+    with suppress(OSError, ValueError):
+        vocabulary = tomllib.loads(cluster.read_text(encoding="utf-8-sig")).get("vocabulary")
+        if isinstance(vocabulary, str):
+            shutil.copyfile(cluster.with_name(vocabulary), folder / vocabulary)
+    return shutil.copyfile(cluster, folder / cluster.name)
 
 
 def put_behind_nginx(host: str, coordinator: str, self_signed: bool) -> None:

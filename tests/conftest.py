@@ -379,3 +379,11 @@ def keeping(settings, transactional_db):
     yield
     generation.latest.reset(None)
     generation.latest.expire()
+
+
+@pytest.fixture
+def vocabulary(db):
+    """Load the shipped vocabulary, which the test database otherwise lacks."""
+    from members.vocabulary.loading import load_vocabulary
+
+    load_vocabulary()

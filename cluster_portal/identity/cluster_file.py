@@ -7,7 +7,7 @@ again adds only new entries and never overwrites later edits.
 
 import re
 import tomllib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import date
 from pathlib import Path
@@ -237,6 +237,9 @@ class IdentityTable(Table):
 
 # Tables are loaded in this order, so each must come after those that it refers to. `contents.py` adds the rest.
 TABLES: dict[str, Table] = {"identity": IdentityTable()}
+# Top-level keys that name another file, each with the function that loads it before the tables. The function takes the
+# key's value, or None, and the folder of the cluster file. It returns the number of new entries.
+NAMED_FILES: dict[str, Callable[[object, Path], int]] = {}
 
 
 def read_file(path: Path) -> File:
@@ -264,7 +267,7 @@ def check(file: File) -> list[Fault]:
             "The file needs a key of its own: small letters a–z, digits and hyphens, and at most %(max)d characters."
         )
         return [Fault("key", message % {"max": KEY_LENGTH})]
-    known_names = {"key", *TABLES}
+    known_names = {"key", *TABLES, *NAMED_FILES}
     for table in TABLES.values():
         known_names.update(table.of_file)
     faults = [Fault(name, _("There is no such table.")) for name in file if name not in known_names]
@@ -274,11 +277,11 @@ def check(file: File) -> list[Fault]:
 
 
 @transaction.atomic
-def load(file: File) -> dict[str, int]:
+def load(file: File, folder: Path = Path()) -> dict[str, int]:
     """Create database records from the parsed TOML file that sets up a cluster, and return their number per table.
 
     Entries that were loaded before are skipped. Raise FileRefused, and save nothing, if the file has any error or the
-    portal was set up from another file.
+    portal was set up from another file. The other files that it names are in `folder`.
     """
     if faults := check(file):
         raise FileRefused(*faults)
@@ -289,7 +292,8 @@ def load(file: File) -> dict[str, int]:
         if existing:
             message = _("This portal has already been set up as “%(name)s”, not from this file.")
             raise FileRefused(Fault("key", message % {"name": existing}))
-    return {table.name: load_table(table, file, loaded) for table in TABLES.values()}
+    counts = {name: load_named(file.get(name), folder) for name, load_named in NAMED_FILES.items()}
+    return counts | {table.name: load_table(table, file, loaded) for table in TABLES.values()}
 
 
 def load_table(table: Table, file: File, loaded: dict[str, int]) -> int:

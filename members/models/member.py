@@ -1,5 +1,6 @@
 """Members of the cluster and their representatives."""
 
+from collections.abc import Iterable
 from datetime import date, datetime, timedelta
 from typing import TYPE_CHECKING, Self
 
@@ -11,7 +12,7 @@ from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.indexes import GinIndex
 from django.contrib.postgres.search import SearchVectorField
 from django.db import models
-from django.db.models import CheckConstraint, Exists, OuterRef, Q, UniqueConstraint, Value
+from django.db.models import CheckConstraint, Exists, Func, OuterRef, Q, UniqueConstraint, Value
 from django.db.models.expressions import Combinable
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
@@ -25,7 +26,7 @@ from cluster_portal.base.text import rendering
 from cluster_portal.base.text.cleaning import AddressField, LineField
 from cluster_portal.base.uploads.files import RowImageField
 from cluster_portal.country.lt.names import LEGAL_FORMS
-from cluster_portal.country.lt.search import SearchQuerySet, bare, search_name_field
+from cluster_portal.country.lt.search import SearchQuerySet, array, bare, search_name_field
 from cluster_portal.country.lt.sorting import sort_key_field
 from members.models.organisation import TAG_LENGTH, Organisation
 from members.models.people import User
@@ -43,6 +44,19 @@ LACKS = {
     "voter": _("a voter (founders)"),
     "confirmation": _("a yearly confirmation"),
 }
+
+
+class _Offers(Func):
+    """A call of an SQL function that returns names of tags. As a subquery it runs once, and not for each member."""
+
+    template = "(SELECT %(function)s(%(expressions)s))"
+    output_field = ArrayField(models.CharField())
+
+
+class OffersInGroups(_Offers):
+    """The names of the tags that cover a term of any of the groups with the given slugs."""
+
+    function = "offers_in_groups"
 
 
 class MemberQuerySet(SearchQuerySet):
@@ -79,6 +93,14 @@ class MemberQuerySet(SearchQuerySet):
         """
         person = Q(person__contains=bare(Value(text))) | Q(contact_email__icontains=text)
         return self.named(text) | self.alias(person=bare("contact_name")).filter(person)
+
+    def offering(self, names: Iterable[str]) -> Self:
+        """Return the members with an offer that covers any of these names, which need not be tags."""
+        return self.filter(offers__overlap=_Offers(array(list(names)), function="offers_covering"))
+
+    def in_groups(self, slugs: Iterable[str]) -> Self:
+        """Return the members with an offer that covers a term of any of the groups with these slugs."""
+        return self.filter(offers__overlap=OffersInGroups(array(list(slugs))))
 
     def founders(self) -> Self:
         """Return the active founders."""

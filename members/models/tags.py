@@ -1,19 +1,26 @@
-"""Tags for members' offers and needs, and the word list for correcting typos in searches."""
+"""Tags for members' offers and needs, their groups, and the word list for correcting typos in searches.
+
+A tag with a group is a term of the vocabulary. An offer covers its own tag, the terms that it names in other words, and
+their broader terms. `members/sql/vocabulary.sql` holds that rule.
+"""
 
 import re
 from collections.abc import Iterable
+from typing import Self
 
 import pghistory
+from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.indexes import GinIndex
-from django.db import models, transaction
-from django.db.models import Func, Value
+from django.contrib.postgres.search import SearchVectorField
+from django.db import connection, models, transaction
+from django.db.models import F, Func, OuterRef, Value
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.database import lock_table
+from cluster_portal.base.database import count_of, lock_table
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField, clean_line
 from cluster_portal.country.lt.sorting import sort_key_field
-from members.models.member import Member
+from members.models.member import Member, OffersInGroups
 from members.models.organisation import TAG_LENGTH
 
 # One tag in a typed list. It is either plain, or in double quotes if it contains a separator.
@@ -47,6 +54,41 @@ def tag_key(name: str) -> Func:
     return Func(Value(name), function="tag_key", output_field=models.TextField())
 
 
+class TagGroupQuerySet(models.QuerySet["TagGroup"]):
+    def with_offers(self) -> Self:
+        """Annotate each group with `offers`, the Lithuanian names of all the tags that cover one of its terms."""
+        return self.annotate(offers=OffersInGroups(Func(F("slug"), template="ARRAY[%(expressions)s]")))
+
+    def with_members(self) -> Self:
+        """Return the groups in which active members offer something, annotated with `member_count`."""
+        offers = OffersInGroups(Func(OuterRef("slug"), template="ARRAY[%(expressions)s]"))
+        members = Member.objects.public().filter(offers__overlap=offers)
+        return self.annotate(member_count=count_of(members)).filter(member_count__gt=0)
+
+
+class TagGroup(models.Model):
+    """A heading of the vocabulary, such as metalworking, by which visitors browse the members."""
+
+    slug = models.SlugField(max_length=120, unique=True)
+    name_lt = LineField(_("name (Lithuanian)"), max_length=TAG_LENGTH)
+    name_en = LineField(_("name (English)"), max_length=TAG_LENGTH)
+    icon = models.SlugField(db_index=False)
+    position = models.PositiveIntegerField(_("position"), default=0)
+
+    name = Bilingual()
+    objects = TagGroupQuerySet.as_manager()
+    # Only the methods of `TagGroupQuerySet` set these.
+    offers: list[str]
+    member_count: int
+
+    class Meta:
+        ordering = ["position", "slug"]
+
+    def __str__(self) -> str:
+        """Return the group's name in the active language."""
+        return self.name
+
+
 @pghistory.track(
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
@@ -65,6 +107,13 @@ class Tag(models.Model):
     name_lt = LineField(_("name (Lithuanian)"), max_length=TAG_LENGTH, unique=True)
     name_en = LineField(_("name (English)"), max_length=TAG_LENGTH, blank=True)
     sort_key = sort_key_field("name_lt")
+    group = models.ForeignKey(TagGroup, models.SET_NULL, null=True, blank=True, related_name="terms")
+    # Whoever offers this tag also offers the terms with these names. Names follow renames and merges, as aliases do.
+    broader = ArrayField(LineField(max_length=TAG_LENGTH), blank=True, default=list, db_default=[])
+    # These words find the tag in a search, but never replace what somebody typed.
+    related = ArrayField(LineField(max_length=TAG_LENGTH), blank=True, default=list, db_default=[])
+    # Once the coordinator has placed or merged the tag, no vocabulary file changes the three fields above.
+    is_placed_by_hand = models.BooleanField(default=False, db_default=False, editable=False)
 
     name = Bilingual()
     # The word that led to this tag. Only the query in `meant_by` sets it.
@@ -94,6 +143,37 @@ class Tag(models.Model):
         """
         return {tag.typed: tag for tag in cls.objects.raw(query, [words])}
 
+    @staticmethod
+    def covering(names: Iterable[str]) -> dict[str, set[str]]:
+        """Return a dictionary from each of the sought `names` to the offers that cover it, in one query.
+
+        The offers are Lithuanian names, as in `Member.offers`. A sought name need not be a tag.
+        """
+        names = list(names)
+        if not names:
+            return {}
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT name, offers_covering(ARRAY[name]) FROM unnest(%s::text[]) AS name", [names])
+            return {name: set(offers) for name, offers in cursor.fetchall()}
+
+    @staticmethod
+    def found_by(words: list[str], offers: Iterable[str]) -> dict[str, set[str]]:
+        """Return a dictionary from each of the `offers` to those of the search's `words` that find it, in one query.
+
+        Offers that no word finds are left out.
+        """
+        offers = list(offers)
+        if not words or not offers:
+            return {}
+        query = """
+            SELECT tag.name_lt, array_agg(word) FROM unnest(%s::text[]) AS word, member_word_query(word) AS query,
+                members_tag AS tag JOIN members_coverage AS coverage ON coverage.tag_id = tag.id
+            WHERE tag.name_lt = ANY (%s) AND coverage.search_vector @@ query GROUP BY tag.name_lt
+        """
+        with connection.cursor() as cursor:
+            cursor.execute(query, [words, offers])
+            return {offer: set(found) for offer, found in cursor.fetchall()}
+
     @classmethod
     def introduce(cls, names: dict[str, str]) -> None:
         """Create a tag for each item of `names`, which maps Lithuanian names to English ones.
@@ -114,6 +194,24 @@ class Tag(models.Model):
                 update_fields=["tag"],
             )
 
+    def covered_terms(self) -> "models.QuerySet[Tag]":
+        """Return the other terms that whoever offers this tag also offers."""
+        covered = Coverage.objects.filter(tag=self).values(term=Func("covers", function="unnest"))
+        return Tag.objects.filter(pk__in=covered).exclude(pk=self.pk)
+
+    @transaction.atomic
+    def place(self, group: TagGroup | None, broader: "Iterable[Tag]") -> None:
+        """Give the tag a group and broader terms.
+
+        With a group it is a term, and covers only `broader` and their broader terms. Without one, it also covers the
+        terms that it names.
+        """
+        lock_table(Member)
+        self.group = group
+        self.broader = [term.name_lt for term in broader if term != self]
+        self.is_placed_by_hand = True
+        self.save(update_fields=["group", "broader", "is_placed_by_hand"])
+
     @transaction.atomic
     def rename(self, name_lt: str, name_en: str) -> None:
         """Rename the tag, also in every member that uses it. The old names remain as aliases."""
@@ -122,7 +220,7 @@ class Tag(models.Model):
         old = Tag.objects.select_for_update().get(pk=self.pk).name_lt
         self.name_lt = name_lt
         self.name_en = name_en
-        self.save()
+        self.save(update_fields=["name_lt", "name_en"])
         self.known_as(name_lt, name_en)
         Member.objects.rewrite_tags([old])
 
@@ -130,11 +228,19 @@ class Tag(models.Model):
     def absorb(self, others: "models.QuerySet[Tag]") -> None:
         """Merge the tags `others` into this tag, and delete them.
 
-        Members that used them get this tag instead, and their names become aliases of this tag.
+        Members that used them get this tag instead, and their names become aliases of this tag. It also takes over
+        their broader terms and related words, and a group if it has none.
         """
         lock_table(Member)
         merged = list(others.exclude(pk=self.pk).select_for_update().order_by("pk"))
         TagName.objects.filter(tag__in=merged).update(tag=self)
+        self.refresh_from_db()
+        for tag in merged:
+            self.group_id = self.group_id or tag.group_id
+            self.broader = list(dict.fromkeys([*self.broader, *tag.broader]))
+            self.related = list(dict.fromkeys([*self.related, *tag.related]))
+        self.is_placed_by_hand = self.group_id is not None
+        self.save()
         Member.objects.rewrite_tags([self.name_lt, *(tag.name_lt for tag in merged)])
         Tag.objects.filter(pk__in=[tag.pk for tag in merged]).delete()
 
@@ -142,12 +248,49 @@ class Tag(models.Model):
 class TagName(models.Model):
     """One name or alias of a tag, normalised by `tag_key` to lower case without diacritics."""
 
-    key = models.CharField(max_length=120, primary_key=True)
+    KEY_LENGTH = 120
+
+    key = models.CharField(max_length=KEY_LENGTH, primary_key=True)
     tag = models.ForeignKey(Tag, models.CASCADE, related_name="names")
+    stems = models.GeneratedField(
+        expression=Func("key", function="name_stems"), output_field=ArrayField(models.TextField()), db_persist=True
+    )
+
+    class Meta:
+        # A name can be part of an offer only if its first stem is, and this index finds such names.
+        indexes = [models.Index(F("stems__0"), name="tag_name_first_stem")]
 
     def __str__(self) -> str:
         """Return the normalised name."""
         return self.key
+
+
+class Coverage(models.Model):
+    """What an offer of one tag covers, and the words that find it. Only triggers write the rows."""
+
+    # There is no constraint, because the previous release deletes tags without knowing of this table.
+    tag = models.OneToOneField(Tag, models.DO_NOTHING, primary_key=True, db_constraint=False, related_name="+")
+    # The primary keys of the covered tags, including this one.
+    covers = ArrayField(models.BigIntegerField())
+    # The words of the tag and of the terms that it names. They rank above the rest of `all_words`.
+    direct_words = models.TextField()
+    all_words = models.TextField()
+    search_vector = models.GeneratedField(
+        expression=Func(
+            Func("direct_words", template="setweight(words_of(%(expressions)s), 'B')"),
+            Func("all_words", template="setweight(words_of(%(expressions)s), 'C')"),
+            function="tsvector_concat",
+        ),
+        output_field=SearchVectorField(),
+        db_persist=True,
+    )
+
+    class Meta:
+        indexes = [GinIndex(fields=["covers"], name="coverage_covers", fastupdate=False)]
+
+    def __str__(self) -> str:
+        """Return the words that find the tag."""
+        return self.all_words
 
 
 class SearchWord(models.Model):

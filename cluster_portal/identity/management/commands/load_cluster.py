@@ -4,10 +4,10 @@ from argparse import ArgumentParser
 from pathlib import Path
 from typing import Any
 
-from django.core.management.base import BaseCommand, CommandError
-from django.utils import translation
+from django.core.management.base import BaseCommand
 
-from cluster_portal.identity.cluster_file import FileRefused, load, read_file
+from cluster_portal.identity.cluster_file import load, read_file
+from cluster_portal.identity.management.refusals import faults_printed
 
 
 class Command(BaseCommand):
@@ -25,13 +25,8 @@ class Command(BaseCommand):
 
         If the file has errors, print them, save nothing and exit with status 1.
         """
-        with translation.override("en"):
-            try:
-                counts = load(read_file(file))
-            except FileRefused as refusal:
-                for fault in refusal.faults:
-                    self.stderr.write(str(fault))
-                raise CommandError(f"Nothing was saved: {len(refusal.faults)} fault(s) in {file}.") from refusal
+        with faults_printed(self, file):
+            counts = load(read_file(file), file.parent)
         summary = ", ".join(f"{count} in [{table}]" for table, count in counts.items() if count)
         if summary:
             self.stdout.write(f"Saved: {summary}.")

@@ -1,0 +1,207 @@
+-- What each offer covers: its own tag, the terms that it names, and their broader terms. A term is a tag with a group.
+-- Triggers work it out once for each tag, in `members_coverage`. Search, groups and calls all read that table.
+
+-- The tags that a tag names: itself and, unless it is a term, the terms with a name whose stems it contains.
+-- A name that is part of a longer one does not count, because „medienos frezavimas“ is not the milling of metal.
+CREATE FUNCTION named_tags(tag members_tag) RETURNS bigint[] LANGUAGE plpgsql STABLE
+AS $$
+DECLARE
+    typed text[] := public.name_stems(tag.name_lt);
+BEGIN
+    RETURN tag.id || ARRAY(
+        WITH contained AS (
+            SELECT name.tag_id, name.stems FROM public.members_tagname AS name
+                JOIN public.members_tag AS term ON term.id = name.tag_id AND term.group_id IS NOT NULL
+            WHERE tag.group_id IS NULL AND name.stems[1] = ANY (typed) AND name.stems <@ typed
+        )
+        SELECT tag_id FROM contained AS name
+        WHERE NOT EXISTS (SELECT FROM contained WHERE stems @> name.stems AND stems <> name.stems));
+END $$;
+
+-- These tags and all their broader terms. UNION drops what was reached before, so a cycle ends.
+CREATE FUNCTION with_broader(tags bigint[]) RETURNS bigint[] LANGUAGE plpgsql STABLE
+AS $$
+BEGIN
+    RETURN ARRAY(
+        WITH RECURSIVE reached (id) AS (
+            SELECT unnest(tags)
+            UNION
+            SELECT (SELECT tag_id FROM public.members_tagname WHERE key = public.tag_key(wider))
+            FROM reached, unnest((SELECT broader FROM public.members_tag WHERE id = reached.id)) AS wider
+        )
+        SELECT id FROM reached WHERE id IS NOT NULL ORDER BY id);
+END $$;
+
+-- The words of all the names of these tags, once each. Aliases are stored without diacritics, and names with them.
+CREATE FUNCTION tag_words(tags bigint[], with_related boolean) RETURNS text LANGUAGE plpgsql STABLE
+AS $$
+BEGIN
+    RETURN (
+        SELECT coalesce(string_agg(DISTINCT word, ' ' ORDER BY word), '') FROM (
+            SELECT concat_ws(' ', name_lt, name_en, CASE WHEN with_related THEN array_to_string(related, ' ') END)
+            FROM public.members_tag WHERE id = ANY (tags)
+            UNION ALL
+            SELECT key FROM public.members_tagname WHERE tag_id = ANY (tags)
+        ) AS called (name), string_to_table(lower(name), ' ') AS word);
+END $$;
+
+-- Bring the coverage up to date after these tags or their names have changed, and then the members that it concerns.
+CREATE FUNCTION lay_out_tags(changed bigint[]) RETURNS void LANGUAGE plpgsql
+AS $$
+DECLARE
+    affected bigint[] := changed || ARRAY(SELECT tag_id FROM public.members_coverage WHERE covers && changed);
+    renewed varchar[];
+    fresh_words text;
+BEGIN
+    -- Any tag may name a term.
+    IF EXISTS (SELECT FROM public.members_tag WHERE id = ANY (changed) AND group_id IS NOT NULL) THEN
+        affected := affected || ARRAY(SELECT id FROM public.members_tag);
+    END IF;
+    -- A tag without names is about to be deleted.
+    DELETE FROM public.members_coverage AS coverage WHERE tag_id = ANY (changed)
+        AND NOT EXISTS (SELECT FROM public.members_tagname WHERE tag_id = coverage.tag_id);
+    WITH written AS (
+        INSERT INTO public.members_coverage (tag_id, covers, direct_words, all_words)
+            SELECT tag.id, covers, public.tag_words(named, false), public.tag_words(covers, true)
+            FROM public.members_tag AS tag, public.named_tags(tag) AS named, public.with_broader(named) AS covers
+            WHERE tag.id = ANY (affected) AND EXISTS (SELECT FROM public.members_tagname WHERE tag_id = tag.id)
+            EXCEPT
+            SELECT tag_id, covers, direct_words, all_words FROM public.members_coverage WHERE tag_id = ANY (affected)
+        ON CONFLICT (tag_id) DO UPDATE
+            SET covers = excluded.covers, direct_words = excluded.direct_words, all_words = excluded.all_words
+        RETURNING tag_id, direct_words
+    )
+    SELECT array_agg((SELECT name_lt FROM public.members_tag WHERE id = tag_id)), string_agg(direct_words, ' ')
+        INTO renewed, fresh_words FROM written;
+    PERFORM public.remember_words(concat_ws(' ', fresh_words,
+        (SELECT string_agg(array_to_string(related, ' '), ' ') FROM public.members_tag WHERE id = ANY (changed))));
+    -- Deeper in triggers, the tag has just been made for a member that is being saved, and no other member has it.
+    IF renewed IS NOT NULL AND pg_trigger_depth() <= 1 THEN
+        UPDATE public.members_member SET search_vector = NULL WHERE offers && renewed OR seeks && renewed;
+    END IF;
+END $$;
+
+CREATE FUNCTION tag_names_changed() RETURNS trigger LANGUAGE plpgsql
+AS $$
+BEGIN
+    PERFORM public.lay_out_tags(array_agg(DISTINCT tag_id)) FROM changed HAVING count(*) > 0;
+    RETURN NULL;
+END $$;
+
+CREATE TRIGGER tag_names_added AFTER INSERT ON members_tagname
+    REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION tag_names_changed();
+CREATE TRIGGER tag_names_removed AFTER DELETE ON members_tagname
+    REFERENCING OLD TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION tag_names_changed();
+
+CREATE FUNCTION tag_names_moved() RETURNS trigger LANGUAGE plpgsql
+AS $$
+BEGIN
+    PERFORM public.lay_out_tags(array_agg(DISTINCT tag_id))
+        FROM ((TABLE earlier EXCEPT TABLE later) UNION (TABLE later EXCEPT TABLE earlier)) AS changed
+        HAVING count(*) > 0;
+    RETURN NULL;
+END $$;
+
+CREATE TRIGGER tag_names_moved AFTER UPDATE ON members_tagname
+    REFERENCING OLD TABLE AS earlier NEW TABLE AS later FOR EACH STATEMENT EXECUTE FUNCTION tag_names_moved();
+
+CREATE FUNCTION tags_changed() RETURNS trigger LANGUAGE plpgsql
+AS $$
+BEGIN
+    PERFORM public.lay_out_tags(array_agg(id)) FROM (TABLE later EXCEPT TABLE earlier) AS changed HAVING count(*) > 0;
+    RETURN NULL;
+END $$;
+
+CREATE TRIGGER tags_changed AFTER UPDATE ON members_tag
+    REFERENCING OLD TABLE AS earlier NEW TABLE AS later FOR EACH STATEMENT EXECUTE FUNCTION tags_changed();
+
+-- The offers that cover any of these names. A name that is no term also means the tags with the same stems, with or
+-- without a word such as „paslaugos“.
+CREATE FUNCTION offers_covering(names text[]) RETURNS varchar[] LANGUAGE sql STABLE
+AS $$
+    SELECT ARRAY(
+        SELECT tag.name_lt FROM public.members_tag AS tag JOIN public.members_coverage ON tag_id = tag.id
+        WHERE covers && ARRAY(
+            SELECT meant.id FROM unnest(names) AS sought
+                LEFT JOIN public.members_tagname AS name ON name.key = public.tag_key(sought)
+                LEFT JOIN public.members_tag AS own ON own.id = name.tag_id,
+                public.name_stems(sought) AS typed,
+                public.name_stems(regexp_replace(sought, '\m(darbai|paslaug\w+|services?)\M', '', 'gi')) AS plain,
+                LATERAL (
+                    SELECT own.id
+                    UNION
+                    SELECT tag_id FROM public.members_tagname
+                    WHERE own.group_id IS NULL AND stems[1] IN (typed[1], plain[1]) AND stems IN (typed, plain)
+                ) AS meant
+            WHERE meant.id IS NOT NULL))
+$$;
+
+-- The offers that cover a term of any of the groups with these slugs.
+CREATE FUNCTION offers_in_groups(slugs text[]) RETURNS varchar[] LANGUAGE sql STABLE
+AS $$
+    SELECT ARRAY(
+        SELECT tag.name_lt FROM public.members_tag AS tag JOIN public.members_coverage ON tag_id = tag.id
+        WHERE covers && ARRAY(
+            SELECT term.id FROM public.members_tag AS term
+                JOIN public.members_taggroup AS heading ON heading.id = term.group_id WHERE heading.slug = ANY (slugs)))
+$$;
+
+CREATE AGGREGATE joined_vectors(tsvector) (SFUNC = tsvector_concat, STYPE = tsvector, INITCOND = '');
+
+-- Names and codes (A); offers, the terms that they name, certificates and summaries (B); broader terms, related words,
+-- place, areas and website (C); needs, by their own names only, and descriptions (D). The name is also glued together
+-- ("alfaled" for "Alfa LED") and shortened to its first letters, and the beginnings of its words are marked.
+CREATE OR REPLACE FUNCTION member_lay_out() RETURNS trigger LANGUAGE plpgsql
+AS $$
+DECLARE
+    place text;
+    activities text;
+    offered text;
+    covered tsvector;
+    sought text;
+    certified text := array_to_string(NEW.certifications, ' ');
+    name text := public.bare(NEW.name);
+BEGIN
+    NEW.offers := public.canonical_tags(NEW.offers);
+    NEW.seeks := public.canonical_tags(NEW.seeks);
+    -- As people write it: "Kauno r. sav.", "Marijampolės savivaldybė".
+    SELECT concat_ws(' ', town.name_lt, town.name_en, 'savivaldybė sav municipality',
+        CASE WHEN town.name_lt LIKE '% rajonas' THEN 'r raj' WHEN town.name_lt LIKE '% miestas' THEN 'm' END,
+        county.name_lt, county.name_en) INTO place
+        FROM public.members_municipality AS town JOIN public.members_county AS county ON county.code = town.county_id
+        WHERE town.code = NEW.municipality_id;
+    SELECT string_agg(concat_ws(' ', area.name_lt, area.name_en), ' ') INTO activities
+        FROM public.members_member_areas AS active JOIN public.members_area AS area ON area.id = active.area_id
+        WHERE active.member_id = NEW.id;
+    SELECT string_agg(concat_ws(' ', name_lt, name_en), ' '), public.joined_vectors(coverage.search_vector)
+        INTO offered, covered
+        FROM public.members_tag AS tag JOIN public.members_coverage AS coverage ON coverage.tag_id = tag.id
+        WHERE name_lt = ANY (NEW.offers);
+    sought := public.tag_words(ARRAY(SELECT id FROM public.members_tag WHERE name_lt = ANY (NEW.seeks)), false);
+    -- People write "ISO 9001" and "ISO9001", so each is also stored as the other.
+    certified := concat_ws(' ', certified,
+        regexp_replace(certified, '([[:alpha:]])[ -]([0-9])', '\1\2', 'g'),
+        regexp_replace(certified, '([[:alpha:]])([0-9])', '\1 \2', 'g'));
+    NEW.search_vector :=
+        setweight(public.words_of(concat_ws(' ', NEW.name, NEW.legal_name, NEW.company_code, NEW.vat_code)), 'A')
+        || setweight(to_tsvector('pg_catalog.simple', replace(name, ' ', '')), 'A')
+        || (SELECT '''=' || string_agg(left(word, 1), '') || ''':1A'
+            FROM regexp_split_to_table(name, ' ') AS word)::tsvector
+        || (SELECT string_agg(DISTINCT '''^' || left(word, letters) || ''':1B', ' ')
+            FROM regexp_split_to_table(public.bare(concat_ws(' ', NEW.name, NEW.legal_name, offered)), ' ') AS word,
+                generate_series(1, 2) AS letters)::tsvector
+        || setweight(public.words_of(concat_ws(' ', certified, NEW.summary_lt, NEW.summary_en)), 'B')
+        || covered
+        || setweight(public.words_of(concat_ws(' ', place, activities, NEW.website)), 'C')
+        || setweight(public.words_of(concat_ws(' ', sought, NEW.description_lt, NEW.description_en)), 'D');
+    PERFORM public.remember_words(concat_ws(' ', NEW.name, NEW.legal_name, NEW.summary_lt, NEW.summary_en, place,
+        activities, array_to_string(NEW.certifications, ' ')));
+    RETURN NEW;
+END $$;
+
+CREATE TRIGGER public_changed AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON members_taggroup
+    FOR EACH STATEMENT EXECUTE FUNCTION public_changed();
+CREATE TRIGGER public_changed AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON members_coverage
+    FOR EACH STATEMENT EXECUTE FUNCTION public_changed();
+
+SELECT lay_out_tags(ARRAY(SELECT id FROM members_tag)) WHERE EXISTS (SELECT FROM members_tag);

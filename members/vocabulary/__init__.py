@@ -1,0 +1,1 @@
+"""The vocabulary file: the terms, synonyms and groups of what members make."""

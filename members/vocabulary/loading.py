@@ -1,0 +1,128 @@
+"""Which vocabulary a portal has: the shipped one, which upgrades extend, or the cluster's own in its place."""
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from hashlib import sha256
+from pathlib import Path
+
+import pghistory
+import pghistory.models
+from django.apps import apps
+from django.db import connection, transaction
+from django.db.migrations.executor import MigrationExecutor
+from django.db.models import Q
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.database import lock_table
+from cluster_portal.identity.cluster_file import Fault, FileRefused
+from cluster_portal.identity.models import LaidOut
+from members.models import Member, Tag
+from members.vocabulary.reading import SHIPPED_FILE, Vocabulary, read_vocabulary
+from members.vocabulary.terms import TERMS, save_terms
+
+# This condition finds the rows in the history of tags that loading a vocabulary wrote.
+BY_LOADING = Q(pgh_context__metadata__has_key="vocabulary")
+# Under these names `LaidOut` remembers the vocabulary in use, and what the cluster file said of it.
+_IN_USE = "vocabulary"
+_NAMED = "named_vocabulary"
+_SHIPPED = "shipped"
+
+
+def load_vocabulary(path: Path = SHIPPED_FILE) -> int:
+    """Make this file the portal's vocabulary, and return the number of new terms.
+
+    Raise FileRefused, and save nothing, if the file has any error.
+    """
+    vocabulary = read_vocabulary(path)
+    if path.read_bytes() == SHIPPED_FILE.read_bytes():
+        return _use(vocabulary, _SHIPPED)
+    return _use(vocabulary, _digest(vocabulary))
+
+
+def extend_shipped() -> int:
+    """Add the new terms of the shipped vocabulary, unless the cluster has replaced it, and return their number."""
+    if LaidOut.objects.filter(table=_IN_USE).exclude(key=_SHIPPED).exists():
+        return 0
+    return load_vocabulary()
+
+
+def extend_after_migrating(**details: object) -> None:
+    """Extend the vocabulary of a fully migrated portal with members. A new portal gets it with its cluster file."""
+    if Member._meta.db_table not in connection.introspection.table_names() or not Member.objects.exists():
+        return
+    executor = MigrationExecutor(connection)
+    if not executor.migration_plan(executor.loader.graph.leaf_nodes()):
+        extend_shipped()
+
+
+def load_for_cluster(named: object, folder: Path) -> int:
+    """Load the vocabulary that a cluster file in `folder` names, and return the number of new terms.
+
+    `named` is a file's name, False for no vocabulary, or None if the file says nothing. Like every entry of a
+    cluster file it counts only once, so a copy of the cluster file in another folder can be loaded again.
+    """
+    if named is None:
+        return extend_shipped()
+    if LaidOut.objects.filter(table=_NAMED, key=_digest(named)).exists():
+        return 0
+    if named is False:
+        count = _use(Vocabulary(), _digest(Vocabulary()))
+    elif isinstance(named, str) and named.isprintable() and "/" not in named:
+        count = load_vocabulary(folder / named)
+    else:
+        raise FileRefused(Fault("vocabulary", _("Must be the name of a file in the same folder, or false.")))
+    LaidOut.objects.update_or_create(table=_NAMED, defaults={"key": _digest(named), "record": 0})
+    return count
+
+
+def _digest(value: object) -> str:
+    """Return a short text that differs for different values."""
+    return sha256(repr(value).encode()).hexdigest()
+
+
+@transaction.atomic
+def _use(vocabulary: Vocabulary, edition: str) -> int:
+    """Save the vocabulary in place of any other, and return the number of new terms. `edition` identifies it."""
+    lock_table(LaidOut)
+    # Wait for transactions that are saving a member: they may be adding the same names.
+    lock_table(Member)
+    with _marked_in_history():
+        if not LaidOut.objects.filter(table=_IN_USE, key=edition).exists():
+            _remove_idle_terms()
+            LaidOut.objects.filter(table__in=[_IN_USE, TERMS]).delete()
+            LaidOut.objects.create(table=_IN_USE, key=edition, record=0)
+        return save_terms(vocabulary)
+
+
+@contextmanager
+def _marked_in_history() -> Iterator[None]:
+    """Mark the history rows that the block writes, so that `BY_LOADING` finds them."""
+    with pghistory.context(vocabulary=True):
+        yield
+    # The database would keep the context until the transaction ends.
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "SELECT set_config('pghistory.context_id', '', true), set_config('pghistory.context_metadata', '', true)"
+        )
+
+
+def _remove_idle_terms() -> None:
+    """Delete the loaded terms that nobody uses and nobody has edited."""
+    loaded = Tag.objects.filter(pk__in=LaidOut.objects.filter(table=TERMS).values("record"), is_placed_by_hand=False)
+    if not loaded.exists():
+        return
+    renamed = apps.get_model("members", "TagEvent").objects.filter(pgh_label="update").exclude(BY_LOADING)
+    used = [tag.pk for tag in Tag.meant_by(_names_in_use()).values()]
+    loaded.exclude(pk__in=renamed.values("pgh_obj")).exclude(pk__in=used).delete()
+
+
+def _names_in_use() -> set[str]:
+    """Return every offer and need of the members and of the other apps' records, such as applications and calls."""
+    names: set[str] = set()
+    for model in apps.get_models():
+        if issubclass(model, pghistory.models.Event):
+            continue
+        for field in model._meta.concrete_fields:
+            if field.name in ("offers", "seeks"):
+                names.update(*model._base_manager.values_list(field.name, flat=True))
+    return names
