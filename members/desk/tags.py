@@ -34,9 +34,11 @@ class TagForm(EditForm):
     prompts = {"name_lt": _("Enter the name in Lithuanian.")}
 
     def clean(self) -> dict[str, Any]:
-        """Refuse a Lithuanian or English name that another tag already has."""
+        """Refuse a new name that another tag has. An upgrade may have given two synonyms the same English name."""
         cleaned = super().clean() or {}
-        names = [name for name in (cleaned.get("name_lt"), cleaned.get("name_en")) if name]
+        names = [
+            cleaned[field] for field in ("name_lt", "name_en") if field in self.changed_data and cleaned.get(field)
+        ]
         if any(tag.pk != self.instance.pk for tag in Tag.meant_by(names).values()):
             raise forms.ValidationError(_("Another tag already has this name: merge the two in the list."))
         return cleaned
@@ -48,7 +50,7 @@ class TagFormSet(RecordRows):
     def clean(self) -> None:
         """Refuse giving the same English name to two tags on the page."""
         super().clean()
-        english_names = [form.cleaned_data.get("name_en") for form in self.forms]
+        english_names = [form.cleaned_data.get("name_en") for form in self.forms if form.has_changed()]
         names = [name.casefold() for name in english_names if name]
         if len(set(names)) < len(names):
             raise forms.ValidationError(_("Two tags cannot have the same name: merge the two in the list."))

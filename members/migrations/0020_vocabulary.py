@@ -59,6 +59,11 @@ class Migration(migrations.Migration):
             name='related',
             field=django.contrib.postgres.fields.ArrayField(base_field=models.CharField(max_length=60), blank=True, db_default=[], default=list, size=None),
         ),
+        migrations.AddField(
+            model_name='tag',
+            name='related_stems',
+            field=models.GeneratedField(db_persist=True, expression=models.Func('related', function='stems_of_names'), output_field=django.contrib.postgres.fields.ArrayField(base_field=models.TextField(), size=None)),
+        ),
         migrations.AddIndex(
             model_name='coverage',
             index=django.contrib.postgres.indexes.GinIndex(fastupdate=False, fields=['covers'], name='coverage_covers'),

@@ -110,9 +110,14 @@ class Tag(models.Model):
     group = models.ForeignKey(TagGroup, models.SET_NULL, null=True, blank=True, related_name="terms")
     # Whoever offers this tag also offers the terms with these names. Names follow renames and merges, as aliases do.
     broader = ArrayField(LineField(max_length=TAG_LENGTH), blank=True, default=list, db_default=[])
-    # These words find the tag in a search, but never replace what somebody typed.
+    # These wordings find the tag in a search, and an offer that contains one covers it. They replace nothing.
     related = ArrayField(LineField(max_length=TAG_LENGTH), blank=True, default=list, db_default=[])
-    # Once the coordinator has placed or merged the tag, no vocabulary file changes the three fields above.
+    related_stems = models.GeneratedField(
+        expression=Func("related", function="stems_of_names"),
+        output_field=ArrayField(models.TextField()),
+        db_persist=True,
+    )
+    # Once the coordinator has placed or merged the tag, no file changes its group, broader terms or related wordings.
     is_placed_by_hand = models.BooleanField(default=False, db_default=False, editable=False)
 
     name = Bilingual()

@@ -1,18 +1,26 @@
 -- What each offer covers: its own tag, the terms that it names, and their broader terms. A term is a tag with a group.
 -- Triggers work it out once for each tag, in `members_coverage`. Search, groups and calls all read that table.
 
--- The tags that a tag names: itself and, unless it is a term, the terms with a name whose stems it contains.
--- A name that is part of a longer one does not count, because „medienos frezavimas“ is not the milling of metal.
+-- The tags that a tag names: itself and, unless it is a term, the terms with a name or a related wording whose
+-- stems it contains. One that is part of a longer one does not count: „medienos frezavimas“ is no milling of metal.
 CREATE FUNCTION named_tags(tag members_tag) RETURNS bigint[] LANGUAGE plpgsql STABLE
 AS $$
 DECLARE
     typed text[] := public.name_stems(tag.name_lt);
 BEGIN
+    IF tag.group_id IS NOT NULL THEN
+        RETURN ARRAY[tag.id];
+    END IF;
     RETURN tag.id || ARRAY(
         WITH contained AS (
             SELECT name.tag_id, name.stems FROM public.members_tagname AS name
                 JOIN public.members_tag AS term ON term.id = name.tag_id AND term.group_id IS NOT NULL
-            WHERE tag.group_id IS NULL AND name.stems[1] = ANY (typed) AND name.stems <@ typed
+            WHERE name.stems[1] = ANY (typed) AND name.stems <@ typed
+            UNION
+            SELECT term.id, string_to_array(wording, ' ')
+            FROM public.members_tag AS term, unnest(term.related_stems) AS wording
+            WHERE term.group_id IS NOT NULL AND split_part(wording, ' ', 1) = ANY (typed)
+                AND string_to_array(wording, ' ') <@ typed
         )
         SELECT tag_id FROM contained AS name
         WHERE NOT EXISTS (SELECT FROM contained WHERE stems @> name.stems AND stems <> name.stems));
@@ -47,6 +55,8 @@ END $$;
 
 -- Bring the coverage up to date after these tags or their names have changed, and then the members that it concerns.
 CREATE FUNCTION lay_out_tags(changed bigint[]) RETURNS void LANGUAGE plpgsql
+-- An import makes thousands of tags, and planning anew for each takes longer than the work.
+SET plan_cache_mode = force_generic_plan
 AS $$
 DECLARE
     affected bigint[] := changed || ARRAY(SELECT tag_id FROM public.members_coverage WHERE covers && changed);

@@ -43,7 +43,7 @@ def extend_shipped() -> int:
     """Add the new terms of the shipped vocabulary, unless the cluster has replaced it, and return their number."""
     if LaidOut.objects.filter(table=_IN_USE).exclude(key=_SHIPPED).exists():
         return 0
-    return load_vocabulary()
+    return load_vocabulary(SHIPPED_FILE)
 
 
 def extend_after_migrating(**details: object) -> None:

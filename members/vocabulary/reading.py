@@ -98,10 +98,13 @@ def read_vocabulary(path: Path) -> Vocabulary:
     file = read_file(path)
     faults = [Fault(name, _("There is no such table.")) for name in file if name not in ("groups", "terms")]
     faults += [*_GroupsTable().faults(file), *_TermsTable().faults(file)]
+    # An empty file would remove the vocabulary without anybody meaning to.
+    if not file.get("terms"):
+        faults.append(Fault("terms", _("The file needs at least one term.")))
     if faults:
         raise FileRefused(*faults)
-    groups = {key: _group(entry) for key, entry in file.get("groups", {}).items()}
-    terms = {key: _term(entry) for key, entry in file.get("terms", {}).items()}
+    groups = {key: _group(entry) for key, entry in file["groups"].items()}
+    terms = {key: _term(entry) for key, entry in file["terms"].items()}
     if faults := list(_name_faults(terms)):
         raise FileRefused(*faults)
     return Vocabulary(groups, terms)

@@ -2,9 +2,10 @@
 
 import pytest
 from django.db import connection
+from django.db.models import Count
 
 from members.models import Member
-from members.models.tags import Coverage, Tag, TagGroup
+from members.models.tags import Coverage, Tag, TagGroup, TagName
 from members.vocabulary.loading import load_vocabulary
 from tests import factories
 
@@ -53,6 +54,7 @@ def test_an_offer_keeps_its_wording_and_covers_the_terms_that_it_names_and_their
         "frezavimo ir tekinimo darbai": {"frezavimas", "tekinimas", "mechaninis apdirbimas"},
         "metalo pjovimas lazeriu": {"lazerinis pjovimas"},
         "tikslus frezavimas programine stakle": {"CNC frezavimas", "frezavimas", "mechaninis apdirbimas"},
+        "high-speed spindles": {"CNC frezavimas", "frezavimas", "mechaninis apdirbimas"},
         "Precision turning": {"tekinimas", "mechaninis apdirbimas"},
         "ploksciu gamyba": {"plokštės"},
         "kietosios medienos frezavimas": {"medienos frezavimas"},
@@ -151,3 +153,10 @@ def test_changes_in_plain_sql_are_followed():
         assert found("lathe") == ["A"]
         cursor.execute("DELETE FROM members_tagname WHERE key = 'tekinimas'")
     assert found("lathe") == []
+
+
+def test_no_two_shipped_terms_have_a_name_with_the_same_stems(vocabulary):
+    shared = TagName.objects.values("stems").annotate(terms=Count("tag", distinct=True)).filter(terms__gt=1)
+    assert list(shared) == []
+    factories.member("A", offers=["langų furnitūra"])
+    assert offering("baldai") == []

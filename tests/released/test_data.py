@@ -26,7 +26,8 @@ from cluster_portal.operations.backup.files import uploads
 from cluster_portal.operations.checks import CHECKS, OF_DATABASE, findings, work
 from cluster_portal.operations.checks.finding import State
 from members.accounts.second_factor import SecondFactorAdapter
-from members.models import Member, User
+from members.models import Member, Tag, User
+from members.vocabulary.reading import SHIPPED_FILE, read_vocabulary
 from news.calls import emails as call_emails
 from news.emails import mails_about
 from news.events.emails import mails_to_registered
@@ -146,6 +147,13 @@ def _expect_fees_area(people: list[dict]) -> None:
         lead["desk_areas"] = DeskArea.values
 
 
+def _check_that_the_vocabulary_came(before: dict[str, list[dict]], now: dict[str, list[dict]]) -> None:
+    """Check that the upgrade added the vocabulary without a trace in the members' history, and that it is searched."""
+    assert Tag.objects.exclude(group=None).count() >= len(read_vocabulary(SHIPPED_FILE).terms)
+    assert len(now["members_memberevent"]) == len(before["members_memberevent"])
+    assert "pavyzdine-gamykla" in [member.slug for member in Member.objects.search("metalworking")]
+
+
 def _check_that_fees_can_be_charged() -> None:
     """Check that the lead coordinator switches fees on, and that an earlier member is charged and pays."""
     assert is_lead(User.objects.get(email="coordinator@example.org"))
@@ -200,6 +208,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             del before["operations_heartbeat"], before["public_mark"]
             _expect_fees_area(before["members_user"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
+            _check_that_the_vocabulary_came(before, now)
             files = {name: sha256(uploads().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP}
             assert files == {name: manifest.parts[name][1] for name in files}
             assert [*lacking(version), *refused_links()] == []

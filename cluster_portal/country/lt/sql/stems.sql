@@ -18,3 +18,7 @@ BEGIN
     words := regexp_replace(words, '(?<=\w{5})in\M', '', 'g');
     RETURN ARRAY(SELECT DISTINCT stem COLLATE "C" FROM string_to_table(words, ' ') AS stem WHERE stem <> '' ORDER BY 1);
 END $$;
+
+-- The stems of several names, as one text with spaces for each name.
+CREATE FUNCTION stems_of_names(text[]) RETURNS text[] LANGUAGE sql IMMUTABLE PARALLEL SAFE
+AS $$ SELECT ARRAY(SELECT array_to_string(public.name_stems(name), ' ') FROM unnest($1) AS name) $$;
