@@ -47,6 +47,7 @@ ABOUT = _("About the cluster")
 JOINING = _("How to join")
 
 NAME_FIELDS = [*language_pairs("name"), "name_genitive_lt", *language_pairs("short_name", "official_name"), "formed_on"]
+HOME_FIELDS = [*language_pairs("headline", "introduction"), "picture", *language_pairs("picture_alt"), "totals_year"]
 CONTACT_FIELDS = ["contact_person", "contact_email", "contact_phone", "postal_address"]
 JOINING_FIELDS = [*language_pairs("fee", "duties", "benefits", "may_join", "welcome", "decision_time"), "statutes_url"]
 
@@ -63,7 +64,7 @@ PARTS = {
     "texts": DataPage(
         title=_("Texts of the public pages"),
         fieldsets=[
-            (HOME, {"fields": language_pairs("headline", "introduction")}),
+            (HOME, {"fields": HOME_FIELDS}),
             (ABOUT, {"fields": language_pairs("about", "purpose_lead", "purpose", "participation")}),
         ],
         shown_on={"home": HOME, "about": ABOUT},

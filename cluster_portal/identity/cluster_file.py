@@ -29,6 +29,8 @@ OWN_FILE = Path(__file__).parent / "data" / "gamybos-inovaciju-slenis.toml"
 KEY = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)*")
 # This is the `max_length` of `LaidOut.key`.
 KEY_LENGTH = 120
+# These fields of the identity cannot be set. A file brings no picture, and a new portal has no yearly figures.
+NOT_IN_A_FILE = ("id", "updated_at", "picture", "small_picture", "picture_alt_lt", "picture_alt_en", "totals_year")
 # The TOML type that each class of model field requires. The first match applies, and all other fields take strings.
 FIELD_TYPES = {models.DateField: date, models.IntegerField: int, ArrayField: list}
 TYPE_FAULTS = {
@@ -224,7 +226,7 @@ class IdentityTable(Table):
 
     name = "identity"
     model = Identity
-    fields = tuple(field.name for field in Identity._meta.concrete_fields if field.name not in ("id", "updated_at"))
+    fields = tuple(field.name for field in Identity._meta.concrete_fields if field.name not in NOT_IN_A_FILE)
 
     def entries(self, file: File) -> dict[str, dict[str, Any]]:
         """Return a dict with one item: the TOML file's top-level `key` and its `[identity]` table."""

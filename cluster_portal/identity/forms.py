@@ -1,12 +1,13 @@
 """The desk's forms for editing the cluster's identity and for setting up a new portal."""
 
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.core.files.base import File as DjangoFile
+from django.utils import timezone
 from django.utils.text import Truncator, slugify
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -20,8 +21,11 @@ from cluster_portal.base.uploads.pictures import KeepsPicture
 from cluster_portal.identity.cluster_file import Fault, File
 from cluster_portal.identity.mark import mark_from_upload
 from cluster_portal.identity.models import PLAIN_PRIMARY, Identity
+from cluster_portal.identity.picture import PictureField
 
 COLOUR_INPUT = forms.TextInput(attrs={"type": "color"})
+# The home page may show the totals of this many years, counted back from the current one.
+TOTALS_YEARS = 3
 # These bilingual fields are edited in text areas.
 TEXTAREA_FIELDS = (
     "headline",
@@ -72,7 +76,7 @@ class IdentityForm(EditForm):
     class Meta:
         model = Identity
         exclude = ["updated_at"]
-        field_classes = {"mark": MarkField}
+        field_classes = {"mark": MarkField, "picture": PictureField}
         labels = {"mark": _("Logo")}
         widgets = {
             "mark": KeepsPicture(attrs={"accept": "image/svg+xml,image/png,image/jpeg,image/webp"}),
@@ -90,7 +94,48 @@ class IdentityForm(EditForm):
             "contact_email": _("At the foot of every page."),
             "contact_phone": _("At the foot of every page."),
             "mark": _("Any picture. It stands at the head of every page and document."),
+            "picture": _("Optional: a wide photograph beside the heading. Without one, a drawing stands there."),
+            "picture_alt_lt": _("For people who cannot see it."),
+            "totals_year": _(
+                "Rounded sums of the private yearly figures, each from at least four members. Choose a year once the"
+                " members have answered."
+            ),
         }
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Offer the years whose totals the home page can show, if the page has that field."""
+        super().__init__(*args, **kwargs)
+        if "totals_year" in self.fields:
+            self.fields["totals_year"].widget = forms.Select(choices=self._totals_choices())
+
+    def _totals_choices(self) -> list[tuple[int | str, str]]:
+        """Return the choice to show no totals, then the latest years and the one that is stored."""
+        this_year = timezone.localdate().year
+        years = {this_year - back for back in range(TOTALS_YEARS)}
+        if self.instance.totals_year:
+            years.add(self.instance.totals_year)
+        label = gettext("Show those of %(year)s")
+        return [("", gettext("Do not show")), *((year, label % {"year": year}) for year in sorted(years, reverse=True))]
+
+    def clean(self) -> dict[str, Any]:
+        """Ask for a description of the home page's picture, and let its small copy and description follow it."""
+        cleaned = super().clean()
+        picture = cleaned.get("picture")
+        if picture is False:
+            self.instance.small_picture = ""
+            cleaned |= {"picture_alt_lt": "", "picture_alt_en": ""}
+        elif picture:
+            self._take_picture(cast(PictureField, self.fields["picture"]))
+            if cleaned.get("picture_alt_lt") == "":
+                self.add_error("picture_alt_lt", gettext("Say in a few words what the picture shows."))
+        return cleaned
+
+    def _take_picture(self, field: PictureField) -> None:
+        """Give the identity the small copy of a newly chosen picture, and the URL with which a preview shows it."""
+        if field.files:
+            self.instance.small_picture = field.files.small or ""
+            field.files.large.seek(0)
+            self.instance.unsaved_picture_url = field.widget.preview(field.files.large.read())
 
 
 def non_empty_lines(text: str) -> list[str]:

@@ -24,6 +24,7 @@ from cluster_portal.base.text.cleaning import (
     ascii_address,
     clean_address,
 )
+from cluster_portal.base.uploads.files import RowFileField
 from cluster_portal.identity import colours
 from cluster_portal.identity.mark import clean_mark, coloured, in_page
 
@@ -77,7 +78,10 @@ POINTS = _("Paragraphs separated by an empty line; the first line of each is its
 
 
 @pghistory.track(
-    pghistory.InsertEvent(), pghistory.UpdateEvent(), obj_field=pghistory.ObjForeignKey(related_name="events")
+    pghistory.InsertEvent(),
+    pghistory.UpdateEvent(),
+    exclude=["small_picture"],
+    obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
 class Identity(models.Model):
     """The single row with everything that is specific to this cluster. Read it with `current.identity()`.
@@ -103,6 +107,18 @@ class Identity(models.Model):
     headline_en = line(_("heading of the home page (English)"))
     introduction_lt = text(_("who we are (Lithuanian)"), _("Below the heading of the home page."))
     introduction_en = text(_("who we are (English)"))
+    picture = RowFileField(_("picture of the home page"), upload_to="site/", blank=True, default="", db_default="")
+    small_picture = RowFileField(upload_to="site/", blank=True, default="", db_default="", editable=False)
+    picture_alt_lt = LineField(
+        _("what the picture shows (Lithuanian)"), max_length=200, blank=True, default="", db_default=""
+    )
+    picture_alt_en = LineField(
+        _("what the picture shows (English)"), max_length=200, blank=True, default="", db_default=""
+    )
+    # The coordinator names the year, because a total that followed each new answer would give that answer away.
+    totals_year = models.PositiveSmallIntegerField(
+        _("members’ totals on the home page"), null=True, blank=True, db_default=None
+    )
     description_lt = line(_("description for search engines (Lithuanian)"), length=300)
     description_en = line(_("description for search engines (English)"), length=300)
     purpose_lead_lt = line(_("purpose in a sentence (Lithuanian)"), length=300)
@@ -181,6 +197,8 @@ class Identity(models.Model):
 
     # This is true for an unsaved identity in a preview, whose logo is not available at a URL yet.
     is_preview = False
+    # In a preview, this is the data: URL of a picture for the home page that has been chosen but not stored.
+    unsaved_picture_url = ""
     # `current.identity()` sets this to a string that changes whenever the row changes.
     row_version = ""
 
@@ -189,6 +207,7 @@ class Identity(models.Model):
     official_name = Bilingual()
     headline = Bilingual()
     introduction = Bilingual()
+    picture_alt = Bilingual()
     description = Bilingual()
     purpose_lead = Bilingual()
     purpose = Bilingual()
