@@ -1,11 +1,10 @@
-"""Views that belong to no single app: home, about, how to join, personal data, robots.txt and security.txt."""
+"""Views that belong to no single app: about, how to join, personal data, robots.txt and security.txt."""
 
 from datetime import UTC, datetime, time, timedelta
 from urllib.parse import quote
 
 from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
-from django.db.models import F
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.urls import reverse
@@ -17,38 +16,7 @@ from cluster_portal.base.text.cleaning import ascii_address
 from cluster_portal.identity.current import identity
 from cluster_portal.operations.retention import RULES, periods
 from cluster_portal.page_cache.pages import public_page
-from members.directory.exchange import OFFERS_SHOWN, SIDES, commonest
-from members.directory.tags import shown_tags
 from members.models import Area, Member
-from news.models import Post
-
-# The home page shows all members up to this number. If there are more, it shows only the NEWEST_SHOWN newest.
-MEMBERS_SHOWN = 24
-NEWEST_SHOWN = 12
-POSTS_SHOWN = 3
-
-
-@login_not_required
-@public_page()
-def home(request: HttpRequest) -> HttpResponse:
-    """Show the home page: members, what they most often offer, the latest news, the next event and an open call."""
-    public_members = Member.objects.public()
-    posts = Post.objects.visible_to(request.user)
-    members = list(public_members[: MEMBERS_SHOWN + 1])
-    has_more = len(members) > MEMBERS_SHOWN
-    if has_more:
-        members = list(public_members.order_by(F("joined_on").desc(nulls_last=True), "-number")[:NEWEST_SHOWN])
-    offered, wanted = (public_members.values_list(side, flat=True) for side in SIDES)
-    context = {
-        "members": members,
-        "has_more": has_more,
-        "offers": shown_tags(commonest(offered, wanted)[:OFFERS_SHOWN]),
-        "posts": posts.in_news()[:POSTS_SHOWN],
-    }
-    # One query fetches the next event and an open call. They become the template variables `event` and `call`.
-    for post in posts.upcoming()[:1].union(posts.open_calls()[:1], all=True):
-        context[post.kind.name] = post
-    return render(request, "pages/home.html", context)
 
 
 @login_not_required

@@ -21,7 +21,6 @@ from applications.models import DecisionRule
 from cluster_portal.identity.models import Identity
 from cluster_portal.operations.models import RetentionPeriod
 from cluster_portal.pages.errors import server_error
-from cluster_portal.pages.views import MEMBERS_SHOWN, NEWEST_SHOWN
 from members.models import Member, Municipality, Representative
 from news.models import Post
 from tests import factories
@@ -134,7 +133,7 @@ def test_a_page_without_a_summary_is_shared_with_the_beginning_of_its_text(clien
 
 
 @pytest.mark.parametrize(
-    "path", ["/", "/apie/", "/nariai/", "/nariai/?view=matches", "/nariai/alfa/", "/paieska/?q=alfa"]
+    "path", ["/apie/", "/nariai/", "/nariai/?view=matches", "/nariai/alfa/", "/paieska/?q=alfa"]
 )
 def test_a_browser_that_translates_the_page_leaves_names_as_they_are(client, lived_in, path):
     Member.objects.filter(slug__in=["alfa", "beta"]).update(offers=["metalas"])
@@ -158,47 +157,6 @@ def test_the_language_switch_keeps_the_page_and_its_query(client, db):
     ]
 
 
-def test_the_home_page_leads_to_what_members_offer_to_them_and_to_the_news(client, lived_in):
-    factories.member("Buvęs", status="former", offers=["lietos detalės"])
-    Member.objects.filter(slug__in=["alfa", "beta"]).update(offers=["metalas", "dažymas"])
-    Member.objects.filter(slug="gama").update(offers=["metalas"])
-    page = markup(client.get("/"))
-    assert re.findall(r'href="/nariai/\?offers=[^"]+">([^<]+)', page) == ["metalas", "dažymas"]
-    assert re.findall(r"<h3><a[^>]+>([^<]+)", page) == [
-        "Aedilis",
-        "Alfa",
-        "BaltLed",
-        "Beta",
-        "Gama",
-        "Pažangios inovacijos",
-        "Prezicika Metrology",
-        "Proftools",
-    ]
-    assert re.findall(r"Naujiena \d", page) == ["Naujiena 3", "Naujiena 2", "Naujiena 1"]
-
-
-def test_where_members_are_many_the_home_page_shows_the_newest(client, db):
-    for name, day in (("Be dienos", None), ("Senas", "2021-03-01"), ("Naujas", "2026-11-24")):
-        factories.member(name, joined_on=day)
-    for _number in range(MEMBERS_SHOWN):
-        factories.member(joined_on="2022-01-01")
-    shown = re.findall(r"<h3><a[^>]+>([^<]+)", markup(client.get("/")))
-    assert (len(shown), shown[0], "Senas" in shown, "Be dienos" in shown) == (NEWEST_SHOWN, "Naujas", False, False)
-
-
-@pytest.mark.parametrize("path", ["/", "/en/"])
-def test_the_home_page_is_said_in_few_words(client, db, path):
-    """This uses the cluster's data plus ten members. The title and machine-readable data are not counted."""
-    call_command("seed_cluster", verbosity=0)
-    for number in range(10):
-        factories.member(
-            f"Pavyzdinė įmonė {number}", is_example=True, offers=["metalo konstrukcijos", f"žyma {number}"]
-        )
-    page = client.get(path).content.decode()
-    text = unescape(re.sub(r"<[^>]+>", " ", page[page.index("<body") :]))
-    assert len(re.findall(r"\w+", text)) <= 230
-
-
 def test_who_represents_a_member_is_led_to_it_and_not_asked_to_join(client, founders):
     join = "/kaip-prisijungti/"
     theirs = "/mano-organizacija/"
@@ -214,17 +172,6 @@ def test_who_represents_a_member_is_led_to_it_and_not_asked_to_join(client, foun
     assert client.get(theirs).url == founders[0].get_absolute_url()  # A voter may not edit the member's page.
     Representative.objects.create(member=founders[1], user=founders[0].voter, role="editor")
     assert client.get(theirs).url == f"{theirs}{founders[1].slug}/"
-
-
-def test_the_home_page_asks_the_database_as_much_however_many_members(client, lived_in):
-    counts = []
-    for _round in range(2):
-        with CaptureQueriesContext(connection) as queries:
-            client.get("/")
-        counts.append(len(queries))
-        for _number in range(10):
-            factories.member(offers=["metalas"])
-    assert counts[0] == counts[1] <= 6
 
 
 def test_the_decision_is_explained_by_the_rule_in_force(client, founders):

@@ -10,8 +10,8 @@ from cluster_portal.identity.models import Identity
 pytestmark = pytest.mark.django_db
 
 TEXTS = {name for name, attribute in vars(Identity).items() if isinstance(attribute, Bilingual)}
-# The name exists in both languages. The other two appear only in titles and meta tags, which cannot be marked.
-NOT_IN_A_PAGE = {"name", "short_name", "description"}
+# The name exists in both languages. The others appear only in titles, meta tags and attributes.
+NOT_IN_A_PAGE = {"name", "short_name", "description", "picture_alt"}
 PAGES = {
     "lt": ["/", "/apie/", "/kaip-prisijungti/"],
     "en": ["/en/", "/en/about/", "/en/how-to-join/"],
