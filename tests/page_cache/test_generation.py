@@ -266,6 +266,7 @@ def test_every_table_that_a_public_page_reads_is_watched(client, founders, coord
     member.save()
     post = required(Post.objects.first())
     fee_settings()
+    Identity.objects.update(totals_year=2025)
     paths = [
         "/",
         "/apie/",

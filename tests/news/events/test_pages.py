@@ -45,7 +45,7 @@ def test_what_comes_is_first_and_what_was_below(client):
     headings = re.findall(r"<h[23][^>]*>(?:<a [^>]*>)?([^<]+)", markup(client.get("/renginiai/")))
     assert headings == ["Artimiausi renginiai", *in_order[:3], "Praėję renginiai", *in_order[3:]]
     assert [one["title"] for one in client.get("/api/v1/events").json()["results"]] == in_order
-    assert re.search(r"Artimiausias renginys: <a [^>]*>Artimas<", markup(client.get("/")))
+    assert re.findall(r'<a class="cover"[^>]*>([^<]+)', markup(client.get("/"))) == ["Artimas", "Vėlesnis"]
     assert [path for path in ("/naujienos/", "/sitemap.xml") if "/renginiai/" not in markup(client.get(path))] == []
 
 
