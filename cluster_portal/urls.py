@@ -22,6 +22,7 @@ from cluster_portal.operations.health import urlpatterns as monitoring_urls
 from cluster_portal.pages import open_data, search, views
 from cluster_portal.pages.api import api
 from cluster_portal.pages.for_members.views import for_members
+from cluster_portal.pages.home import home
 from cluster_portal.pages.media import media
 from cluster_portal.pages.sitemaps import sitemap
 from members.accounts.changes import stop_change
@@ -93,7 +94,7 @@ urlpatterns = [
     path("mail/leave/<str:token>/", leave, name="mail-leave"),
     path("media/<path:name>", needs_no_cluster(media), name="media"),
     *i18n_patterns(
-        path("", views.home, name="home"),
+        path("", home, name="home"),
         path("share.png", picture, name="picture"),
         path(pgettext_lazy("url", "search/"), search.search, name="search"),
         path(pgettext_lazy("url", "about/"), views.about, name="about"),

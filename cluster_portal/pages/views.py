@@ -41,15 +41,7 @@ def about(request: HttpRequest) -> HttpResponse:
 @public_page()
 def how_to_join(request: HttpRequest) -> HttpResponse:
     """Show the page that explains who may join, how to apply and how the founders decide."""
-    coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
-    if contact_email := identity().contact_email:
-        ask_url = f"mailto:{contact_email}"
-    elif coordinator:
-        ask_url = reverse("members:write", args=[coordinator.slug])
-    else:
-        ask_url = ""
-    context = {**decision_rule_context(Member.objects.founders().count()), "ask_url": ask_url}
-    return render(request, "pages/how_to_join.html", context)
+    return render(request, "pages/how_to_join.html", decision_rule_context(Member.objects.founders().count()))
 
 
 def decision_rule_context(entitled: int) -> dict:

@@ -8,10 +8,8 @@ from io import BytesIO
 import pytest
 from django.contrib.auth.models import AnonymousUser
 from django.core.exceptions import PermissionDenied
-from django.core.management import call_command
-from django.db import OperationalError, connection
+from django.db import OperationalError
 from django.shortcuts import render
-from django.test.utils import CaptureQueriesContext
 from django.utils import timezone, translation
 from django.views.csrf import csrf_failure
 from django.views.defaults import permission_denied
@@ -132,9 +130,7 @@ def test_a_page_without_a_summary_is_shared_with_the_beginning_of_its_text(clien
     assert "<li>stakles</li>" in pages[0]
 
 
-@pytest.mark.parametrize(
-    "path", ["/apie/", "/nariai/", "/nariai/?view=matches", "/nariai/alfa/", "/paieska/?q=alfa"]
-)
+@pytest.mark.parametrize("path", ["/apie/", "/nariai/", "/nariai/?view=matches", "/nariai/alfa/", "/paieska/?q=alfa"])
 def test_a_browser_that_translates_the_page_leaves_names_as_they_are(client, lived_in, path):
     Member.objects.filter(slug__in=["alfa", "beta"]).update(offers=["metalas"])
     links = re.findall(r'<a href="/nariai/[\w-]+/"[^>]*>', markup(client.get(path)))
