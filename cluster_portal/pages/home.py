@@ -25,7 +25,8 @@ from cluster_portal.pages.context import portal
 from cluster_portal.pages.key_figures import key_figures
 from members.directory.exchange import commonest
 from members.directory.tags import ShownTag, shown_tags
-from members.models import Member, TagGroup
+from members.models import Member
+from members.models.tags import TagGroup
 from news.models import Post
 
 WORDS_LIMIT = 300

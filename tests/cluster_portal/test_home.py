@@ -67,7 +67,7 @@ def test_members_without_offers_are_shown_by_name(client, founders):
     assert sections(client)["Nariai"] == [founder.name for founder in founders]
 
 
-def test_twelve_members_are_shown_by_group_and_by_logo_once_their_offers_fill_a_row(client):
+def test_twelve_members_are_shown_by_group_and_by_logo_once_their_offers_fill_a_row(client, vocabulary):
     call_command("seed_cluster", verbosity=0)
     for offer in OFFERS[:3] * 2:
         factories.member(offers=[offer])
@@ -134,8 +134,7 @@ def assert_within_limits(client) -> None:
         assert len(queries) <= 9
 
 
-def test_the_page_stays_under_300_words_and_ten_queries_with_300_members_and_with_the_longest_texts(client, settings):
-    settings.DEMO = False
+def test_the_page_stays_under_300_words_and_ten_queries_with_300_members_and_with_the_longest_texts(client, vocabulary):
     call_command("seed_cluster", verbosity=0)
     assert_within_limits(client)
 
