@@ -90,7 +90,7 @@ def test_events_with_a_call_and_news_have_a_row_each_and_no_post_is_shown_twice(
         news(number)
     factories.call()
     shown = sections(client)
-    assert shown["Renginiai ir partnerių paieškos"] == ["Renginys 1", "Renginys 2", "Stendas"]
+    assert shown["Renginiai ir partnerių paieška"] == ["Renginys 1", "Renginys 2", "Stendas"]
     assert shown["Naujienos"] == ["Naujiena 4", "Naujiena 3", "Naujiena 2"]
 
 
