@@ -29,7 +29,7 @@ SHOWN_PICTURE = re.compile(
     rf"""(?:!\[(?P<alt>(?:\\.|[^\[\]\\])*)\]\(\s*<?|<img\s[^<>]*?src=["'])/media/(?P<name>{PICTURE.pattern})"""
 )
 # The width of the text column, as the `sizes` attribute of a picture.
-TEXT_WIDTHS = "(min-width: 48rem) 44rem, 100vw"
+TEXT_WIDTHS = "(min-width: 48rem) 46rem, calc(100vw - 2rem)"
 TABLE = re.compile(r"<table>.*?</table>", re.DOTALL)
 MAIN_HEADING = re.compile(r"(</?)h1>")
 # The start of a picture in Markdown. The groups are its description and the first two characters of its URL.
@@ -94,8 +94,11 @@ def for_page(html: str) -> str:
 
 
 def responsive_attributes(match: re.Match[str]) -> str:
-    """Return the `src`, `srcset`, size and lazy-loading attributes for a match of `PICTURE_SRC`."""
-    return f'{source_attributes(match[1], TEXT_WIDTHS)} loading="lazy"'
+    """Return the `src`, `srcset`, size and loading attributes for a match of `PICTURE_SRC`."""
+    # A picture with which the text begins is on the first screen.
+    is_at_top = match.start() == len("<p><img ")
+    loading = "eager" if is_at_top else "lazy"
+    return f'{source_attributes(match[1], TEXT_WIDTHS)} loading="{loading}"'
 
 
 def pictures_in(texts: Iterable[str]) -> set[str]:
