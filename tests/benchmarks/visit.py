@@ -14,11 +14,13 @@ import brotli
 from playwright.sync_api import Browser as Chromium
 from playwright.sync_api import sync_playwright
 
+from tests.benchmarks import phone
 from tests.benchmarks.bench import Bench, Server
 from tests.benchmarks.figures import Figure
 from tests.chromium import CHROMIUM, OPTIONS
 
 MEMBERS = ("usual",)
+WITH_PICTURES = "with_pictures"
 DECODERS = {"br": brotli.decompress, "gzip": gzip.decompress, "": bytes}
 IN_STYLE_SHEET = re.compile(r"""url\(\s*["']?((?!data:)[^"')#][^"')]*)""")
 SETTLED = 300  # Wait this many milliseconds after loading, to catch a late paint or layout shift.
@@ -35,6 +37,8 @@ LOADED_LINKS = {"stylesheet", "icon", "preload", "modulepreload", "manifest"}
 
 def measure(bench: Bench) -> Iterator[Figure]:
     """Yield the bytes of a first and a repeat visit to the home page, including headers, and the browser timings."""
+    # A database can be copied only before a server connects to it.
+    bench.run("tests.benchmarks.phone", f"members_{bench.effort.usual}", WITH_PICTURES)
     server = bench.serve("cluster_portal.wsgi", f"members_{bench.effort.usual}")
     browser = Browser(server.port)
     first, repeat = browser.visit("/"), browser.visit("/")
@@ -46,9 +50,9 @@ def measure(bench: Bench) -> Iterator[Figure]:
 
 
 def in_chromium(bench: Bench, server: Server) -> Iterator[Figure]:
-    """Yield the home page's largest contentful paint and layout shift, or nothing if Chromium is missing."""
+    """Yield the home page's paint, layout shift and bytes on a phone, or nothing if Chromium is missing."""
     if not CHROMIUM:
-        bench.note("chromium is not installed: the largest contentful paint and the layout shift are not measured")
+        bench.note("chromium is not installed: the paint, the layout shift and the visits by phone are not measured")
         return
     reference = bench.serve("tests.benchmarks.reference", f"members_{bench.effort.usual}")
     with (
@@ -60,11 +64,23 @@ def in_chromium(bench: Bench, server: Server) -> Iterator[Figure]:
             [paint(browser, f"http://127.0.0.1:{side.port}/") for side in (server, reference)]
             for _ in range(bench.effort.rounds + 1)
         ][bench.effort.rounds > 1 :]
+        yield from on_phone(browser, server, "without pictures", phone.KB_WITHOUT_PICTURES)
+        with_pictures = bench.serve("cluster_portal.wsgi", WITH_PICTURES)
+        yield from on_phone(browser, with_pictures, "with pictures", phone.KB_WITH_PICTURES)
     (ours, shifts), (theirs, _) = (
         [median(values) for values in zip(*side, strict=True)] for side in zip(*seen, strict=True)
     )
     yield Figure("home, largest contentful paint", ours, "ms", "minimal ListView", theirs, at_most=800)
     yield Figure("home, layout shift", shifts, "", at_most=0.02)
+
+
+def on_phone(browser: Chromium, server: Server, variant: str, kilobytes_max: int) -> Iterator[Figure]:
+    """Yield the bytes and the layout shift of a first visit on a phone, the worse of two densities of its screen."""
+    visits = [phone.visit_by_phone(browser, f"http://127.0.0.1:{server.port}/", density) for density in (2, 3)]
+    kilobytes = max(visit.kilobytes for visit in visits)
+    shift = max(visit.shift for visit in visits)
+    yield Figure(f"home on a phone {variant}, first visit", kilobytes, "KB", at_most=kilobytes_max)
+    yield Figure(f"home on a phone {variant}, layout shift", shift, "", at_most=phone.SHIFT_MAX)
 
 
 def paint(browser: Chromium, address: str) -> tuple[float, float]:

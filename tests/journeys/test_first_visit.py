@@ -1,8 +1,10 @@
-"""Browser test from `create_coordinator` to the desk, on a portal with no cluster and no mail server."""
+"""Browser tests of first visits: the first coordinator's to an empty portal, and a phone's to the home page."""
 
 import pytest
+from django.core.management import call_command
 from playwright.sync_api import expect
 
+from tests.benchmarks import phone
 from tests.identity.test_set_up import TYPED
 from tests.journeys.audit import faults
 from tests.journeys.test_passkey import plug_in_a_device
@@ -39,3 +41,15 @@ def test_the_first_coordinator_comes_from_the_link_to_the_checklist_without_an_e
     expect(checklist).to_be_visible()
     expect(rule).to_be_hidden()
     assert found == []
+
+
+def test_the_home_page_is_light_and_still_on_a_phone_with_and_without_pictures(browser, live_server):
+    call_command("seed_cluster", verbosity=0)
+    call_command("make_members", 2 * phone.LOGOS, verbosity=0)
+    plain = phone.visit_by_phone(browser, live_server.url, 3, is_compressed=False)
+    phone.add_pictures()
+    pictured = phone.visit_by_phone(browser, live_server.url, 3, is_compressed=False)
+    assert (len(plain.pictures), len(pictured.pictures)) == (0, 1 + phone.NEWS + phone.LOGOS)
+    assert plain.kilobytes <= phone.KB_WITHOUT_PICTURES
+    assert pictured.kilobytes <= phone.KB_WITH_PICTURES
+    assert max(plain.shift, pictured.shift) < phone.SHIFT_MAX

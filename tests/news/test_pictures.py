@@ -69,7 +69,7 @@ def test_a_post_shows_its_picture_with_room_for_it_and_the_feed_shows_it_with_a_
     Post.objects.create(slug="a", title_lt="A", body_lt=f"![Nariai](/media/{name})", status="published")
     (shown,) = re.findall('<img [^>]*alt="Nariai"[^>]*>|<img [^>]*Nariai[^>]*>', markup(client.get("/naujienos/a/")))
     assert f'srcset="/media/{small} 720w, /media/{name} 1440w"' in shown
-    assert 'width="1440" height="720"' in shown
+    assert 'width="1440" height="720" loading="eager"' in shown
     answer = client.get(f"/media/{small}")
     assert b"".join(answer.streaming_content).startswith(b"RIFF")
     assert answer["Content-Type"] == "image/webp"
@@ -194,6 +194,19 @@ def test_a_picture_uploaded_in_the_editor_is_private_until_its_post_is_published
     assert Post.objects.get().body_lt == f"![Salė]({url})"
     Post.objects.update(status=Post.Status.PUBLISHED, published_at=timezone.now() - timedelta(hours=1))
     assert status(Client()) == 200
+
+
+def test_browsers_keep_the_small_copy_only_of_a_public_post(desk):
+    def caching() -> str:
+        answer = desk.get(Picture.objects.get().small.url)
+        answer.getvalue()
+        return answer["Cache-Control"]
+
+    send(desk)
+    Post.objects.update(status=Post.Status.FOR_MEMBERS, members_only=True)
+    assert caching() == "private, no-cache"
+    Post.objects.update(status=Post.Status.PUBLISHED, members_only=False)
+    assert caching() == "private, max-age=86400"
 
 
 def test_the_editor_is_told_why_an_upload_is_refused(desk):

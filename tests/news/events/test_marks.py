@@ -126,8 +126,8 @@ def test_both_pages_show_the_marks_in_a_constant_number_of_queries(client, ona, 
     assert 'href="/renginiai/pilnas-0/registracija/"' in page
 
 
-def test_the_list_for_anonymous_visitors_does_not_change_with_registrations(client, ona):
-    event = factories.event(places=1)
+def test_the_list_for_anonymous_visitors_changes_with_registrations_only_in_the_places_left(client, ona):
+    event = factories.event(places=3)
     before = client.get("/renginiai/").text
     register(event, "ona", ONA)
-    assert client.get("/renginiai/").text == before
+    assert client.get("/renginiai/").text.replace("Liko 2 vietos", "Liko 3 vietos") == before
