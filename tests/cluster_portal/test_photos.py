@@ -33,7 +33,7 @@ def test_a_photograph_without_a_small_copy_is_as_light_as_one():
 def test_a_light_picture_keeps_its_quality_and_even_pure_noise_is_made_to_fit():
     plain = Image.linear_gradient("L")
     assert webp_within(plain, SMALL_BYTES, QUALITY) == encoded(plain, "WEBP", quality=QUALITY)
-    noise = Image.frombytes("RGBA", (360, 360), Random(0).randbytes(360 * 360 * 4))
+    noise = Image.frombytes("RGB", (360, 360), Random(0).randbytes(360 * 360 * 3))
     assert len(webp_within(noise, SMALL_BYTES // 4, QUALITY)) <= SMALL_BYTES // 4
 
 

@@ -197,16 +197,16 @@ def test_a_picture_uploaded_in_the_editor_is_private_until_its_post_is_published
 
 
 def test_browsers_keep_the_small_copy_only_of_a_public_post(desk):
-    def caching() -> str:
-        answer = desk.get(Picture.objects.get().small.url)
+    def caching(visitor: Client) -> str:
+        answer = visitor.get(Picture.objects.get().small.url)
         answer.getvalue()
         return answer["Cache-Control"]
 
     send(desk)
     Post.objects.update(status=Post.Status.FOR_MEMBERS, members_only=True)
-    assert caching() == "private, no-cache"
+    assert caching(desk) == "private, no-cache, no-store"
     Post.objects.update(status=Post.Status.PUBLISHED, members_only=False)
-    assert caching() == "private, max-age=86400"
+    assert caching(Client()) == "private, max-age=86400"
 
 
 def test_the_editor_is_told_why_an_upload_is_refused(desk):
