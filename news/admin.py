@@ -25,6 +25,7 @@ from news.kinds import registered_kinds
 from news.list_filter import StateFilter, asks_for_any_kind
 from news.models import Post
 from news.overview import OverviewPage
+from news.pages.desk import PageMessages
 from news.pictures import remove_unshown
 from news.proposals.desk import ProposalPages
 from news.proposals.editing_first import EditingFirst
@@ -38,6 +39,7 @@ class PostAdmin(
     PublishingPages,
     InvitingPages,
     EventPages,
+    PageMessages,
     OverviewPage,
     KindLists,
     ProposalPages,
@@ -184,6 +186,11 @@ class PostAdmin(
         if response.status_code == HTTPStatus.FOUND:
             return redirect(post.kind.desk_list_url_name)
         return response
+
+    def response_delete(self, request: HttpRequest, obj_display: str, obj_id: int) -> HttpResponse:
+        """Report the deletion in words that fit every kind of post. `delete_view` chooses the list to go back to."""
+        messages.success(request, gettext("The draft “%(title)s” was deleted.") % {"title": obj_display})
+        return redirect("admin:news_post_changelist")
 
     def delete_model(self, request: HttpRequest, obj: Post) -> None:
         """Delete the post, what staff have written about it, and those of its pictures that no other post shows.

@@ -192,6 +192,10 @@ class PostKind:
         """
         return {}
 
+    def text_html(self) -> str:
+        """Return the post's sanitised text, with whatever markup the kind adds for showing it on a web page."""
+        return self.post.html
+
     def linked_data(self) -> list[dict[str, Any]]:
         """Return the schema.org objects that the post's page embeds, in addition to the article if it is news."""
         return []

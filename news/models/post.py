@@ -354,7 +354,7 @@ class Post(EventDetails, CallDetails, PageDetails):
     @property
     def page_html(self) -> SafeString:
         """Return the post's text as HTML for its own page, with responsive pictures and scrollable tables."""
-        return mark_safe(text.for_page(self.html))
+        return mark_safe(text.for_page(self.kind.text_html()))
 
     @property
     def first_picture(self) -> text.ShownPicture | None:

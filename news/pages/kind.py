@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text.bilingual import text_language
 from members.directory import schema_org
 from news.kinds import PostKind
+from news.pages.logos import mark_logos
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -30,6 +31,7 @@ class PageKind(PostKind):
     help_texts = {
         "summary_lt": _("Optional. Shown below the title and in search results."),
         "members_only": _("Only members’ representatives see the page and the link to it, after logging in."),
+        "picture_alt_lt": _("Needed with a picture. If it has the word “logo”, the picture is shown small."),
         "position": _("Lower numbers come first."),
         "short_title_lt": _("For the menu or the footer, if the title is long."),
     }
@@ -88,6 +90,10 @@ class PageKind(PostKind):
     is_news = False
     url_name = "page"
     template = "news/pages/detail.html"
+
+    def text_html(self) -> str:
+        """Return the page's text with its logos marked."""
+        return mark_logos(self.post.html)
 
     def linked_data(self) -> list[dict[str, object]]:
         """Return the schema.org objects of the page and of its breadcrumbs. Unlike an article, it has no dates."""

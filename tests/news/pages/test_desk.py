@@ -28,6 +28,9 @@ def test_a_page_is_written_previewed_published_hidden_and_deleted(desk, client):
     form = desk.get(reverse("admin:news_post_change", args=[written.pk])).context["adminform"].form
     assert not {"corrections_lt", "member", "is_event"} & set(form.fields)
 
+    edit = reverse("admin:news_post_change", args=[written.pk])
+    assert "Puslapis išsaugotas." in desk.post(edit, {**data, "is_page": "True", "_save": "1"}, follow=True).text
+
     hide = f"{reverse('admin:news_post_take_back')}?post={written.pk}"
     assert "Puslapis ir nuoroda į jį iškart dings" in desk.get(hide).text
     assert "Puslapis vėl tapo juodraščiu." in desk.post(hide, follow=True).text

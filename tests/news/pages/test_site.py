@@ -92,3 +92,16 @@ def test_a_page_that_an_earlier_version_publishes_as_news_has_no_recipients(coor
 def test_a_page_cannot_be_an_event():
     with pytest.raises(IntegrityError, match="page_is_only_a_page"), transaction.atomic():
         factories.event(is_page=True)
+
+
+@pytest.mark.parametrize(
+    ("description", "size", "is_logo"),
+    [
+        ("Finansuoja Europos Sąjunga", "1440x320", True),
+        ("Fondo logotipas", "900x900", True),
+        ("Technologo stendas su logotipu", "1440x960", False),
+    ],
+)
+def test_a_logo_is_told_from_a_photograph(description, size, is_logo):
+    html = Post(is_page=True, body_lt=f"![{description}](/media/news/0123456789abcdef-{size}.webp)").page_html
+    assert ('class="text-logo"' in html) is is_logo
