@@ -170,6 +170,20 @@ def test_who_represents_a_member_is_led_to_it_and_not_asked_to_join(client, foun
     assert client.get(theirs).url == f"{theirs}{founders[1].slug}/"
 
 
+def test_benefits_the_fee_and_a_person_to_call_come_before_the_procedure(client, db):
+    Identity.objects.update(benefits_lt="Bendri stendai", fee_lt="100 eurų", contact_phone="+37060000100")
+    response = client.get("/kaip-prisijungti/")
+    assert re.search(r"Bendri stendai.+\+370 600 00100.+100 eurų.+Pateikiate prašymą", words(response))
+    assert response.text.count("btn-primary") == 1
+
+
+def test_links_to_the_coordinator_lead_to_a_way_to_write_even_without_contact_details(client, db):
+    coordinator = factories.member(is_founder=True, is_coordinator=True, email="labas@example.org")
+    assert 'href="/apie/#contact"' in client.get("/kaip-prisijungti/").text
+    _before, contact = markup(client.get("/apie/")).split('id="contact"')
+    assert f"mailto:{coordinator.email}" in contact
+
+
 def test_the_decision_is_explained_by_the_rule_in_force(client, founders):
     DecisionRule.objects.create(quorum_numerator=2, quorum_denominator=3, threshold="two_thirds", voting_days=21)
     for path in ("/kaip-prisijungti/", "/apie/"):

@@ -83,6 +83,14 @@ def test_a_fault_is_named_by_its_place_and_nothing_is_created(old, new, place, t
     assert rows() == before
 
 
+def test_a_post_that_says_where_it_is_linked_from_is_a_page_without_a_date(tmp_path):
+    page = '[posts.projektai]\ntitle_lt = "Projektai"\nbody_lt = "Tekstas"\nlinked_from = "menu"\nposition = 1\n'
+    file = tmp_path / "klasteris.toml"
+    file.write_text(f"{cluster_file.OWN_FILE.read_text()}\n{page}")
+    call_command("load_cluster", file)
+    assert list(Post.objects.published().pages().values_list("slug", "position")) == [("projektai", 1)]
+
+
 def test_the_guide_names_every_field_that_a_file_may_have():
     guide = Path(settings.BASE_DIR, "docs", "identity.md").read_text()
     named = {}
