@@ -1,63 +1,223 @@
-"""The cards that show members in the directory and in search results."""
+"""The cards that show members in the directory and in search results, each with the reason why it was found."""
 
-from collections.abc import Iterable
+import re
+from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 
 from django.conf import settings
+from django.contrib.postgres.expressions import ArraySubquery
+from django.db.models import OuterRef, QuerySet
+from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from django.utils.translation import get_language, gettext
 
-from members.directory.highlight import former_name, highlight, matches_any
-from members.directory.tags import join_html, shown_tags
-from members.models import Member, Tag
+from cluster_portal.base.text.bilingual import field_order
+from cluster_portal.base.text.cleaning import bare, bare_words
+from members.directory.highlight import Marker, former_name
+from members.directory.reasons import Reason, Source, in_both_languages, reasons
+from members.directory.tags import shown_tags
+from members.models import Area, Member, Tag
 
-OFFERS_SHOWN = 5
+OFFERS_SHOWN = 4
+NEAREST_SHOWN = 6
+# Cards do not show these fields, and they are slow to load.
+NOT_ON_CARDS = ("search_vector", "phone", "contact_phone")
+# The place between letters and digits, where a search may or may not have a space: "ISO 9001" and "ISO9001".
+BEFORE_DIGITS = re.compile(r"(?<=[^\W\d])[ -]?(?=\d)")
 
 
 class Card(NamedTuple):
-    """The data of one member's card, with the words that match the search highlighted."""
+    """The data of one member's card, with what matches the search marked."""
 
     member: Member
-    former_name: str
-    summary: str
-    place: str
+    name: SafeString
+    former_name: SafeString
+    summary: SafeString
+    place: SafeString
     is_unmarked_example: bool  # True for an example member whose name does not say that it is one.
     offers: SafeString
+    more_offers: int  # The number of offers for which the card has no room.
     seeks: SafeString
+    certificates: SafeString
+    reasons: list[Reason]
 
 
-def cards(members: Iterable[Member], words: list[str]) -> list[Card]:
-    """Return the data for each member's card in the directory, with the search terms `words` highlighted.
+class Chosen(NamedTuple):
+    """The names of the offers and the needs that the directory's filters ask for."""
 
-    `words` may be empty. A card lists up to OFFERS_SHOWN of the member's offers, starting with those that match the
-    search. It lists the member's needs only if they match.
+    offers: Collection[str] = ()
+    seeks: Collection[str] = ()
+
+
+def for_cards(members: QuerySet[Member], *, is_search: bool) -> QuerySet[Member]:
+    """Return the queryset set to load what the cards need, which after a search includes the texts that it read."""
+    members = members.defer(*NOT_ON_CARDS)
+    if not is_search:
+        return members.select_related("municipality").defer("description_lt", "description_en")
+    areas = Area.objects.filter(members=OuterRef("pk"))
+    return members.select_related("municipality__county").annotate(
+        interests_lt=ArraySubquery(areas.values("name_lt")), interests_en=ArraySubquery(areas.values("name_en"))
+    )
+
+
+def cards(members: Iterable[Member], words: list[str], chosen: Chosen | None = None) -> list[Card]:
+    """Return a card for each member, which shows where it has the search's `words`. There may be no words.
+
+    Load the members through `for_cards`. The offers that the search found or that were `chosen` come first. A member's
+    needs are shown only if they were found or chosen.
     """
     members = list(members)
-    example = gettext("example")
-    known_tags = {}
-    # The tags are loaded only for their English names, which a search matches and English pages show.
-    if words or get_language() != settings.LANGUAGE_CODE:
-        known_tags = Tag.meant_by({tag for member in members for tag in (*member.offers, *member.seeks)})
-    matching = {name for name, tag in known_tags.items() if matches_any(f"{name} {tag.name_en}", words)}
+    maker = _CardMaker(members, Marker(words), chosen or Chosen())
+    return [maker.card(member, with_reasons=True) for member in members]
 
-    def tags_html(names: list[str]) -> SafeString:
-        """Return the tags as comma-separated HTML, with the search terms highlighted."""
-        return join_html(tag._replace(name=highlight(tag.name, words)) for tag in shown_tags(names, known_tags))
 
-    result = []
-    for member in members:
-        matching_first = sorted(member.offers, key=lambda tag: tag not in matching)
+def nearest_cards(candidates: Iterable[Member], words: list[str]) -> list[Card]:
+    """Return cards for the few candidates that show the most of the words, in any form with the same root.
+
+    Only a member's name, offers, certificates and summary count. Being in the same town, or needing a similar thing,
+    does not make it a possible supplier.
+    """
+    candidates = list(candidates)
+    # A single short word may still be being typed, so the words that begin with it are near too.
+    is_begun = len(words) == 1 and len(words[0]) <= 3
+    maker = _CardMaker(candidates, Marker(words, by_roots=not is_begun), Chosen())
+    counts = {member: len(maker.words_of_supplier(member)) for member in candidates}
+    most = max(counts.values(), default=0)
+    if not most:
+        return []
+    nearest = [member for member in candidates if counts[member] == most]
+    return [maker.card(member, with_reasons=False) for member in nearest[:NEAREST_SHOWN]]
+
+
+class _CardMaker:
+    """Makes the cards of one page. It reads what it must know about all their tags in at most two queries."""
+
+    def __init__(self, members: list[Member], marker: Marker, chosen: Chosen) -> None:
+        """Load the names of the members' tags, and find out which words of the search lead to each tag."""
+        self.marker = marker
+        self.chosen = chosen
+        self.example = gettext("example")
+        names = {name for member in members for name in (*member.offers, *member.seeks)}
+        self.known: dict[str, Tag] = {}
+        # The tags are loaded only for their English names, which a search matches and English pages show.
+        if marker.words or get_language() != settings.LANGUAGE_CODE:
+            self.known = Tag.meant_by(names)
+        self.shown = {tag.value: tag for tag in shown_tags(names, self.known)}
+        by_vocabulary = Tag.found_by(marker.words, names)
+        self.found_by = {
+            name: marker.words_in(self.shown[name].name) | by_vocabulary.get(name, set()) for name in names
+        }
+
+    def card(self, member: Member, *, with_reasons: bool) -> Card:
+        """Return the member's card. `with_reasons` adds excerpts for the words that the card would not show."""
+        mark = self.marker.mark
+        former = former_name(member, self.marker.words)
         place = ""
         if member.municipality:
-            place = highlight(member.municipality.name, words)
-        card = Card(
+            place = member.municipality.name
+        found_offers = self._best(member.offers)
+        # A need is no reason if one of the offers has all the words that find it.
+        found_needs = [
+            need
+            for need in self._best(member.seeks)
+            if not any(self.found_by[need] <= self.found_by[offer] for offer in found_offers)
+        ]
+        offers = sorted(member.offers, key=lambda name: (name not in found_offers, name not in self.chosen.offers))
+        offers = offers[: max(OFFERS_SHOWN, len(found_offers))]
+        needs = [name for name in member.seeks if name in found_needs or name in self.chosen.seeks]
+
+        excerpts = []
+        if with_reasons:
+            shown = self._words_outside_tags(member) | self.marker.words_in(f"{former} {place}")
+            shown.update(*(self.found_by[name] for name in (*found_offers, *found_needs)))
+            excerpts = reasons(self.marker, shown, _hidden_texts(member))
+        return Card(
             member=member,
-            former_name=former_name(member, words),
-            summary=highlight(member.summary, words),
-            place=place,
-            is_unmarked_example=member.is_example and example not in member.name,
-            offers=tags_html(matching_first[:OFFERS_SHOWN]),
-            seeks=tags_html([tag for tag in member.seeks if tag in matching]),
+            name=self._mark_compound(member.name, self._words_for_whole_name(member)),
+            former_name=mark(former),
+            summary=mark(member.summary),
+            place=mark(place),
+            is_unmarked_example=member.is_example and self.example not in member.name,
+            offers=_listed(self._tag_html(name, is_found=name in found_offers) for name in offers),
+            more_offers=len(member.offers) - len(offers),
+            seeks=_listed(self._tag_html(name, is_found=name in found_needs) for name in needs),
+            certificates=_listed(
+                self._mark_compound(name, self._words_for_certificate(name)) for name in member.certifications
+            ),
+            reasons=excerpts,
         )
-        result.append(card)
-    return result
+
+    def words_of_supplier(self, member: Member) -> set[str]:
+        """Return those words of the search that the member's name, offers, certificates or summary have."""
+        return self._words_outside_tags(member).union(*(self.found_by[name] for name in member.offers))
+
+    def _words_outside_tags(self, member: Member) -> set[str]:
+        """Return those words of the search that the member's name, certificates or summary have."""
+        words = self.marker.words_in(f"{member.name} {member.summary}") | self._words_for_whole_name(member)
+        return words.union(*map(self._words_for_certificate, member.certifications))
+
+    def _words_for_whole_name(self, member: Member) -> set[str]:
+        """Return those words of the search that are the initials of the member's name, or its words written as one."""
+        if not self.marker.words:
+            return set()
+        parts = bare_words(member.name)
+        initials = "".join(part[0] for part in parts)
+        glued = "".join(parts)
+        return {word for word in self.marker.words if bare(word) == initials or glued.startswith(bare(word))}
+
+    def _words_for_certificate(self, name: str) -> set[str]:
+        """Return those words of the search that the certificate's name has, with or without a space before digits."""
+        if not self.marker.words:
+            return set()
+        return self.marker.words_in(f"{BEFORE_DIGITS.sub('', name)} {BEFORE_DIGITS.sub(' ', name)}")
+
+    def _mark_compound(self, text: str, words: set[str]) -> SafeString:
+        """Mark the matching words of a text that these words found, or all of it if some of them are not its words."""
+        if words - self.marker.words_in(text):
+            return format_html("<mark>{}</mark>", text)
+        return self.marker.mark(text)
+
+    def _best(self, names: list[str]) -> list[str]:
+        """Return the tags that the most words of the search find, and any that add a word which those lack."""
+        most = max((len(self.found_by[name]) for name in names), default=0)
+        if not most:
+            return []
+        best = [name for name in names if len(self.found_by[name]) == most]
+        explained = set().union(*(self.found_by[name] for name in best))
+        return best + [name for name in names if self.found_by[name] - explained]
+
+    def _tag_html(self, name: str, *, is_found: bool) -> SafeString:
+        """Return a tag's name in the page's language, marked if the search found it.
+
+        If the search found it by its name in the other language, that name follows in brackets.
+        """
+        tag = self.shown[name]
+        if not is_found:
+            return tag.html
+        html = tag._replace(name=self._mark_compound(tag.name, self.found_by[name])).html
+        _own_field, other_field = field_order("name")
+        other_name = getattr(self.known.get(name), other_field, "")
+        if self.marker.words_in(other_name) - self.marker.words_in(tag.name):
+            return format_html('{} (<span lang="{}">{}</span>)', html, other_field.removeprefix("name_"), other_name)
+        return html
+
+
+def _listed(items: Iterable[SafeString]) -> SafeString:
+    """Return pieces of HTML separated by commas."""
+    return format_html_join(", ", "{}", ((item,) for item in items))
+
+
+def _hidden_texts(member: Member) -> Iterator[Source]:
+    """Yield the texts that the search reads (`member_lay_out` in SQL) and a card does not show, the clearest first."""
+    yield Source(gettext("Legal name"), member.legal_name)
+    yield Source(gettext("Company code"), member.company_code)
+    yield Source(gettext("VAT code"), member.vat_code)
+    if member.municipality:
+        yield from in_both_languages(gettext("Municipality"), member.municipality, "name")
+        yield from in_both_languages(gettext("County"), member.municipality.county, "name")
+    yield from in_both_languages(gettext("About"), member, "description", is_markdown=True)
+    yield from in_both_languages(gettext("About"), member, "summary")
+    for field in field_order("interests"):
+        for name in getattr(member, field):
+            yield Source(gettext("Interests in the cluster"), name, field.removeprefix("interests_"))
+    yield Source(gettext("Website"), member.website)

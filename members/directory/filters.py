@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 # The filters that the page shows, the most useful first.
-FILTERS = ("offers", "seeks", "municipality", "kind", "area", "role")
+FILTERS = ("group", "offers", "seeks", "municipality", "kind", "area", "role")
 CHOICES_MAX = 30  # The most choices that a filter offers, apart from those that are already chosen.
 CHOICES_OPEN = 8  # The choices after these are folded away under "More choices".
 
@@ -33,6 +33,7 @@ class Filter(NamedTuple):
     title: "StrOrPromise"
     choices: list[ShownTag]
     chosen: list[str]
+    counts: Counter[str]  # The number of members that each value finds.
 
     def first(self) -> SafeString:
         """Return the HTML checkboxes of the filter's first CHOICES_OPEN choices, which are shown without unfolding."""
@@ -48,12 +49,15 @@ class Filter(NamedTuple):
 
     def checkboxes(self, choices: list[ShownTag]) -> SafeString:
         """Return the escaped HTML of a checkbox for each of `choices`, ticked if its value is chosen."""
-        return mark_safe("".join(checkbox(self.name, choice, choice.value in self.chosen) for choice in choices))
+        boxes = [
+            checkbox(self.name, choice, choice.value in self.chosen, self.counts[choice.value]) for choice in choices
+        ]
+        return mark_safe("".join(boxes))
 
 
 @lru_cache(maxsize=2048)
-def checkbox(name: str, choice: ShownTag, is_checked: bool) -> SafeString:
-    """Return the HTML of the checkbox for one choice of the filter `name`.
+def checkbox(name: str, choice: ShownTag, is_checked: bool, count: int) -> SafeString:
+    """Return the HTML of the checkbox for one choice of the filter `name`, which finds `count` members.
 
     A page has about a hundred checkboxes. Rendering them on every request, with a template or with `format_html`, would
     take a quarter of the page's time. The HTML depends only on the arguments, so it is cached.
@@ -64,7 +68,8 @@ def checkbox(name: str, choice: ShownTag, is_checked: bool) -> SafeString:
     return format_html(
         '<div class="form-check">'
         '<input class="form-check-input" type="checkbox" name="{name}" id="{id}" value="{value}"{checked}>'
-        '<label class="form-check-label" for="{id}"{lang}>{label}</label>'
+        '<label class="form-check-label" for="{id}"><span{lang}>{label}</span> <span class="meta">{count}</span>'
+        "</label>"
         "</div>\n",
         name=name,
         id=f"{name}-{quote(choice.value, safe='')}",
@@ -72,6 +77,7 @@ def checkbox(name: str, choice: ShownTag, is_checked: bool) -> SafeString:
         checked=" checked" if is_checked else "",
         lang=lang_attribute,
         label=choice.name,
+        count=count,
     )
 
 
@@ -92,7 +98,7 @@ def filters(wanted: DirectoryQuery) -> list[Filter]:
         listed = {choice.value for choice in choices}
         choices += labelled_values(wanted, name, [value for value in chosen if value not in listed])
         if len(choices) > 1 or chosen:
-            shown.append(Filter(name=name, title=TITLES[name], choices=choices, chosen=chosen))
+            shown.append(Filter(name=name, title=TITLES[name], choices=choices, chosen=chosen, counts=counts))
     return shown
 
 
@@ -117,7 +123,24 @@ def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
         for facet in wanted.conditions:
             if facet != own_facet:
                 rows = [row for row in rows if row[f"passes_{facet}"]]
-        counts[name] = count_values(name, rows)
+        if name == "group":
+            counts[name] = members_by_group(wanted, [row["offers"] for row in rows])
+        else:
+            counts[name] = count_values(name, rows)
+    # Within a group, only its own offers narrow the list down.
+    if wanted.group:
+        listed = wanted.offers_in_groups.union(wanted.offers)
+        counts["offers"] = Counter({name: count for name, count in counts["offers"].items() if name in listed})
+    return counts
+
+
+def members_by_group(wanted: DirectoryQuery, offered: list[list[str]]) -> Counter[str]:
+    """Count the members in each group, by its slug. `offered` has each member's offers. Empty groups are left out."""
+    counts: Counter[str] = Counter()
+    for slug, group in wanted.groups.items():
+        in_group = set(group.offers)
+        if count := sum(not in_group.isdisjoint(offers) for offers in offered):
+            counts[slug] = count
     return counts
 
 
@@ -138,4 +161,7 @@ def labelled_values(wanted: DirectoryQuery, name: str, values: list[str]) -> lis
     """Return a `ShownTag` (value and translated label) for each of `values` of the directory filter `name`."""
     if name in ("offers", "seeks"):
         return shown_tags(values)
-    return [ShownTag(value=value, name=str(wanted.labels(name)[value])) for value in values]
+    if not values:
+        return []
+    labels = wanted.labels(name)
+    return [ShownTag(value=value, name=str(labels[value])) for value in values]

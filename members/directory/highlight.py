@@ -1,6 +1,7 @@
-"""Highlighting of search terms. The matching rules mirror the database function `member_word_query`."""
+"""Finding and marking the words of a search in texts. The rules mirror the database function `member_word_query`."""
 
 import re
+from collections.abc import Iterable
 from functools import lru_cache
 
 import snowballstemmer
@@ -8,6 +9,7 @@ from django.utils.html import conditional_escape
 from django.utils.safestring import SafeString, mark_safe
 
 from cluster_portal.base.text import cleaning as texts
+from cluster_portal.country.lt.search import SHORTEST_ROOT, shared_root
 from members.models import Member
 
 WORD = re.compile(r"[^\W_]+")
@@ -15,41 +17,97 @@ WORD = re.compile(r"[^\W_]+")
 WITHOUT_DOT = re.compile("e([js]e)$")
 # The stem of an adjective ends in "-in". Without that suffix it matches the noun: "metalinis" and "metalas".
 ADJECTIVE = re.compile("(?<=.{5})in$")
-bare = lru_cache(maxsize=4096)(texts.bare)
 STEMMERS = {language: snowballstemmer.stemmer(language) for language in ("lithuanian", "english")}
+# An excerpt has so many words before and after the first word that was searched for.
+WORDS_BEFORE = 5
+WORDS_AFTER = 10
+_bare = lru_cache(maxsize=4096)(texts.bare)
+
+
+class Marker:
+    """The words of one search, which it finds and marks in texts.
+
+    A word of a text matches a word of the search if it is one of its forms, or begins with it. For near matches, pass
+    `by_roots`: then a word matches if it is a form or has the same root, as "dažymas" has for "dažyti".
+    """
+
+    def __init__(self, words: Iterable[str], *, by_roots: bool = False) -> None:
+        """Take the search's `words`, of which there may be none."""
+        self.words = list(words)
+        self.by_roots = by_roots
+        # The cards of a page repeat the same words many times.
+        self._matched: dict[str, set[str]] = {}
+
+    def words_in(self, text: str) -> set[str]:
+        """Return those words of the search that the text has."""
+        found: set[str] = set()
+        if self.words:
+            for word in WORD.findall(text):
+                found |= self._matched_by(word)
+        return found
+
+    def mark(self, text: str) -> SafeString:
+        """Return the text as escaped HTML, with the matching words in <mark> elements."""
+        if not self.words:
+            return conditional_escape(text)
+        parts = []
+        end = 0
+        for found in WORD.finditer(text):
+            if self._matched_by(found[0]):
+                parts += [conditional_escape(text[end : found.start()]), f"<mark>{found[0]}</mark>"]
+                end = found.end()
+        parts.append(conditional_escape(text[end:]))
+        return mark_safe("".join(parts))
+
+    def excerpt(self, text: str) -> str:
+        """Return a few words around the first match in the text, with "…" where the text goes on."""
+        words = text.split()
+        first = next((position for position, word in enumerate(words) if self.words_in(word)), 0)
+        start = max(first - WORDS_BEFORE, 0)
+        end = first + 1 + WORDS_AFTER
+        excerpt = " ".join(words[start:end])
+        if start:
+            excerpt = f"…{excerpt}"
+        if end < len(words):
+            excerpt += "…"
+        return excerpt
+
+    def _matched_by(self, word: str) -> set[str]:
+        """Return those words of the search that this word of a text matches."""
+        if word not in self._matched:
+            self._matched[word] = {typed for typed in self.words if self._matches(word, typed)}
+        return self._matched[word]
+
+    def _matches(self, word: str, typed: str) -> bool:
+        """Return whether a word of a text matches a word of the search."""
+        plain = _bare(word)
+        plain_typed = _bare(typed)
+        # Forms of one word start with the same letters, and that check is much cheaper than stemming.
+        if plain[:2] != plain_typed[:2]:
+            return False
+        if plain == plain_typed:
+            return True
+        # The stem of "ISO" is "is", but "is" and "iš" are no forms of it.
+        if len(plain) < SHORTEST_ROOT:
+            return False
+        if _stems(word) & _stems(typed):
+            return True
+        if self.by_roots:
+            return shared_root(word) == shared_root(typed)
+        return plain.startswith(plain_typed)
 
 
 @lru_cache(maxsize=4096)
-def stems(word: str) -> frozenset[str]:
+def _stems(word: str) -> frozenset[str]:
     """Return the normalised word and its Lithuanian and English stems.
 
     Two words are forms of the same word if their sets overlap.
     """
-    plain = bare(word)
+    plain = _bare(word)
     lithuanian = STEMMERS["lithuanian"]
     english = STEMMERS["english"]
-    stem = bare(lithuanian.stemWord(WITHOUT_DOT.sub(r"ė\1", word.lower())))
+    stem = _bare(lithuanian.stemWord(WITHOUT_DOT.sub(r"ė\1", word.lower())))
     return frozenset({plain, stem, ADJECTIVE.sub("", stem), lithuanian.stemWord(plain), english.stemWord(plain)})
-
-
-def matches(word: str, wanted: list[str]) -> bool:
-    """Return whether `word` starts with one of the search terms `wanted`, or is an inflected form of one."""
-    plain = bare(word)
-    for term in wanted:
-        typed = bare(term)
-        # Forms of one word start with the same letters, and that check is much cheaper than stemming.
-        if plain[:2] != typed[:2]:
-            continue
-        if len(typed) > 1 and plain.startswith(typed):
-            return True
-        if stems(word) & stems(term):
-            return True
-    return False
-
-
-def matches_any(text: str, wanted: list[str]) -> bool:
-    """Return whether any word of `text` matches one of the search terms `wanted`."""
-    return any(matches(word, wanted) for word in WORD.findall(text))
 
 
 def former_name(member: Member, wanted: list[str]) -> str:
@@ -59,22 +117,10 @@ def former_name(member: Member, wanted: list[str]) -> str:
     """
     if not member.former_names:
         return ""
-    lacking = [word for word in wanted if not matches_any(f"{member.name} {member.legal_name}", [word])]
-    return next((name for name in member.former_names.splitlines() if matches_any(name, lacking)), "")
+    lacking = Marker(set(wanted) - Marker(wanted).words_in(f"{member.name} {member.legal_name}"))
+    return next((name for name in member.former_names.splitlines() if lacking.words_in(name)), "")
 
 
-def highlight(text: str, wanted: list[str] | None) -> str | SafeString:
-    """Return `text` as HTML, with the words that match the search terms `wanted` in <mark> elements.
-
-    Without search terms, `text` is returned unchanged for the template to escape.
-    """
-    if not wanted:
-        return text
-    parts = []
-    end = 0
-    for found in WORD.finditer(text):
-        if matches(found[0], wanted):
-            parts += [conditional_escape(text[end : found.start()]), "<mark>", conditional_escape(found[0]), "</mark>"]
-            end = found.end()
-    parts.append(conditional_escape(text[end:]))
-    return mark_safe("".join(parts))
+def highlight(text: str, wanted: list[str] | None) -> SafeString:
+    """Return `text` as escaped HTML, with the words that match the search terms `wanted` in <mark> elements."""
+    return Marker(wanted or []).mark(text)

@@ -1,6 +1,7 @@
 """The directory's search, filter and sort parameters. The page and the API share them."""
 
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 from urllib.parse import urlencode
 
@@ -12,15 +13,18 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.places import Places
-from cluster_portal.country.lt.search import query_words, root, searched
-from members.models import Area, County, Kind, Member, Municipality, Tag
+from cluster_portal.country.lt.search import query_words, searched, shared_root
+from members.models import Area, County, Kind, Member, Municipality, Tag, TagGroup
 from members.models.member import MemberQuerySet
 from members.models.organisation import TAG_LENGTH
 
 PAGE_SIZE = 24
 VALUES_MAX = 20  # The most values of one parameter that are used. Further ones are ignored.
+# Most members have a word with one of these roots, so it does not bring any of them nearer to what was searched for.
+WEAK_ROOTS = frozenset(map(shared_root, ("gamyba", "gaminiai", "darbai", "manufacturing", "production", "products")))
 # The label of each parameter.
 TITLES = {
+    "group": gettext_lazy("What members make"),
     "area": gettext_lazy("Interests in the cluster"),
     "offers": gettext_lazy("Offers"),
     "seeks": gettext_lazy("Looking for"),
@@ -68,8 +72,9 @@ class DirectoryQuery:
     role: list[str] = field(default_factory=list)
     sort: str = ""
     view: str = ""
+    group: list[str] = field(default_factory=list)
 
-    LISTS = ("area", "kind", "role", "county", "municipality", "offers", "seeks")
+    LISTS = ("group", "area", "kind", "role", "county", "municipality", "offers", "seeks")
 
     @classmethod
     def read(cls, params: QueryDict) -> "DirectoryQuery":
@@ -143,11 +148,23 @@ class DirectoryQuery:
 
         `name` must not be "offers" or "seeks", which have no fixed choices.
         """
+        if name == "group":
+            return {slug: group.name for slug, group in self.groups.items()}
         if name not in self.choices:
             model, key = IN_DATABASE[name]
             rows = model.objects.order_by().values_list(key, *field_order("name"))
             self.choices[name] = {value: label or other_language for value, label, other_language in rows}
         return self.choices[name]
+
+    @cached_property
+    def groups(self) -> dict[str, TagGroup]:
+        """Return all the groups of the vocabulary by their slugs, in their order, each with the offers in it."""
+        return {group.slug: group for group in TagGroup.objects.with_offers()}
+
+    @property
+    def offers_in_groups(self) -> set[str]:
+        """Return the names of all the offers in the chosen groups."""
+        return {name for slug in self.group for name in self.groups[slug].offers}
 
     def filter_conditions(self) -> dict[str, Q]:
         """Return a dictionary of a Q object for each filter that is set, keyed by the filter's name.
@@ -155,6 +172,8 @@ class DirectoryQuery:
         County and municipality form one filter, "place".
         """
         conditions = {}
+        if self.group:
+            conditions["group"] = Q(offers__overlap=sorted(self.offers_in_groups))
         if self.area:
             in_areas = Member.areas.through.objects.filter(area__slug__in=self.area).values("member")
             conditions["area"] = Q(pk__in=in_areas)
@@ -172,13 +191,14 @@ class DirectoryQuery:
         return conditions
 
     def nearest(self) -> tuple[list[str], MemberQuerySet]:
-        """Run a looser search, for use when the normal search finds nobody, and return `(roots, members)`.
+        """Run a looser search, for use when the normal search finds nobody, and return `(words, members)`.
 
-        `roots` are the roots of the search words. `members` are those that match at least one root and pass the
-        filters, with the most matches first.
+        `words` are the typed words that say something. `members` pass the filters and may have a word with the root of
+        one of them. Those with the most roots come first.
         """
-        roots = [root(word) for word in self.typed_words]
-        return roots, Member.objects.public().nearest(roots).filter(*self.conditions.values())
+        words = [word for word in self.typed_words if shared_root(word) not in WEAK_ROOTS and len(word) > 1]
+        members = Member.objects.public().nearest([shared_root(word) for word in words])
+        return words, members.filter(*self.conditions.values())
 
     def query_string(self, without: tuple[str, str] | None = None, **changes: Any) -> str:
         """Return this query as a URL query string with its "?", or an empty string if nothing is set.

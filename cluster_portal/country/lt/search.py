@@ -6,6 +6,7 @@ The SQL functions that it uses (`f_unaccent`, `member_query`) and the configurat
 
 import re
 from collections.abc import Collection
+from functools import lru_cache
 from typing import Self
 
 import snowballstemmer
@@ -64,12 +65,18 @@ SMALL_WORDS = frozenset(
         "com",
     )
 )
+# Words that buyers add to what they need, as in "CNC milling services in Lithuania". They are ignored in the same way.
+GENERAL_WORD = re.compile(
+    r"(service|supplier|manufacturer|producer|provider|maker|subcontractor|vendor)s?|compan(y|ies)|lithuanian?|"
+    r"with|from|paslaug(a|os|as|ų|u)|(tiek[ėe]j|gamintoj)(as|ai|o|ų|u)|[įi]mon[ėe]s?|lietuvoje"
+)
 # A complete company code (nine digits, or seven in old ones) or Lithuanian VAT code.
 CODE = re.compile(r"[0-9]{7}|[0-9]{9}|lt[0-9]{9}|lt[0-9]{12}")
 # The stem endings of nouns and adjectives that are derived from verbs and nouns, as in "suvirinimas", "frezavimas",
 # "dažymas" and "plieninis".
-SUFFIXES = ("inim", "avim", "im", "ym", "in")
-SUFFIX = re.compile(f"(?<=.{{3}})({'|'.join(SUFFIXES)})$")
+SUFFIX = re.compile("(?<=.{3})(inim|avim|im|ym|in)$")
+# A shorter root is too often another word: that of "ISO" would be "is".
+SHORTEST_ROOT = 3
 
 
 def searched(text: str) -> tuple[str, str]:
@@ -90,7 +97,7 @@ def searched(text: str) -> tuple[str, str]:
 
 
 def query_words(query: str) -> list[str]:
-    """Split a query into at most QUERY_WORDS lower-case words, without stop words.
+    """Split a query into at most QUERY_WORDS lower-case words, without stop words and general words.
 
     If the query contains company or VAT codes, only those are returned.
     """
@@ -99,7 +106,8 @@ def query_words(query: str) -> list[str]:
     if codes := [word for word in words if CODE.fullmatch(word)]:
         return codes[:QUERY_WORDS]
     significant_words = [word for word in words if word not in SMALL_WORDS]
-    return (significant_words or words)[:QUERY_WORDS]
+    specific_words = [word for word in significant_words if not GENERAL_WORD.fullmatch(word)]
+    return (specific_words or significant_words or words)[:QUERY_WORDS]
 
 
 def root(word: str) -> str:
@@ -111,15 +119,15 @@ def root(word: str) -> str:
     return SUFFIX.sub("", stem) or texts.bare(word)
 
 
-def root_query(root: str) -> str:
-    """Return the text of a PostgreSQL tsquery that matches the words which begin with this word root.
+@lru_cache(maxsize=4096)
+def shared_root(word: str) -> str:
+    """Return the root by which a Lithuanian or English word finds near matches, without diacritics.
 
-    A root of up to three letters matches only itself and its forms with SUFFIXES, because too many unrelated words
-    begin with it.
+    "suvirinti" gives "suvir", and "welding" gives "weld". A word whose root would be too short is its own root.
     """
-    if len(root) > 3:
-        return f"'{root}':*"
-    return " | ".join(f"'{root}{suffix}'" for suffix in ("", *SUFFIXES))
+    plain = texts.bare(word)
+    roots = [root(word.lower()), snowballstemmer.stemmer("english").stemWord(plain)]
+    return min((found for found in roots if len(found) >= SHORTEST_ROOT), key=len, default=plain)
 
 
 def search_name_field() -> models.GeneratedField:
@@ -258,13 +266,13 @@ class SearchQuerySet(models.QuerySet):
         return self.filter(Found(F("search_vector"), query)).order_by(rank.desc(), *ordering)
 
     def nearest(self, roots: list[str]) -> Self:
-        """Return the rows that contain a word with any of these word roots. Rows that match more roots come first.
+        """Return the rows that have a word that begins with any of these roots. Those with more roots come first.
 
         In a tie, later roots count more, because the last word of a Lithuanian phrase is usually its main noun.
         """
         if not roots:
             return self.none()
-        queries = [root_query(root) for root in roots]
+        queries = [f"'{root}':*" for root in roots]
         any_of_them = Cast(Value(" | ".join(queries)), SearchQueryField())
         score: Value | CombinedExpression = Value(0)
         for position, query in enumerate(queries):

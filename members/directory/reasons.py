@@ -1,0 +1,66 @@
+"""The excerpts that say why a search found something, when its card does not show the words."""
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from django.utils.safestring import SafeString
+
+from cluster_portal.base.text import rendering
+from cluster_portal.base.text.bilingual import field_order
+from members.directory.highlight import Marker
+
+
+class Source(NamedTuple):
+    """A text that the search reads, but that a card does not show."""
+
+    label: str
+    text: str
+    language: str = ""  # It is empty for names and codes.
+    is_markdown: bool = False
+
+
+class Reason(NamedTuple):
+    """An excerpt of a source, with the words of the search marked."""
+
+    label: str
+    html: SafeString
+    language: str
+
+
+def in_both_languages(label: str, record: object, name: str, *, is_markdown: bool = False) -> list[Source]:
+    """Return the record's attributes `<name>_lt` and `<name>_en` as sources, with the page's language first."""
+    sources = []
+    for field in field_order(name):
+        language = field.removeprefix(f"{name}_")
+        sources.append(Source(label, getattr(record, field) or "", language, is_markdown))
+    return sources
+
+
+def reasons(marker: Marker, shown: set[str], sources: Iterable[Source]) -> list[Reason]:
+    """Return an excerpt for each word of the search that is not among those `shown`, from the first source with it."""
+    lacking = [word for word in marker.words if word not in shown]
+    found = []
+    for source in sources:
+        if not lacking:
+            break
+        finder = Marker(lacking, by_roots=marker.by_roots)
+        if not finder.words_in(source.text):
+            continue
+        text = source.text
+        if source.is_markdown:
+            text = _without_markup(text, finder)
+        while finder.words_in(text):
+            excerpt = finder.excerpt(text)
+            found.append(Reason(source.label, marker.mark(excerpt), source.language))
+            explained = finder.words_in(excerpt)
+            lacking = [word for word in lacking if word not in explained]
+            finder = Marker(lacking, by_roots=marker.by_roots)
+    return found
+
+
+def _without_markup(markdown: str, finder: Marker) -> str:
+    """Return the text as a reader sees it, or as it was typed if the words are only in the address of a link."""
+    text = rendering.without_tags(rendering.render(markdown, rendering.PLAIN))
+    if finder.words_in(text):
+        return text
+    return markdown
