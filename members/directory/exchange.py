@@ -6,12 +6,14 @@ from itertools import chain
 from typing import NamedTuple
 
 from cluster_portal.country.lt.sorting import sort_key
+from members.directory.partners import Partner, list_url, write_url
 from members.directory.query import DirectoryQuery
-from members.directory.tags import ShownTag, shown_tags
-from members.models import Member
+from members.directory.tags import ShownTag, join_html, shown_tags
+from members.models import Member, Tag
 
 SIDES = ("offers", "seeks")
 OFFERS_SHOWN = 8  # The number of most common offers that are shown as search links.
+MEMBERS_NAMED = 6  # A cell of the table names so many members, and links to the rest.
 
 
 def commonest(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) -> list[str]:
@@ -26,12 +28,29 @@ def commonest(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) ->
     return sorted(counts, key=lambda tag: (-counts[tag], -wanted_counts[tag], sort_key(tag)))
 
 
+def has_needs_met(offered: set[str], sought: set[str], at_least: int) -> bool:
+    """Return whether the offers cover at least so many of the needs."""
+    # The needs that are offered in the same words usually suffice, and they cost no query.
+    if len(offered & sought) >= at_least:
+        return True
+    return sum(not offered.isdisjoint(offers) for offers in Tag.covering(sought).values()) >= at_least
+
+
+class Side(NamedTuple):
+    """One cell of the table: its first members, the number of the others, and the URL of the list of them all."""
+
+    named: list[Partner]
+    more: int
+    url: str
+
+
 class Match(NamedTuple):
     """One row of the table of offers and needs: a tag, the members who offer it and those who seek it."""
 
     tag: ShownTag
     offers: list[Member]
     seeks: list[Member]
+    covering: dict[str, ShownTag]  # The members' offers that cover the tag, by their Lithuanian names.
 
     @property
     def pairs(self) -> int:
@@ -41,25 +60,56 @@ class Match(NamedTuple):
         """
         return len(self.offers) * len(self.seeks)
 
+    @property
+    def suppliers(self) -> Side:
+        """Return the cell of those who offer it. A member that has it in other words is named with those words."""
+        named = []
+        for member in self.offers[:MEMBERS_NAMED]:
+            names = [name for name in member.offers if name in self.covering]
+            own_words = []
+            if self.tag.value not in names:
+                own_words = [self.covering[name] for name in names]
+            named.append(Partner(member, join_html(own_words), write_url(member, "offers", names)))
+        return Side(named, len(self.offers) - len(named), list_url("offers", list(self.covering)))
+
+    @property
+    def customers(self) -> Side:
+        """Return the cell of those who seek it."""
+        names = [self.tag.value]
+        named = [
+            Partner(member, join_html([]), write_url(member, "seeks", names)) for member in self.seeks[:MEMBERS_NAMED]
+        ]
+        return Side(named, len(self.seeks) - len(named), list_url("seeks", names))
+
 
 def matches(wanted: DirectoryQuery) -> list[Match]:
     """Return a row for each product or service (tag), with the members who offer it and those who seek it.
 
-    The rows with the most possible pairs of supplier and customer come first. The `offers` and `seeks` filters of the
-    query `wanted` select which tags get a row. Its search and other filters select the members, so that a row always
-    shows both sides.
+    The row of a need has every member with an offer that covers it. The rows with the most possible pairs of supplier
+    and customer come first. The `group`, `offers` and `seeks` filters of the query `wanted` select which tags get a
+    row. Its search and other filters select the members, so that a row always shows both sides.
     """
-    other_filters = [condition for facet, condition in wanted.conditions.items() if facet not in SIDES]
+    other_filters = [condition for facet, condition in wanted.conditions.items() if facet not in ("group", *SIDES)]
+    members = wanted.found.filter(*other_filters).only("name", "slug", "takes_messages", "offers", "seeks")
     offering: dict[str, list[Member]] = defaultdict(list)
     seeking: dict[str, list[Member]] = defaultdict(list)
-    for member in wanted.found.filter(*other_filters).order_by("sort_key", "pk"):
-        for tag in member.offers:
-            offering[tag].append(member)
-        for tag in member.seeks:
-            seeking[tag].append(member)
-    tags = list(offering | seeking)
-    chosen = {*wanted.offers, *wanted.seeks}
-    if chosen:
-        tags = [tag for tag in tags if tag in chosen]
-    rows = [Match(tag, offers=offering[tag.value], seeks=seeking[tag.value]) for tag in shown_tags(tags)]
+    for member in members.order_by("sort_key", "pk"):
+        for name in member.offers:
+            offering[name].append(member)
+        for name in member.seeks:
+            seeking[name].append(member)
+    tags = {tag.value: tag for tag in shown_tags(offering | seeking)}
+    names = set(tags)
+    if wanted.group:
+        names &= wanted.offers_in_groups
+    if wanted.offers or wanted.seeks:
+        names &= {*wanted.offers, *wanted.seeks}
+    covering = Tag.covering(names.intersection(seeking))
+
+    rows = []
+    for name in names:
+        # Those who offer it in the same words come first.
+        offers = [offer for offer in (name, *sorted(covering.get(name, ()))) if offer in offering]
+        suppliers = list(dict.fromkeys(member for offer in offers for member in offering[offer]))
+        rows.append(Match(tags[name], suppliers, seeking[name], covering={offer: tags[offer] for offer in offers}))
     return sorted(rows, key=lambda row: (-row.pairs, -len(row.offers) - len(row.seeks), sort_key(row.tag.name)))

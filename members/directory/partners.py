@@ -1,20 +1,26 @@
-"""Members that could work together, because one seeks what the other offers."""
+"""Members that could work together, because an offer of one covers a need of the other (`Tag.covering`)."""
 
+from collections.abc import Iterable
 from typing import NamedTuple
 from urllib.parse import quote, urlencode
 
+from django.db.models import QuerySet
+from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
 from cluster_portal.base.addresses import address
 from members.directory.tags import ShownTag, join_html, shown_tags
-from members.models import Member
+from members.models import Member, Tag
+
+# What one member has in common with another: each of its offers or needs that fits, with the other's tags that it fits.
+_Fits = dict[str, list[str]]
 
 
 class Partner(NamedTuple):
     """Another member that seeks what this one offers, or offers what it seeks."""
 
     member: Member
-    shared_tags: SafeString
+    shared_tags: SafeString  # The partner's tags. Where this member's own are called differently, they are in brackets.
     write_url: str  # The URL for writing to the partner about the shared tags.
 
 
@@ -25,10 +31,33 @@ class Demand(NamedTuple):
     more_url: str  # The URL of the directory's list of all of them. It is empty if `partners` has them all.
 
 
-def as_partner(member: Member, side: str, tags: list[ShownTag]) -> Partner:
-    """Return the member as a partner that has these tags among its "offers" or its "seeks", as `side` says."""
-    query = _tags_query(side, [tag.value for tag in tags])
-    return Partner(member, join_html(tags), f"{address('members:write', member.slug)}?{query}")
+class Partners(NamedTuple):
+    """The possible partners of one member, and its own offers and needs by their Lithuanian names."""
+
+    customers: list[Partner]
+    suppliers: list[Partner]
+    tags: dict[str, ShownTag]
+
+
+def partners_of(member: Member, limit: int) -> Partners:
+    """Return the members that need what this one offers, and those that supply what it needs.
+
+    There are at most `limit` different members in all. Those that have the most in common with it come first.
+    """
+    others = []
+    if member.offers or member.seeks:
+        others = list(_others([member]))
+    covering = Tag.covering({need for seeker in (member, *others) for need in seeker.seeks})
+    needs = {other: _needs_met(other.seeks, member.offers, covering) for other in others}
+    offers = {other: _offers_wanted(other.offers, member.seeks, covering) for other in others}
+    others = [other for other in others if needs[other] or offers[other]]
+    others = sorted(others, key=lambda other: -len(needs[other]) - len(offers[other]))[:limit]
+    tags = _by_name(name for each in (member, *others) for name in (*each.offers, *each.seeks))
+    return Partners(
+        customers=[_as_partner(other, "seeks", needs[other], tags) for other in others if needs[other]],
+        suppliers=[_as_partner(other, "offers", offers[other], tags) for other in others if offers[other]],
+        tags=tags,
+    )
 
 
 def demand_for(suppliers: list[Member], limit: int) -> Demand:
@@ -37,23 +66,64 @@ def demand_for(suppliers: list[Member], limit: int) -> Demand:
     Those that seek the most come first. Among equals the one that was changed last comes first, as its needs are the
     most likely to be current.
     """
-    offered = {name for supplier in suppliers for name in supplier.offers}
-    others = Member.objects.public().exclude(pk__in=[supplier.pk for supplier in suppliers])
-    seekers = list(
-        others.filter(seeks__overlap=list(offered))
-        .only("name", "slug", "logo", "takes_messages", "seeks")
-        .order_by("-updated_at", "pk")
-    )
-    seekers.sort(key=lambda seeker: -len(offered.intersection(seeker.seeks)))
-    sought = sorted({name for seeker in seekers for name in seeker.seeks if name in offered})
-    tags = shown_tags(sought)
-    partners = []
-    for seeker in seekers[:limit]:
-        partners.append(as_partner(seeker, "seeks", [tag for tag in tags if tag.value in seeker.seeks]))
+    offered = sorted({name for supplier in suppliers for name in supplier.offers})
+    if not offered:
+        return Demand([], "")
+    others = list(_others(suppliers).exclude(seeks=[]).order_by("-updated_at", "pk"))
+    covering = Tag.covering({need for other in others for need in other.seeks})
+    needs = {other: _needs_met(sorted(other.seeks), offered, covering) for other in others}
+    seekers = sorted((other for other in others if needs[other]), key=lambda seeker: -len(needs[seeker]))
+    sought = sorted({need for seeker in seekers for need in needs[seeker]})
+    tags = _by_name([*sought, *offered])
+    partners = [_as_partner(seeker, "seeks", needs[seeker], tags) for seeker in seekers[:limit]]
     more_url = ""
     if len(seekers) > limit:
-        more_url = f"{address('members:list')}?{_tags_query('seeks', sought)}"
+        more_url = list_url("seeks", sought)
     return Demand(partners, more_url)
+
+
+def list_url(side: str, names: list[str]) -> str:
+    """Return the URL of the members that have any of these tags among their "offers" or "seeks", as `side` says."""
+    return f"{address('members:list')}?{_tags_query(side, names)}"
+
+
+def write_url(member: Member, side: str, names: list[str]) -> str:
+    """Return the URL for writing to the member about these of its "offers" or its "seeks", as `side` says."""
+    return f"{address('members:write', member.slug)}?{_tags_query(side, names)}"
+
+
+def _others(members: list[Member]) -> QuerySet[Member]:
+    """Return the other active members, with only the fields that a list of partners needs."""
+    others = Member.objects.public().exclude(pk__in=[member.pk for member in members])
+    return others.only("name", "slug", "logo", "takes_messages", "offers", "seeks")
+
+
+def _needs_met(needs: list[str], offers: list[str], covering: dict[str, set[str]]) -> _Fits:
+    """Return each of the needs that one of the offers covers, with the offers that do."""
+    fits = {need: [offer for offer in offers if offer in covering[need]] for need in needs}
+    return {need: fitting for need, fitting in fits.items() if fitting}
+
+
+def _offers_wanted(offers: list[str], needs: list[str], covering: dict[str, set[str]]) -> _Fits:
+    """Return each of the offers that covers one of the needs, with the needs that it covers."""
+    fits = {offer: [need for need in needs if offer in covering[need]] for offer in offers}
+    return {offer: fitting for offer, fitting in fits.items() if fitting}
+
+
+def _by_name(names: Iterable[str]) -> dict[str, ShownTag]:
+    """Return the tags with these Lithuanian names in the page's language."""
+    return {tag.value: tag for tag in shown_tags(set(names))}
+
+
+def _as_partner(member: Member, side: str, fits: _Fits, tags: dict[str, ShownTag]) -> Partner:
+    """Return the member as a partner that has the keys of `fits` among its "offers" or its "seeks", as `side` says."""
+    reasons = []
+    for name, counterparts in fits.items():
+        reason = tags[name].html
+        if name not in counterparts:
+            reason = format_html("{} ({})", reason, join_html(tags[counterpart] for counterpart in counterparts))
+        reasons.append((reason,))
+    return Partner(member, format_html_join(", ", "{}", reasons), write_url(member, side, list(fits)))
 
 
 def _tags_query(side: str, names: list[str]) -> str:

@@ -1,6 +1,5 @@
 """The public directory of members: its page as a list, a map or a table, and its CSV and JSON exports."""
 
-from collections.abc import Sequence
 from io import BytesIO
 from itertools import chain
 from typing import Any, NamedTuple, cast
@@ -21,20 +20,19 @@ from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
 from cluster_portal.country.lt import outlines
 from cluster_portal.page_cache.pages import public_page
 from members.directory.api import json_file
-from members.directory.cards import cards
-from members.directory.exchange import OFFERS_SHOWN, Match, commonest, matches
+from members.directory.cards import Chosen, cards, for_cards, nearest_cards
+from members.directory.exchange import OFFERS_SHOWN, Match, commonest, has_needs_met, matches
 from members.directory.export import csv_file, member_rows
-from members.directory.filters import FILTERS, filters, labelled_values, members_by_choice
+from members.directory.filters import FILTERS, filters, labelled_values, members_by_choice, members_by_group
 from members.directory.query import CHOICES, PAGE_SIZE, DirectoryQuery
 from members.directory.tags import shown_tags
-from members.models import Member
+from members.models import Member, TagGroup
 
 EXPORTS = ConcurrencyLimit(at_once=1, waiting=1)
 FEW = 20  # A directory with at most this many members has no filters, sort links or map.
-NEAREST_SHOWN = 6  # The number of similar members to show when a search finds nobody.
-MATCHES_NEEDED = 3  # The table of offers and needs is linked once this many tags are both offered and sought.
-# Cards do not show these fields, and they are slow to load.
-NOT_ON_CARDS = ("search_vector", "description_lt", "description_en", "phone", "contact_phone")
+NEAREST_TRIED = 60  # When a search finds nobody, the near matches are chosen from so many members.
+MATCHES_NEEDED = 3  # The table of offers and needs is linked once members can meet this many needs.
+
 
 
 class ChoiceLink(NamedTuple):
@@ -58,41 +56,39 @@ def directory(request: HttpRequest) -> HttpResponse:
     offered = [offers for offers, _seeks in tag_lists]
     sought = [seeks for _offers, seeks in tag_lists]
     is_large = len(tag_lists) > FEW
-    offered_and_sought = set(chain.from_iterable(offered)) & set(chain.from_iterable(sought))
+    has_matches = has_needs_met(set(chain(*offered)), set(chain(*sought)), MATCHES_NEEDED)
 
     wanted = DirectoryQuery.read(request.GET)
     rows: list[Match] | QuerySet[Member]
     if wanted.view == "matches":
         rows = matches(wanted)
     else:
-        rows = wanted.members.select_related("municipality").defer(*NOT_ON_CARDS)
+        rows = for_cards(wanted.members, is_search=bool(wanted.q))
     page = Paginator(rows, PAGE_SIZE).get_page(request.GET.get("page"))
     count = page.paginator.count
 
-    words = wanted.words
-    on_cards: Sequence[Member] = []
+    shown_cards = []
     coordinator = None
     if not count:
         # Show the nearest members instead, and offer to write to the coordinator.
-        words, nearest = wanted.nearest()
-        on_cards = list(nearest.select_related("municipality")[:NEAREST_SHOWN])
+        words, candidates = wanted.nearest()
+        shown_cards = nearest_cards(for_cards(candidates, is_search=False)[:NEAREST_TRIED], words)
         coordinator = public.filter(is_coordinator=True, takes_messages=True).first()
     elif not wanted.view:
-        on_cards = cast(list[Member], list(page))
+        chosen = Chosen(offers=wanted.offers or wanted.offers_in_groups, seeks=wanted.seeks)
+        shown_cards = cards(cast(list[Member], list(page)), wanted.words, chosen)
 
     context = {
         "wanted": wanted,
         "is_large": is_large,
         "filters": [],
         "sorts": [],
-        "offers": [],
         "kept": hidden_parameters(wanted, has_filters=is_large),
-        "words": words,
         "chips": chips(wanted),
-        "views": view_links(wanted, with_map=is_large, with_matches=len(offered_and_sought) >= MATCHES_NEEDED),
+        "views": view_links(wanted, with_map=is_large, with_matches=has_matches),
         "coordinator": coordinator,
         "page_obj": page,
-        "cards": cards(on_cards, words),
+        "cards": shown_cards,
         "count": count,
         "count_in_words": count_in_words(count, wanted.view),
         "clear_url": address("members:list"),
@@ -100,11 +96,36 @@ def directory(request: HttpRequest) -> HttpResponse:
     if is_large:
         context["filters"] = filters(wanted)
         context["sorts"] = sort_links(wanted)
-    else:
-        context["offers"] = shown_tags(commonest(offered, sought)[:OFFERS_SHOWN])
+    is_browsing = not (wanted.q or wanted.view or wanted.conditions)
+    if is_browsing or not count:
+        context["groups"] = groups_with_members(wanted, offered)
+    if wanted.group and count > 1 and not wanted.view and not wanted.offers:
+        context["offers"] = offers_within_groups(wanted)
+    elif is_browsing and not context["groups"]:
+        # In a cluster whose offers the vocabulary does not know, the offers themselves are the way in.
+        context["offers"] = offer_links(wanted, commonest(offered, sought))
     if wanted.view == "map":
         context.update(map_context(wanted))
     return render(request, "members/list.html", context)
+
+
+def groups_with_members(wanted: DirectoryQuery, offered: list[list[str]]) -> list[tuple[TagGroup, int]]:
+    """Return the groups that are not empty, each with its number of members. `offered` has each member's offers."""
+    return [(wanted.groups[slug], count) for slug, count in members_by_group(wanted, offered).items()]
+
+
+def offers_within_groups(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
+    """Return links to the most common offers in the chosen groups, leaving out those that all the members have."""
+    in_groups = wanted.offers_in_groups
+    offered = [in_groups.intersection(offers) for offers in wanted.members.order_by().values_list("offers", flat=True)]
+    of_all = in_groups.intersection(*offered)
+    return offer_links(wanted, commonest(list(offers - of_all) for offers in offered))
+
+
+def offer_links(wanted: DirectoryQuery, names: list[str]) -> list[tuple[SafeString, str]]:
+    """Return a (label, URL) pair for each of the first few offers. The URL narrows the list down to that offer."""
+    path = address("members:list")
+    return [(tag.html, path + wanted.query_string(offers=[tag.value])) for tag in shown_tags(names[:OFFERS_SHOWN])]
 
 
 def count_in_words(count: int, view: str) -> str:

@@ -18,7 +18,7 @@ class OpenCall:
     """An open call as one person sees it."""
 
     post: Post
-    # What the call seeks and the person's members offer.
+    # The offers of the person's members that cover what the call seeks.
     offered: list[Tag]
     has_answered: bool
     # Whether one of the person's members proposed it.
@@ -36,15 +36,17 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
     """
     calls = readable_posts(user).open_calls().select_related("member")
     posts = list(calls.annotate(answer_count=count_of(CallAnswer.objects.for_author().filter(post=OuterRef("pk")))))
-    known_tags = Tag.meant_by({name for post in posts for name in post.offers})
+    covering = Tag.covering({name for post in posts for name in post.offers})
+    own_offers = Tag.meant_by({name for member in members for name in member.offers})
     answers = CallAnswer.objects.standing().filter(post__in=posts, member__in=members)
     answered = set(answers.values_list("post", "member"))
 
     rows = []
     for post in posts:
-        tags = post.tags(known_tags)
+        wanted = {offer for name in post.offers for offer in covering[name]}
         candidates = [member for member in members if member != post.source]
-        matching = [member for member in candidates if _offered_by([member], tags)]
+        matching = [member for member in candidates if wanted.intersection(member.offers)]
+        offered = dict.fromkeys(name for member in matching for name in member.offers if name in wanted)
         is_own = post.source in members
         answer_count = None
         if is_own and post.author_id == user.pk:
@@ -52,7 +54,7 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
         rows.append(
             OpenCall(
                 post=post,
-                offered=_offered_by(matching, tags),
+                offered=[own_offers[name] for name in offered],
                 # An answer for another of the user's members does not settle a call that one of them matches.
                 has_answered=any((post.pk, member.pk) in answered for member in matching or candidates),
                 is_own=is_own,
@@ -62,8 +64,3 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
         )
     rows.sort(key=lambda row: (not row.offered, not row.is_own))
     return rows[:SHOWN]
-
-
-def _offered_by(members: list[Member], tags: list[Tag]) -> list[Tag]:
-    """Return those of the tags that any of the members offers, by the rule of `Post.matching_members`."""
-    return [tag for tag in tags if any(tag.name_lt in member.offers for member in members)]

@@ -19,7 +19,7 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.pages import FILES
 from members.files.downloads import title, workbook
-from members.models import Member
+from members.models import Member, Tag
 from members.organisation.forms import TagsField
 from news import emails
 from news.calls import forwarding
@@ -48,7 +48,9 @@ def as_called(post: Post) -> list[str]:
         sentences.append(message % {"count": len(matching), "names": _shortened_names(matching)})
 
     offered = {name for member in matching for name in member.offers}
-    lacking = ", ".join(str(tag) for tag in post.tags() if tag.name_lt not in offered)
+    tags = post.tags()
+    covering = Tag.covering(tag.name_lt for tag in tags)
+    lacking = ", ".join(str(tag) for tag in tags if offered.isdisjoint(covering[tag.name_lt]))
     if lacking:
         sentences.append(gettext("No member offers this, at least not in these words: %(names)s") % {"names": lacking})
     return sentences

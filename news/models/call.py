@@ -100,5 +100,5 @@ class CallDetails(models.Model):
         return list({tag.name_lt: tag for tag in tags}.values())
 
     def matching_members(self) -> models.QuerySet[Member]:
-        """Return the active members that offer at least one of the products or services that the call seeks."""
-        return Member.objects.public().filter(offers__overlap=[tag.name_lt for tag in self.tags()])
+        """Return the active members with an offer that covers any of the products or services that the call seeks."""
+        return Member.objects.public().offering(self.offers)
