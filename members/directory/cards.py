@@ -104,9 +104,10 @@ class _CardMaker:
             self.known = Tag.meant_by(names)
         self.shown = {tag.value: tag for tag in shown_tags(names, self.known)}
         by_vocabulary = Tag.found_by(marker.words, names)
-        self.found_by = {
-            name: marker.words_in(self.shown[name].name) | by_vocabulary.get(name, set()) for name in names
-        }
+        # For each tag, these are the words of the search that find it.
+        self.found_by = {name: marker.words_in(name) | by_vocabulary.get(name, set()) for name in names}
+        for name, tag in self.known.items():
+            self.found_by[name] |= marker.words_in(tag.name_en)
 
     def card(self, member: Member, *, with_reasons: bool) -> Card:
         """Return the member's card. `with_reasons` adds excerpts for the words that the card would not show."""
@@ -158,7 +159,7 @@ class _CardMaker:
 
     def _words_for_whole_name(self, member: Member) -> set[str]:
         """Return those words of the search that are the initials of the member's name, or its words written as one."""
-        if not self.marker.words:
+        if not self.marker.words or self.marker.by_roots:
             return set()
         parts = bare_words(member.name)
         initials = "".join(part[0] for part in parts)

@@ -1,0 +1,94 @@
+-- What a typed word must not be taken for. These functions replace the first ones in `words.sql` and `search.sql`.
+
+-- One typed word in the shapes of `words_of`, as the first letters of a name's words ("=ktu"), and as the beginning of
+-- a word. One or two letters begin a name or an offer ("^kt"). Three begin only a name, because most such words are
+-- complete: "car" is not cardboard, and "die" is not „diegimas“. Longer words begin any word.
+CREATE OR REPLACE FUNCTION member_word_query(word text) RETURNS tsquery LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE
+AS $$
+DECLARE
+    endings CONSTANT text[] := '{a,ai,ais,ams,as,aus,e,ei,eje,emis,ems,es,i,iai,ies,io,is,iu,iui,ius,o,oje,omis,oms,os,'
+        'u,ui,uose,us,yje,ys}';
+    shape text := public.bare(word);
+    -- The stemmer knows "-ėje" and "-ėse", but not "-eje" and "-ese".
+    stem text := coalesce(public.f_unaccent(
+        (ts_lexize('pg_catalog.lithuanian_stem', regexp_replace(word, 'e([js]e)$', 'ė\1')))[1]), '');
+    answer tsquery := plainto_tsquery('pg_catalog.simple', shape) || plainto_tsquery('pg_catalog.english', word);
+BEGIN
+    IF stem ~ '^[a-z]{1,2}$' AND length(shape) > 2 THEN
+        -- So short a stem is often another word: that of "ISO" is "is". Its forms stand in for it.
+        answer := answer || (SELECT string_agg(stem || ending, ' | ') FROM unnest(endings) AS ending)::tsquery;
+    ELSE
+        answer := answer || plainto_tsquery('pg_catalog.lithuanian', word)
+            || plainto_tsquery('public.lt_unaccent', word) || plainto_tsquery('pg_catalog.simple', stem);
+    END IF;
+    IF shape = '' OR shape ~ ' ' THEN
+        RETURN answer;
+    END IF;
+    RETURN answer || format(
+        CASE WHEN length(shape) < 3 THEN '''=%1$s'' | ''^%1$s'''
+             WHEN length(shape) = 3 THEN '''=%1$s'' | ''%1$s'':*A'
+             ELSE '''=%1$s'' | ''%1$s'':*' END, shape)::tsquery;
+END $$;
+
+-- The words to search for: those typed where `source` has rows with all of them; otherwise each typo is replaced by the
+-- nearest word that some row has: one slip in 6 to 8 letters, two in more (see `slips`). A word is no typo if a row or
+-- the vocabulary has it, or if it has a digit. A slip in a shorter word or in the first letter mostly gives another
+-- word, as with "chair" and "chain", or "milling" and "filling". `seen` tells which rows of `source` are public.
+CREATE OR REPLACE FUNCTION corrected_words(words text[], source text, seen text) RETURNS text[] LANGUAGE plpgsql STABLE
+SET pg_trgm.similarity_threshold = 0.2
+-- Whether a row exists is asked of the GIN index (a bitmap); the planner would scan all the rows for the first.
+SET enable_seqscan = off
+SET enable_indexscan = off
+-- A scan that is switched off but unavoidable seems so costly that PostgreSQL would compile its query first.
+SET jit = off
+AS $$
+DECLARE
+    known_to text := format('SELECT EXISTS (SELECT FROM public.%I WHERE search_vector @@ $1 AND %s)', source, seen);
+    word text;
+    shape text;
+    near text;
+    glued text;
+    allowed integer;
+    query tsquery;
+    found boolean;
+    answer text[] := '{}';
+BEGIN
+    EXECUTE known_to INTO found USING public.member_query(words);
+    IF found THEN
+        RETURN words;
+    END IF;
+    -- Two words that are one ("alfa techno"): as it is written, for another ending would be another word.
+    glued := replace(public.bare(array_to_string(words, '')), ' ', '');
+    IF array_length(words, 1) > 1 AND glued <> '' THEN
+        EXECUTE known_to INTO found USING to_tsquery('pg_catalog.simple', '''' || glued || ''':*');
+        IF found THEN
+            RETURN ARRAY[array_to_string(words, '')];
+        END IF;
+    END IF;
+    FOREACH word IN ARRAY words LOOP
+        shape := public.bare(word);
+        allowed := CASE WHEN length(shape) < 9 THEN 1 ELSE 2 END;
+        query := public.member_word_query(word);
+        EXECUTE known_to INTO found USING query;
+        IF NOT found AND shape ~ '^[[:alpha:]]{6,40}$' AND NOT EXISTS (
+            SELECT FROM public.members_coverage JOIN public.members_tag AS term ON term.id = tag_id
+            WHERE term.group_id IS NOT NULL AND search_vector @@ query
+        ) THEN
+            FOR near IN
+                SELECT candidate.word FROM public.members_searchword AS candidate,
+                    LATERAL (SELECT public.slips(shape, candidate.word) AS slips) AS counted
+                WHERE candidate.word OPERATOR(public.%) shape AND counted.slips <= allowed + 0.5
+                    AND left(shape, 1) IN (left(candidate.word, 1), substr(candidate.word, 2, 1))
+                ORDER BY counted.slips, left(candidate.word, 1) <> left(shape, 1), candidate.word LIMIT 20
+            LOOP
+                EXECUTE known_to INTO found USING public.member_word_query(near);
+                IF found THEN
+                    word := near;
+                    EXIT;
+                END IF;
+            END LOOP;
+        END IF;
+        answer := answer || word;
+    END LOOP;
+    RETURN answer;
+END $$;
