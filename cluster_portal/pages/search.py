@@ -1,13 +1,19 @@
 """The site-wide search over members, posts and the names of their files."""
 
+from urllib.parse import quote, urlencode
+
 from django.contrib.auth.decorators import login_not_required
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
+from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
+from cluster_portal.base.addresses import address
 from cluster_portal.country.lt.search import query_words, searched
-from members.directory.cards import cards
+from members.directory.cards import cards, for_cards
+from members.directory.highlight import Marker
+from members.directory.reasons import Reason, in_both_languages, reasons
 from members.models import Member
 from news.document_list import readable_documents
 from news.models import Post
@@ -41,7 +47,7 @@ def search(request: HttpRequest) -> HttpResponse:
         if not typed_words_match:
             post_words = posts.corrected(typed)
 
-    found_members = list(members.search_words(member_words).select_related("municipality")[:FOUND_SHOWN])
+    found_members = list(for_cards(members.search_words(member_words), is_search=True)[:FOUND_SHOWN])
     page = Paginator(posts.search_words(post_words), FOUND_SHOWN).get_page(request.GET.get("page"))
     found_posts = list(page)
 
@@ -69,13 +75,27 @@ def search(request: HttpRequest) -> HttpResponse:
             "q": q,
             "too_long": too_long,
             "cards": cards(shown_members, words),
+            "directory_url": f"{address('members:list')}?{urlencode({'q': q}, quote_via=quote)}",
             "has_more": len(found_members) == FOUND_SHOWN,
             "documents": found_documents[:DOCUMENTS_SHOWN],
             "has_more_documents": len(found_documents) > DOCUMENTS_SHOWN,
             "posts": found_posts,
+            "posts_with_reasons": [(post, _why_found(post, words)) for post in found_posts],
             "has_pages": any(not post.kind.is_news for post in found_posts),
             "page_obj": page,
             "words": words,
             "did_you_mean": did_you_mean,
         },
     )
+
+
+def _why_found(post: Post, words: list[str]) -> list[Reason]:
+    """Return excerpts with those of the words that the post's title and summary do not show."""
+    marker = Marker(words)
+    label = _("In the text")
+    sources = [
+        *in_both_languages(label, post, "body", is_markdown=True),
+        *in_both_languages(label, post, "title"),
+        *in_both_languages(label, post, "summary"),
+    ]
+    return reasons(marker, marker.words_in(f"{post.title} {post.summary}"), sources)

@@ -44,7 +44,7 @@ class MemberOut(Schema):
     vat_code: str
     municipality: str | None = Field(description="Its name in the language of the answer")
     municipality_code: str | None = Field(description="ISO 3166-2:LT")
-    areas: list[str] = Field(description="Slugs of the areas of activity")
+    areas: list[str] = Field(description="Slugs of its interests in the cluster")
     summary: str
     offers: list[str] = Field(description="Their names in the language of the answer")
     seeks: list[str] = Field(description="Their names in the language of the answer")
@@ -79,7 +79,8 @@ class MemberFilters(Schema):
     """The directory's parameters; lists are repeatable, and any of their values will do."""
 
     q: str = Field("", description="Words in any case and ending, with or without diacritics")
-    area: list[str] = []
+    group: list[str] = Field([], description="Slug of a group of products and services, as in the directory's links")
+    area: list[str] = Field([], description="Slug of an interest in the cluster")
     kind: list[Literal["company", "institution", "other"]] = []
     county: list[str] = Field([], description="ISO 3166-2:LT code of a county: LT-MR")
     municipality: list[str] = Field([], description="ISO 3166-2:LT code or Lithuanian name")

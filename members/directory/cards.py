@@ -116,13 +116,7 @@ class _CardMaker:
         place = ""
         if member.municipality:
             place = member.municipality.name
-        found_offers = self._best(member.offers)
-        # A need is no reason if one of the offers has all the words that find it.
-        found_needs = [
-            need
-            for need in self._best(member.seeks)
-            if not any(self.found_by[need] <= self.found_by[offer] for offer in found_offers)
-        ]
+        found_offers, found_needs = self._found_tags(member)
         offers = sorted(member.offers, key=lambda name: (name not in found_offers, name not in self.chosen.offers))
         offers = offers[: max(OFFERS_SHOWN, len(found_offers))]
         needs = [name for name in member.seeks if name in found_needs or name in self.chosen.seeks]
@@ -178,6 +172,17 @@ class _CardMaker:
             return format_html("<mark>{}</mark>", text)
         return self.marker.mark(text)
 
+    def _found_tags(self, member: Member) -> tuple[list[str], list[str]]:
+        """Return the offers and the needs by which the search found the member.
+
+        An offer and a need that share words compete: the one with more of them counts, and in a tie the offer does.
+        """
+        words = self.found_by
+        offers = self._best(member.offers)
+        needs = [need for need in self._best(member.seeks) if not any(words[need] <= words[offer] for offer in offers)]
+        offers = [offer for offer in offers if not any(words[offer] < words[need] for need in needs)]
+        return offers, needs
+
     def _best(self, names: list[str]) -> list[str]:
         """Return the tags that the most words of the search find, and any that add a word which those lack."""
         most = max((len(self.found_by[name]) for name in names), default=0)
@@ -216,8 +221,8 @@ def _hidden_texts(member: Member) -> Iterator[Source]:
     if member.municipality:
         yield from in_both_languages(gettext("Municipality"), member.municipality, "name")
         yield from in_both_languages(gettext("County"), member.municipality.county, "name")
-    yield from in_both_languages(gettext("About"), member, "description", is_markdown=True)
-    yield from in_both_languages(gettext("About"), member, "summary")
+    yield from in_both_languages(gettext("Description"), member, "description", is_markdown=True)
+    yield from in_both_languages(gettext("Description"), member, "summary")
     for field in field_order("interests"):
         for name in getattr(member, field):
             yield Source(gettext("Interests in the cluster"), name, field.removeprefix("interests_"))

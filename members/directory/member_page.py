@@ -6,7 +6,6 @@ from typing import Any, NamedTuple
 from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
 from django.contrib.auth.models import AnonymousUser
-from django.db.models import Q
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils.translation import gettext as _
@@ -16,9 +15,9 @@ from cluster_portal.base.addresses import address
 from cluster_portal.page_cache.pages import public_page
 from members.contacts.listing import listed_people_of
 from members.directory import schema_org
-from members.directory.partners import Partner, as_partner
+from members.directory.partners import Partner, partners_of
 from members.directory.picture import SIZE
-from members.directory.tags import ShownTag, shown_tags
+from members.directory.tags import ShownTag
 from members.models import Member, User
 from members.permissions import has_member_access, organisations_of
 
@@ -97,27 +96,7 @@ def sides(member: Member) -> list[ExchangeSection]:
     Each lists the member's products or services (tags) and its possible partners: other members who seek what it
     offers, or offer what it seeks. The partners that share the most tags with it come first.
     """
-    matching = Member.objects.public().filter(Q(seeks__overlap=member.offers) | Q(offers__overlap=member.seeks))
-    others = list(matching.exclude(pk=member.pk).only("name", "slug", "takes_messages", "offers", "seeks"))
-    # Reduce each partner's tags, in memory only, to those that match this member's.
-    for other in others:
-        other.offers = [tag for tag in member.seeks if tag in other.offers]
-        other.seeks = [tag for tag in member.offers if tag in other.seeks]
-    others = sorted(others, key=lambda other: -len(other.offers) - len(other.seeks))[:PARTNERS_SHOWN]
-    tags = {tag.value: tag for tag in shown_tags([*member.offers, *member.seeks])}
-
-    def partners(side: str) -> list[Partner]:
-        """Return the possible partners for one section, each with the shared tags and a URL for writing to it.
-
-        `side` is "seeks" for members who need what this member offers, and "offers" for those who offer what it needs.
-        """
-        result = []
-        for other in others:
-            names = getattr(other, side)
-            if names:
-                result.append(as_partner(other, side, [tags[name] for name in names]))
-        return result
-
+    customers, suppliers, tags = partners_of(member, PARTNERS_SHOWN)
     return [
         ExchangeSection(
             heading=_("Offers"),
@@ -125,7 +104,7 @@ def sides(member: Member) -> list[ExchangeSection]:
             tags=[tags[name] for name in member.offers],
             others_heading=_("Members who need this"),
             why=_("looks for:"),
-            partners=partners("seeks"),
+            partners=customers,
         ),
         ExchangeSection(
             heading=_("Looking for"),
@@ -133,7 +112,7 @@ def sides(member: Member) -> list[ExchangeSection]:
             tags=[tags[name] for name in member.seeks],
             others_heading=_("Members who supply this"),
             why=_("offers:"),
-            partners=partners("offers"),
+            partners=suppliers,
         ),
     ]
 

@@ -45,7 +45,7 @@ class Kind(models.TextChoices):
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
 class Area(models.Model):
-    """An area of activity, by which the directory groups members."""
+    """One of the cluster's work groups. People read it as a member's interest in the cluster."""
 
     slug = models.SlugField(_("address in the directory"), unique=True)
     name_lt = LineField(_("name (Lithuanian)"), max_length=100)
@@ -62,8 +62,8 @@ class Area(models.Model):
     description = Bilingual()
 
     class Meta:
-        verbose_name = _("area of activity")
-        verbose_name_plural = _("areas of activity")
+        verbose_name = _("interest in the cluster")
+        verbose_name_plural = _("interests in the cluster")
         ordering = ["position", "slug"]
 
     def __str__(self) -> str:
@@ -100,7 +100,7 @@ class Area(models.Model):
         if but is not None:
             others = others.exclude(pk=but)
         in_use = [field for field, name in names.items() if others.filter(**{f"{field}__iexact": name}).exists()]
-        return dict.fromkeys(in_use, gettext("Another area has this name."))
+        return dict.fromkeys(in_use, gettext("Another interest has this name."))
 
 
 class Organisation(models.Model):
@@ -152,7 +152,9 @@ class Organisation(models.Model):
     )
     address = LineField(_("address"), max_length=200, blank=True)
     website = WebsiteField(_("website"), max_length=200, blank=True)
-    areas = models.ManyToManyField(Area, blank=True, verbose_name=_("areas of activity"), related_name="%(class)ss")
+    areas = models.ManyToManyField(
+        Area, blank=True, verbose_name=_("interests in the cluster"), related_name="%(class)ss"
+    )
     summary_lt = LineField(_("summary (Lithuanian)"), max_length=200, blank=True)
     description_lt = FormattedField(_("description (Lithuanian)"), max_length=5000, blank=True)
     offers = ArrayField(LineField(max_length=TAG_LENGTH), verbose_name=_("offers"), default=list, blank=True)

@@ -161,7 +161,7 @@ def test_the_history_says_who_changed_which_fields(draft, applicant):
     page = reverse("applications:section", args=[draft.pk, "activity"])
     client.post(page, {**form_of(client, page), "summary_lt": "Kita santrauka.", "areas": [draft.areas.all()[0].pk]})
     assert [(edit.person, str(edit)) for edit in draft.edits.all()] == [
-        (editor, "adresas, veiklos sritys, santrauka (lietuviškai)"),
+        (editor, "adresas, interesai klasteryje, santrauka (lietuviškai)"),
         (applicant, "adresas"),
     ]
     assert "petras@example.org" in browser(applicant).get(f"/prasymai/{draft.pk}/kolegos/").content.decode()

@@ -63,7 +63,7 @@ def test_a_difference_is_only_what_changed(clarified, django_assert_num_queries)
         ((revision, changes),) = clarifications(clarified)
         found = {change.label: change.sides for change in changes}
     assert revision.number == 2
-    assert found.keys() == {"Santrauka (lietuviškai)", "Veiklos sritys", "Priedai"}
+    assert found.keys() == {"Santrauka (lietuviškai)", "Interesai klasteryje", "Priedai"}
     summary = found["Santrauka (lietuviškai)"]
     assert summary["old"] == [("Gaminame tikslias ", False), ("detales. ", True)]
     assert summary["new"] == [("Gaminame tikslias ", False), ("detales laivams. ", True)]

@@ -230,10 +230,9 @@ def test_what_has_no_english_name_is_marked_as_lithuanian(client):
 @pytest.mark.parametrize(
     ("path", "shown"),
     [
-        ("/nariai/?q=luminaire", "Pasiūla: šviestuvai"),
-        ("/nariai/?q=sviestuvas", "Pasiūla: <mark>šviestuvai</mark>"),
-        ("/en/members/?q=luminaire", "Offers: <mark>luminaires</mark>"),
-        ("/en/members/?q=sviestuvai", "Offers: luminaires"),
+        ("/nariai/?q=sviestuvas", "Pasiūla:</span> <mark>šviestuvai</mark>"),
+        ("/en/members/?q=luminaire", "Offers:</span> <mark>luminaires</mark>"),
+        ("/en/members/?q=sviestuvai", '<mark>luminaires</mark> (<span lang="lt">šviestuvai</span>)'),
         ("/en/members/?q=steel", "Looking for: <mark>steel</mark>"),
         ("/en/members/?q=alfa", "Alfa</mark>"),
     ],

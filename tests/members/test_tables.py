@@ -139,6 +139,7 @@ def test_letters_are_read_in_the_encodings_of_windows(encoding):
         ("municipality", "Miestas, Miestas / rajonas, Sav., City"),
         ("address", "Adresas, Buveinės adresas, Pašto adresas, Registered address"),
         ("website", "Tinklapis, Interneto svetainė, Internetinė svetainė, WWW, Web site"),
+        ("areas", "Interesai klasteryje, Interests in the cluster, Veiklos sritys, Areas of activity"),
         ("contact_phone", "Tel. nr., Telefono nr., Telefono numeris, Mob."),
         ("employees", "Darb. sk., Darbuotojų skaičius, Darbuotojų sk. (2025 m.), Number of employees"),
         ("founded", "Įkurta, Įkūrimo m., Įsteigimo metai, Established, Year of foundation"),

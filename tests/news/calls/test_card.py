@@ -38,6 +38,17 @@ def test_matching_calls_come_first_then_her_own_and_then_the_soonest(members):
     assert shown == [("tinka", ["pjovimas"]), ("sava", []), ("d10", []), ("d11", [])]
 
 
+def test_a_call_reaches_the_offers_that_cover_it_and_not_the_broader_ones(members, vocabulary):
+    Member.objects.filter(name="Alfa").update(offers=["CNC frezavimas"])
+    Member.objects.filter(name="Beta").update(offers=["mechaninis apdirbimas"])
+    reached = {}
+    for slug, sought in (("plati", "mechaninis apdirbimas"), ("anglu", "milling"), ("siaura", "CNC frezavimas")):
+        reached[slug] = [member.name for member in factories.call(slug, offers=[sought]).matching_members()]
+    assert reached == {"plati": ["Alfa", "Beta"], "anglu": ["Alfa"], "siaura": ["Alfa"]}
+    assert [[str(tag) for tag in row.offered] for row in rows("alfa")] == [["CNC frezavimas"]] * 3
+    assert [row.post.slug for row in rows("beta") if row.offered] == ["plati"]
+
+
 def test_offers_match_after_their_tag_was_renamed():
     factories.call(offers=["Pjovimas"])
     Tag.objects.get(name_lt="pjovimas").rename("apdirbimas", "")

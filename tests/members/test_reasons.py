@@ -1,0 +1,109 @@
+"""Tests that a search shows why it found each result, and that it does not take a word for another one."""
+
+import re
+
+import pytest
+
+from members.models import Area, Member
+from news.models import Post
+from tests import factories
+from tests.markup import markup
+
+pytestmark = pytest.mark.django_db
+
+
+def names(client, query: str) -> list[str]:
+    return [card.member.name for card in client.get(f"/en/members/?q={query}").context["cards"]]
+
+
+def test_a_card_shows_whichever_text_has_the_word(client):
+    member = factories.member(
+        "Alfa Beta",
+        legal_name="UAB „Senoji gamykla“",
+        company_code="301844044",
+        municipality_id="LT-56",
+        website="https://pavyzdys.example.org",
+        certifications=["ISO 9001", "EN1090"],
+        summary_lt="Dirbame greitai.",
+        summary_en="We are quick.",
+        description_en=f"{'One. ' * 20}Our **hall** <i> is new. {'Two. ' * 20}We export.",
+    )
+    member.areas.set(Area.objects.filter(slug="bendra-rinkodara"))
+    expected = {
+        "ab": "<mark>Alfa Beta</mark>",
+        "alfabeta": "<mark>Alfa Beta</mark>",
+        "senoji": "Legal name: UAB „<mark>Senoji</mark> gamykla“",
+        "301844044": "Company code: <mark>301844044</mark>",
+        "marijampole": "County: <mark>Marijampolė</mark>",
+        "pavyzdys": "Website: https://<mark>pavyzdys</mark>.example.org",
+        "ISO 9001": "<mark>ISO</mark> <mark>9001</mark>, EN1090",
+        "iso9001": "<mark>ISO 9001</mark>, EN1090",
+        "1090": "ISO 9001, <mark>EN1090</mark>",
+        "greitai": "Description: Dirbame <mark>greitai</mark>.",
+        "halls": "Description: …One. One. One. One. Our <mark>hall</mark> &lt;i&gt; is new. Two.",
+        "hall export": "We <mark>export</mark>.",
+        "marketing": "Interests in the cluster: Joint <mark>marketing</mark>",
+    }
+    for query, shown in expected.items():
+        page = re.sub("</?span[^>]*>", "", markup(client.get("/en/members/", {"q": query})))
+        assert shown in page, query
+    assert 'class="reason"' not in markup(client.get("/en/members/?q=alfa+quick"))
+
+
+def test_the_site_search_shows_where_the_text_of_a_member_or_a_post_has_the_word(client):
+    factories.member("Alfa", description_lt="Turime dažyklą.")
+    Post.objects.create(slug="a", title_lt="Paroda", body_lt="Atidaryta *dažykla*.", status="published")
+    page = markup(client.get("/paieska/?q=dažykla"))
+    assert 'Aprašymas: <span lang="lt">Turime <mark>dažyklą</mark>.' in page
+    assert 'Tekste: <span lang="lt">Atidaryta <mark>dažykla</mark>.' in page
+
+
+def test_the_offer_that_covers_the_search_comes_first_and_is_marked(client, vocabulary):
+    factories.member("Alfa", offers=["a", "b", "c", "d", "e", "CNC frezavimas"])
+    for path, offers in (
+        ("/nariai/?q=machining", "<mark>CNC frezavimas</mark>, a, b, c"),
+        ("/nariai/?q=milling", '<mark>CNC frezavimas</mark> (<span lang="en">CNC milling</span>), a, b, c'),
+        ("/nariai/?q=frezavimo+paslaugos", "CNC <mark>frezavimas</mark>, a, b, c"),
+        ("/nariai/?group=metalo-apdirbimas", "CNC frezavimas, a, b, c"),
+    ):
+        [card] = client.get(path).context["cards"]
+        assert (card.offers, card.more_offers, card.reasons) == (offers, 2, [])
+
+
+def test_a_member_that_only_seeks_the_thing_says_so_and_comes_after_the_suppliers(client):
+    factories.member("Alfa", offers=["plazminis pjovimas"], seeks=["lazerinis pjovimas", "dažai"])
+    factories.member("Beta", offers=["lazerinis pjovimas", "vamzdžių pjovimas"], seeks=["vandens pjovimas"])
+    cards = client.get("/nariai/?q=lazerinis+pjovimas").context["cards"]
+    thing = "<mark>lazerinis</mark> <mark>pjovimas</mark>"
+    assert [(card.offers, card.seeks) for card in cards] == [
+        (f"{thing}, vamzdžių pjovimas", ""),
+        ("plazminis pjovimas", thing),
+    ]
+
+
+def test_a_short_word_is_not_taken_for_another(client):
+    factories.member("Kartonas", summary_lt="Dėžės iš kartono.", summary_en="It is cardboard, or insulation.")
+    factories.member("Auditas", certifications=["ISO 14001"], summary_en="For a car.", summary_lt="Švarus oras.")
+    for query in ("ISO", "ISO 9001", "car", "oro"):
+        assert names(client, query) == ["Auditas"], query
+
+
+def test_a_word_that_is_being_typed_leads_to_near_matches(client):
+    factories.member("Alfa", offers=["frezavimas"])
+    assert names(client, "fre") == ["Alfa"]
+
+
+def test_a_real_word_is_not_corrected_into_another(vocabulary):
+    factories.member("Alfa", summary_en="Chain, filling, castings and a tuning fork.", certifications=["ISO9001"])
+    for word in ("chair", "billing", "turning", "iso9002"):
+        assert Member.objects.corrected([word]) == [word]
+    assert Member.objects.corrected(["castnigs"]) == ["castings"]
+
+
+def test_a_near_match_needs_a_reason_in_what_the_member_makes(client):
+    factories.member("Rėmai", summary_en="Welded frames.")
+    factories.member("Pirkėjas", seeks=["welded frames"])
+    factories.member("Kaimynas", municipality_id="LT-15", description_en="We once welded.")
+    factories.member("Gamykla", summary_en="Production of candles.")
+    assert names(client, "titanium welding production in Kaunas") == ["Rėmai"]
+    assert "<mark>Welded</mark> frames" in markup(client.get("/en/members/?q=titanium+welding"))
