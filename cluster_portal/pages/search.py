@@ -17,6 +17,7 @@ from members.directory.reasons import Reason, in_both_languages, reasons
 from members.models import Member
 from news.document_list import readable_documents
 from news.models import Post
+from news.text import as_html
 
 FOUND_SHOWN = 9
 DOCUMENTS_SHOWN = 5
@@ -94,7 +95,7 @@ def _why_found(post: Post, words: list[str]) -> list[Reason]:
     marker = Marker(words)
     label = _("In the text")
     sources = [
-        *in_both_languages(label, post, "body", is_markdown=True),
+        *in_both_languages(label, post, "body", as_html),
         *in_both_languages(label, post, "title"),
         *in_both_languages(label, post, "summary"),
     ]

@@ -13,6 +13,7 @@ from django.utils.translation import get_language, gettext
 
 from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import bare, bare_words
+from cluster_portal.base.text.rendering import as_html
 from members.directory.highlight import Marker, former_name
 from members.directory.reasons import Reason, Source, in_both_languages, reasons
 from members.directory.tags import shown_tags
@@ -75,7 +76,7 @@ def nearest_cards(candidates: Iterable[Member], words: list[str]) -> list[Card]:
     """Return cards for the few candidates that show the most of the words, in any form with the same root.
 
     Only a member's name, offers, certificates and summary count. Being in the same town, or needing a similar thing,
-    does not make it a possible supplier.
+    does not make it a possible supplier. Those with a fitting offer come first.
     """
     candidates = list(candidates)
     # A single short word may still be being typed, so the words that begin with it are near too.
@@ -86,6 +87,7 @@ def nearest_cards(candidates: Iterable[Member], words: list[str]) -> list[Card]:
     if not most:
         return []
     nearest = [member for member in candidates if counts[member] == most]
+    nearest.sort(key=lambda member: not any(maker.found_by[name] for name in member.offers))
     return [maker.card(member, with_reasons=False) for member in nearest[:NEAREST_SHOWN]]
 
 
@@ -221,7 +223,7 @@ def _hidden_texts(member: Member) -> Iterator[Source]:
     if member.municipality:
         yield from in_both_languages(gettext("Municipality"), member.municipality, "name")
         yield from in_both_languages(gettext("County"), member.municipality.county, "name")
-    yield from in_both_languages(gettext("Description"), member, "description", is_markdown=True)
+    yield from in_both_languages(gettext("Description"), member, "description", as_html)
     yield from in_both_languages(gettext("Description"), member, "summary")
     for field in field_order("interests"):
         for name in getattr(member, field):

@@ -7,15 +7,17 @@ from itertools import chain
 from typing import TYPE_CHECKING, Any, NamedTuple
 from urllib.parse import quote
 
+from django.conf import settings
 from django.contrib.postgres.expressions import ArraySubquery
 from django.db.models import OuterRef
 from django.utils.html import format_html
 from django.utils.safestring import SafeString, mark_safe
+from django.utils.translation import get_language
 
 from cluster_portal.country.lt.sorting import sort_key
 from members.directory.query import TITLES, DirectoryQuery
 from members.directory.tags import ShownTag, shown_tags
-from members.models import Area
+from members.models import Area, Tag
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -88,15 +90,18 @@ def filters(wanted: DirectoryQuery) -> list[Filter]:
     that is already chosen is always listed, even if the other filters leave no member with it.
     """
     counts_by_filter = members_by_choice(wanted)
+    tags = {}
+    if get_language() != settings.LANGUAGE_CODE:
+        tags = wanted.chosen_tags | Tag.meant_by({*counts_by_filter["offers"], *counts_by_filter["seeks"]})
     shown = []
     for name in FILTERS:
         counts = counts_by_filter[name]
         chosen = getattr(wanted, name)
-        choices = labelled_values(wanted, name, [value for value in counts if value])
+        choices = labelled_values(wanted, name, [value for value in counts if value], tags)
         choices.sort(key=lambda choice: (-counts[choice.value], sort_key(choice.name)))
         choices = choices[:CHOICES_MAX]
         listed = {choice.value for choice in choices}
-        choices += labelled_values(wanted, name, [value for value in chosen if value not in listed])
+        choices += labelled_values(wanted, name, [value for value in chosen if value not in listed], tags)
         if len(choices) > 1 or chosen:
             shown.append(Filter(name=name, title=TITLES[name], choices=choices, chosen=chosen, counts=counts))
     return shown
@@ -157,10 +162,13 @@ def count_values(name: str, rows: Sequence[Mapping[str, Any]]) -> Counter[str]:
     return Counter(chain.from_iterable(row[name] for row in rows))
 
 
-def labelled_values(wanted: DirectoryQuery, name: str, values: list[str]) -> list[ShownTag]:
-    """Return a `ShownTag` (value and translated label) for each of `values` of the directory filter `name`."""
+def labelled_values(wanted: DirectoryQuery, name: str, values: list[str], tags: dict[str, Tag]) -> list[ShownTag]:
+    """Return a `ShownTag` (value and translated label) for each of `values` of the directory filter `name`.
+
+    `tags` has the tags among the values, by their Lithuanian names.
+    """
     if name in ("offers", "seeks"):
-        return shown_tags(values)
+        return shown_tags(values, tags)
     if not values:
         return []
     labels = wanted.labels(name)

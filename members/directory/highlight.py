@@ -17,6 +17,8 @@ WORD = re.compile(r"[^\W_]+")
 WITHOUT_DOT = re.compile("e([js]e)$")
 # The stem of an adjective ends in "-in". Without that suffix it matches the noun: "metalinis" and "metalas".
 ADJECTIVE = re.compile("(?<=.{5})in$")
+# An English word for a process matches only its participle: "machining" matches "machined", but not "machines".
+PROCESS = re.compile("[a-z]{3,}ing")
 STEMMERS = {language: snowballstemmer.stemmer(language) for language in ("lithuanian", "english")}
 # An excerpt has so many words before and after the first word that was searched for.
 WORDS_BEFORE = 5
@@ -90,6 +92,8 @@ class Marker:
         # The stem of "ISO" is "is", but "is" and "iš" are no forms of it.
         if len(plain) < SHORTEST_ROOT:
             return False
+        if not self.by_roots and PROCESS.fullmatch(plain_typed):
+            return plain.startswith(plain_typed) or plain == plain_typed.removesuffix("ing") + "ed"
         if _stems(word) & _stems(typed):
             return True
         if self.by_roots:

@@ -48,7 +48,7 @@ def partners_of(member: Member, limit: int) -> Partners:
     if member.offers or member.seeks:
         others = list(_others([member]))
     covering = Tag.covering({need for seeker in (member, *others) for need in seeker.seeks})
-    needs = {other: _needs_met(other.seeks, member.offers, covering) for other in others}
+    needs = {other: _needs_met(sorted(other.seeks), member.offers, covering) for other in others}
     offers = {other: _offers_wanted(other.offers, member.seeks, covering) for other in others}
     others = [other for other in others if needs[other] or offers[other]]
     others = sorted(others, key=lambda other: -len(needs[other]) - len(offers[other]))[:limit]

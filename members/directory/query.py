@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.places import Places
-from cluster_portal.country.lt.search import query_words, searched, shared_root
+from cluster_portal.country.lt.search import query_words, searched, shared_root, without_vague
 from members.models import Area, County, Kind, Member, Municipality, Tag
 from members.models.member import MemberQuerySet
 from members.models.organisation import TAG_LENGTH
@@ -21,8 +21,6 @@ from members.models.tags import TagGroup
 
 PAGE_SIZE = 24
 VALUES_MAX = 20  # The most values of one parameter that are used. Further ones are ignored.
-# Most members have a word with one of these roots, so it does not bring any of them nearer to what was searched for.
-WEAK_ROOTS = frozenset(map(shared_root, ("gamyba", "gaminiai", "darbai", "manufacturing", "production", "products")))
 # The label of each parameter.
 TITLES = {
     "group": gettext_lazy("What members make"),
@@ -102,7 +100,7 @@ class DirectoryQuery:
         # The search uses the typed words, or their corrected spellings if no member has them all.
         self.words = []
         if self.typed_words:
-            self.words = Member.objects.corrected(self.typed_words)
+            self.words = Member.objects.public().corrected(self.typed_words)
         self.found = Member.objects.public()
         if self.q:
             self.found = self.found.search_words(self.words)
@@ -122,6 +120,7 @@ class DirectoryQuery:
         """
         typed = {name: distinct_values(getattr(self, name)) for name in self.LISTS}
         tags = Tag.meant_by([*typed["offers"], *typed["seeks"]])
+        self.chosen_tags = {tag.name_lt: tag for tag in tags.values()}
         for name, values in typed.items():
             if name in ("offers", "seeks"):
                 # A word that names no tag is not an error. It just finds nobody.
@@ -197,7 +196,7 @@ class DirectoryQuery:
         `words` are the typed words that say something. `members` pass the filters and may have a word with the root of
         one of them. Those with the most roots come first.
         """
-        words = [word for word in self.typed_words if shared_root(word) not in WEAK_ROOTS and len(word) > 1]
+        words = [word for word in without_vague(self.typed_words) if len(word) > 1]
         members = Member.objects.public().nearest([shared_root(word) for word in words])
         return words, members.filter(*self.conditions.values())
 

@@ -1,6 +1,6 @@
 """The excerpts that say why a search found something, when its card does not show the words."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
 from django.utils.safestring import SafeString
@@ -16,7 +16,7 @@ class Source(NamedTuple):
     label: str
     text: str
     language: str = ""  # It is empty for names and codes.
-    is_markdown: bool = False
+    as_html: Callable[[str], str] | None = None  # The function that renders the text, if it has markup.
 
 
 class Reason(NamedTuple):
@@ -27,12 +27,14 @@ class Reason(NamedTuple):
     language: str
 
 
-def in_both_languages(label: str, record: object, name: str, *, is_markdown: bool = False) -> list[Source]:
+def in_both_languages(
+    label: str, record: object, name: str, as_html: Callable[[str], str] | None = None
+) -> list[Source]:
     """Return the record's attributes `<name>_lt` and `<name>_en` as sources, with the page's language first."""
     sources = []
     for field in field_order(name):
         language = field.removeprefix(f"{name}_")
-        sources.append(Source(label, getattr(record, field) or "", language, is_markdown))
+        sources.append(Source(label, getattr(record, field) or "", language, as_html))
     return sources
 
 
@@ -46,9 +48,7 @@ def reasons(marker: Marker, shown: set[str], sources: Iterable[Source]) -> list[
         finder = Marker(lacking, by_roots=marker.by_roots)
         if not finder.words_in(source.text):
             continue
-        text = source.text
-        if source.is_markdown:
-            text = _without_markup(text, finder)
+        text = _readable(source, finder)
         while finder.words_in(text):
             excerpt = finder.excerpt(text)
             found.append(Reason(source.label, marker.mark(excerpt), source.language))
@@ -58,9 +58,10 @@ def reasons(marker: Marker, shown: set[str], sources: Iterable[Source]) -> list[
     return found
 
 
-def _without_markup(markdown: str, finder: Marker) -> str:
+def _readable(source: Source, finder: Marker) -> str:
     """Return the text as a reader sees it, or as it was typed if the words are only in the address of a link."""
-    text = rendering.without_tags(rendering.render(markdown, rendering.PLAIN))
-    if finder.words_in(text):
-        return text
-    return markdown
+    if source.as_html:
+        text = rendering.without_tags(source.as_html(source.text))
+        if finder.words_in(text):
+            return text
+    return source.text

@@ -156,7 +156,7 @@ def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
     patterns = {"offers": _("offers: %(tag)s"), "seeks": _("looks for: %(tag)s")}
     result = []
     for name in wanted.LISTS:
-        for choice in labelled_values(wanted, name, getattr(wanted, name)):
+        for choice in labelled_values(wanted, name, getattr(wanted, name), wanted.chosen_tags):
             # Both the pattern and `choice.html` are escaped.
             label = mark_safe(escape(patterns.get(name, "%(tag)s")) % {"tag": choice.html})
             url = address("members:list") + wanted.query_string(without=(name, choice.value))

@@ -12,8 +12,14 @@ DECLARE
     -- The stemmer knows "-ėje" and "-ėse", but not "-eje" and "-ese".
     stem text := coalesce(public.f_unaccent(
         (ts_lexize('pg_catalog.lithuanian_stem', regexp_replace(word, 'e([js]e)$', 'ė\1')))[1]), '');
-    answer tsquery := plainto_tsquery('pg_catalog.simple', shape) || plainto_tsquery('pg_catalog.english', word);
+    answer tsquery := plainto_tsquery('pg_catalog.simple', shape);
 BEGIN
+    IF shape ~ '^[a-z]{3,}ing$' THEN
+        -- A process is not the thing that its stem names: "machining" finds "machined", but not "machines".
+        answer := answer || plainto_tsquery('pg_catalog.simple', left(shape, -3) || 'ed');
+    ELSE
+        answer := answer || plainto_tsquery('pg_catalog.english', word);
+    END IF;
     IF stem ~ '^[a-z]{1,2}$' AND length(shape) > 2 THEN
         -- So short a stem is often another word: that of "ISO" is "is". Its forms stand in for it.
         answer := answer || (SELECT string_agg(stem || ending, ' | ') FROM unnest(endings) AS ending)::tsquery;

@@ -26,7 +26,7 @@ def test_a_card_shows_whichever_text_has_the_word(client):
         certifications=["ISO 9001", "EN1090"],
         summary_lt="Dirbame greitai.",
         summary_en="We are quick.",
-        description_en=f"{'One. ' * 20}Our **hall** <i> is new. {'Two. ' * 20}We export.",
+        description_en=f"{'One. ' * 20}Our [hall](https://example.org/) <i> is new. {'Two. ' * 20}We export.",
     )
     member.areas.set(Area.objects.filter(slug="bendra-rinkodara"))
     expected = {
@@ -86,6 +86,17 @@ def test_a_short_word_is_not_taken_for_another(client):
     factories.member("Auditas", certifications=["ISO 14001"], summary_en="For a car.", summary_lt="Švarus oras.")
     for query in ("ISO", "ISO 9001", "car", "oro"):
         assert names(client, query) == ["Auditas"], query
+
+
+def test_a_process_is_not_taken_for_the_thing_that_it_is_named_after(client):
+    factories.member("Staklės", summary_en="We repair machines.")
+    factories.member("Detalės", summary_en="Machined parts.")
+    assert names(client, "machining") == ["Detalės"]
+
+
+def test_a_vague_word_is_left_out_if_nobody_has_it_and_the_page_says_so(client):
+    factories.member("Alfa", summary_en="Springs.")
+    assert "Showing results for <strong>springs</strong>" in markup(client.get("/en/members/?q=custom+springs"))
 
 
 def test_a_word_that_is_being_typed_leads_to_near_matches(client):

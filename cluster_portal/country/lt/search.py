@@ -70,6 +70,11 @@ GENERAL_WORD = re.compile(
     r"(service|supplier|manufacturer|producer|provider|maker|subcontractor|vendor)s?|compan(y|ies)|lithuanian?|"
     r"with|from|paslaug(a|os|as|ų|u)|(tiek[ėe]j|gamintoj)(as|ai|o|ų|u)|[įi]mon[ėe]s?|lietuvoje"
 )
+# Words that say little about what is wanted. They are dropped if nothing has them together with the other words.
+VAGUE_WORD = re.compile(
+    r"(part|product|component|solution|work|system)s?|custom|industrial|precision|manufacturing|production|"
+    r"gamyb(a|os|ą)|(gamini|darb|sprendim)(ai|ų|u|us)"
+)
 # A complete company code (nine digits, or seven in old ones) or Lithuanian VAT code.
 CODE = re.compile(r"[0-9]{7}|[0-9]{9}|lt[0-9]{9}|lt[0-9]{12}")
 # The stem endings of nouns and adjectives that are derived from verbs and nouns, as in "suvirinimas", "frezavimas",
@@ -108,6 +113,11 @@ def query_words(query: str) -> list[str]:
     significant_words = [word for word in words if word not in SMALL_WORDS]
     specific_words = [word for word in significant_words if not GENERAL_WORD.fullmatch(word)]
     return (specific_words or significant_words or words)[:QUERY_WORDS]
+
+
+def without_vague(words: list[str]) -> list[str]:
+    """Return the words of a query without the vague ones, or all of them if there are no others."""
+    return [word for word in words if not VAGUE_WORD.fullmatch(word)] or words
 
 
 def root(word: str) -> str:
@@ -285,8 +295,21 @@ class SearchQuerySet(models.QuerySet):
     def corrected(self, words: list[str]) -> list[str]:
         """Correct typos in search words by replacing each unknown word with the most similar known one.
 
-        The words are returned unchanged if some public row contains them all.
+        The words are returned unchanged if some public row contains them all. Vague words are left out if only the
+        other words find any of these rows.
         """
+        corrected = self._without_typos(words)
+        essential = without_vague(corrected)
+        if essential != corrected and not self._has_all(corrected) and self._has_all(essential):
+            return essential
+        return corrected
+
+    def _without_typos(self, words: list[str]) -> list[str]:
+        """Return the words as the SQL function `corrections` spells them."""
         with connections[self.db].cursor() as cursor:
             cursor.execute(f"SELECT {self.corrections}(%s::text[])", [words])
             return cursor.fetchone()[0]
+
+    def _has_all(self, words: list[str]) -> bool:
+        """Return whether any of these rows contains all the words."""
+        return self.search_words(words).exists()
