@@ -107,9 +107,13 @@ class _CardMaker:
         self.shown = {tag.value: tag for tag in shown_tags(names, self.known)}
         by_vocabulary = Tag.found_by(marker.words, names)
         # For each tag, these are the words of the search that find it.
-        self.found_by = {name: marker.words_in(name) | by_vocabulary.get(name, set()) for name in names}
+        self.found_by = {
+            name: marker.words_in(self.shown[name].name) | by_vocabulary.get(name, set()) for name in names
+        }
+        # Two letters also find the beginning of an offer in the other language, which the vocabulary does not tell.
+        begun = Marker(word for word in marker.words if len(word) == 2)
         for name, tag in self.known.items():
-            self.found_by[name] |= marker.words_in(tag.name_en)
+            self.found_by[name] |= begun.words_in(f"{name} {tag.name_en}")
 
     def card(self, member: Member, *, with_reasons: bool) -> Card:
         """Return the member's card. `with_reasons` adds excerpts for the words that the card would not show."""

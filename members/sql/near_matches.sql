@@ -17,15 +17,13 @@ BEGIN
     IF shape ~ '^[a-z]{3,}ing$' THEN
         -- A process is not the thing that its stem names: "machining" finds "machined", but not "machines".
         answer := answer || plainto_tsquery('pg_catalog.simple', left(shape, -3) || 'ed');
-    ELSE
-        answer := answer || plainto_tsquery('pg_catalog.english', word);
-    END IF;
-    IF stem ~ '^[a-z]{1,2}$' AND length(shape) > 2 THEN
+    ELSIF stem ~ '^[a-z]{1,2}$' AND length(shape) > 2 THEN
         -- So short a stem is often another word: that of "ISO" is "is". Its forms stand in for it.
-        answer := answer || (SELECT string_agg(stem || ending, ' | ') FROM unnest(endings) AS ending)::tsquery;
+        answer := answer || plainto_tsquery('pg_catalog.english', word)
+            || (SELECT string_agg(stem || ending, ' | ') FROM unnest(endings) AS ending)::tsquery;
     ELSE
-        answer := answer || plainto_tsquery('pg_catalog.lithuanian', word)
-            || plainto_tsquery('public.lt_unaccent', word) || plainto_tsquery('pg_catalog.simple', stem);
+        answer := answer || plainto_tsquery('pg_catalog.english', word) || plainto_tsquery('pg_catalog.simple', stem)
+            || plainto_tsquery('pg_catalog.lithuanian', word) || plainto_tsquery('public.lt_unaccent', word);
     END IF;
     IF shape = '' OR shape ~ ' ' THEN
         RETURN answer;
