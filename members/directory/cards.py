@@ -76,7 +76,7 @@ def nearest_cards(candidates: Iterable[Member], words: list[str]) -> list[Card]:
     """Return cards for the few candidates that show the most of the words, in any form with the same root.
 
     Only a member's name, offers, certificates and summary count. Being in the same town, or needing a similar thing,
-    does not make it a possible supplier. Those with a fitting offer come first.
+    does not make it a possible supplier.
     """
     candidates = list(candidates)
     # A single short word may still be being typed, so the words that begin with it are near too.
@@ -87,7 +87,6 @@ def nearest_cards(candidates: Iterable[Member], words: list[str]) -> list[Card]:
     if not most:
         return []
     nearest = [member for member in candidates if counts[member] == most]
-    nearest.sort(key=lambda member: not any(maker.found_by[name] for name in member.offers))
     return [maker.card(member, with_reasons=False) for member in nearest[:NEAREST_SHOWN]]
 
 

@@ -230,8 +230,8 @@ def test_what_has_no_english_name_is_marked_as_lithuanian(client):
 @pytest.mark.parametrize(
     ("path", "shown"),
     [
-        ("/nariai/?q=sviestuvas", "Pasiūla:</span> <mark>šviestuvai</mark>"),
-        ("/en/members/?q=luminaire", "Offers:</span> <mark>luminaires</mark>"),
+        ("/nariai/?q=sviestuvas", "<mark>šviestuvai</mark>, kita"),
+        ("/en/members/?q=luminaire", "<mark>luminaires</mark>, "),
         ("/en/members/?q=sviestuvai", '<mark>luminaires</mark> (<span lang="lt">šviestuvai</span>)'),
         ("/en/members/?q=steel", "Looking for: <mark>steel</mark>"),
         ("/en/members/?q=alfa", "Alfa</mark>"),

@@ -225,7 +225,7 @@ ko|Kopa
 mėsos g|Sūduvos mėsa
 alus|Biržų alus
 Kauno r. sav.|Švarus oras
-Vilniaus m. sav.|Vilniaus lazerių centras
+lazeriai Vilniaus m. sav.|Vilniaus lazerių centras
 marijampolės savivaldybė|Marijampolės LEZ
 akmenės rajono savivaldybėje|Akmenės kalkės
 kretinga bžž|
