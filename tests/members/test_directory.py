@@ -90,7 +90,7 @@ def test_unknown_value_is_told_with_the_filters_name(client, three, name, title)
 @pytest.mark.parametrize(
     ("query", "expected"),
     [
-        ("suvirinimas", ["Virintojai", "Robotai"]),
+        ("suvirinimas", ["Robotai", "Virintojai"]),
         ("dažyti", ["Dažytojai"]),
         ("milteliniai dažai", ["Dažytojai"]),
         ("metalo dažymas", ["Dažytojai", "Virintojai"]),
