@@ -39,6 +39,7 @@ from members.fees.views import organisation_fees, organisation_notice
 from members.figures.answering import organisation_figures
 from members.organisation import people
 from members.organisation.confirming import confirm_organisation
+from members.organisation.photos import organisation_photos
 from members.organisation.views import (
     edit_organisation,
     leave_cluster,
@@ -63,6 +64,7 @@ for_members_urls: list[URLPattern | URLResolver] = [
     path(pgettext_lazy("url", "proposals/"), include("news.proposals.urls")),
 ]
 organisation_urls = [
+    path(pgettext_lazy("url", "photos/"), organisation_photos, name="organisation-photos"),
     path(pgettext_lazy("url", "record/"), organisation_record, name="organisation-record"),
     path(pgettext_lazy("url", "record/take-back/"), withdraw_change, name="take-change-back"),
     path(pgettext_lazy("url", "figures/"), organisation_figures, name="organisation-figures"),

@@ -196,6 +196,7 @@ TABLE = {
     "access-request": only("former owner", "owner", *STAFF, others=404),  # The former owner asked for access.
     "invitation": ALL,
     "invitation, expired": dict.fromkeys(PEOPLE, 410),
+    "organisation-photos": only("owner", "editor"),
     "organisation-record": only("owner", "editor"),
     "take-change-back": only(others=405),  # It accepts only POST.
     "organisation-history": only("owner", "editor"),
@@ -256,6 +257,7 @@ TABLE = {
 }
 OWN_PAGES = (
     "edit-organisation",
+    "organisation-photos",
     "organisation-record",
     "take-change-back",
     "organisation-history",

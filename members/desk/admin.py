@@ -14,7 +14,7 @@ from django.utils.translation import gettext, ngettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.desk.admin import DeskAdmin, parse_pk
+from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
 from members.desk import merging
 from members.desk.certificates import CertificateSteps
 from members.desk.entering import EntryForm
@@ -29,6 +29,7 @@ from members.fees.permissions import sees_fees
 from members.models import Member, MemberInvitation, Representative
 from members.organisation.forms import MemberForm
 from members.organisation.logo import scale_logo
+from members.organisation.photo_forms import GalleryForm, scale_photos
 from members.people.access_list import everybody_with_access, losses_on_removal
 from members.people.access_pages import revoke
 from members.people.contact_persons import invite_contacts, outdated, unrepresented
@@ -164,6 +165,7 @@ class MemberAdmin(MemberList, CertificateSteps):
                 name="members_member_record_change",
             ),
             path("<int:pk>/rename/", wrap(partial(self.step_view, step=Rename)), name="members_member_rename"),
+            path("<int:pk>/photos/", wrap(self.photos_view), name="members_member_photos"),
             path("<int:pk>/merge/", wrap(self.merge_view), name="members_member_merge"),
             path("<int:pk>/mistake/", wrap(self.mistake_view), name="members_member_mistake"),
             *super().get_urls(),
@@ -243,6 +245,19 @@ class MemberAdmin(MemberList, CertificateSteps):
         if "contact_email" in form.changed_data:
             consequences = contact_replaced(form.instance, form.initial["contact_email"], form.initial["contact_name"])
             show_consequences(request, consequences)
+
+    def photos_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Show or save the form of the member's photographs, which its representatives use too."""
+        if request.method == "POST":
+            scale_photos(request)
+            self.lock(str(pk))
+        member = self.get_editable_or_404(request, pk)
+        form = GalleryForm(submitted_data(request), request.FILES or None, member=member)
+        if form.is_valid():
+            form.save()
+            messages.success(request, gettext("The photographs have been saved."))
+            return redirect("admin:members_member_photos", pk)
+        return self.show(request, "admin/members/member/photos.html", _("Photographs"), record=member, form=form)
 
     def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
         """Confirm (GET) or perform (POST) the change of membership that `kind` names, such as "suspend" or "end"."""

@@ -25,6 +25,7 @@ from members.models import (
     MemberAccessRequest,
     MemberAreaEvent,
     MemberInvitation,
+    MemberPhotoEvent,
     MembershipStep,
     RecordChange,
     RepresentativeEvent,
@@ -33,6 +34,7 @@ from members.models import (
     User,
     YearlyConfirmation,
 )
+from members.organisation.history import PHOTO_SENTENCES
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -74,6 +76,11 @@ def describe_area_change(row: MemberAreaEvent, before: None) -> Words:
     else:
         message = _("Interest in the cluster removed: %(area)s")
     return message % {"area": row.area}, []
+
+
+def describe_photo_change(row: MemberPhotoEvent, before: None) -> Words:
+    """Return (audit log sentence, []) for a member's photograph that was added, changed or removed."""
+    return str(PHOTO_SENTENCES[row.pgh_label]), []
 
 
 def describe_role_change(row: RepresentativeEvent, before: RepresentativeEvent | None) -> Words:
@@ -158,6 +165,7 @@ ABOUT_MEMBER: dict[type[Model], str] = {Member: "member"}
 TRAILS = [
     history_of(Member),
     Trail(MemberAreaEvent, {Member: "member", Area: "area"}, describe_area_change),
+    Trail(MemberPhotoEvent, ABOUT_MEMBER, describe_photo_change),
     Trail(MembershipStep, ABOUT_MEMBER, describe_membership_step, at="made_at", by="by"),
     action_trail(
         action="asked",

@@ -37,6 +37,7 @@ if TYPE_CHECKING:
     from members.models.history_types import FeeSettingsEvent as FeeSettingsEvent
     from members.models.history_types import MemberAreaEvent as MemberAreaEvent
     from members.models.history_types import MemberEvent as MemberEvent
+    from members.models.history_types import MemberPhotoEvent as MemberPhotoEvent
     from members.models.history_types import RepresentativeEvent as RepresentativeEvent
     from members.models.history_types import VoterEvent as VoterEvent
     from members.models.history_types import YearlyFiguresEvent as YearlyFiguresEvent

@@ -52,6 +52,10 @@ class MemberAreaEvent(HistoryRow):
     member: Member
     member_id: int
 
+class MemberPhotoEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
+    member: Member
+
 class RepresentativeEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
     member: Member

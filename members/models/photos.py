@@ -1,5 +1,7 @@
 """The photographs on a member's page."""
 
+import pghistory
+import pgtrigger
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
@@ -9,6 +11,16 @@ from cluster_portal.base.uploads.files import RowFileField
 from members.models.member import Member
 
 
+# The history says who changed a member's photographs, and when. It leaves out the descriptions, which may name people.
+@pghistory.track(
+    pghistory.InsertEvent("added"),
+    pghistory.UpdateEvent("described", condition=pgtrigger.AnyChange("alt_lt", "alt_en")),
+    pghistory.UpdateEvent("moved", condition=pgtrigger.AnyChange("position")),
+    pghistory.DeleteEvent("removed"),
+    fields=["member"],
+    obj_field=None,
+    model_name="MemberPhotoEvent",
+)
 class MemberPhoto(models.Model):
     """A photograph of a member's products, machines or premises. `resize_photo` makes its two files."""
 
@@ -20,6 +32,8 @@ class MemberPhoto(models.Model):
     alt_lt = LineField(_("what the picture shows (Lithuanian)"), max_length=200, blank=True)
     alt_en = LineField(_("what the picture shows (English)"), max_length=200, blank=True)
     position = models.PositiveSmallIntegerField(_("position"), default=0)
+    # The SHA-256 of the large file, by which a photograph that is sent twice is recognised.
+    digest = models.CharField(max_length=64, editable=False, default="", db_default="")
 
     alt = Bilingual()
 

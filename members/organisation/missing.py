@@ -41,6 +41,11 @@ def parts(member: Member, waiting: RecordChange | None) -> list[PagePart]:
             url="#id_offers",
         ),
         PagePart(
+            is_present=member.photos.exists(),
+            advice=_("Add photographs of what you make."),
+            url=reverse("organisation-photos", args=[member.slug]) + "#id_new_photos",
+        ),
+        PagePart(
             is_present=bool(member.seeks),
             advice=_("Name what you look for: we show who offers it."),
             url="#id_seeks",

@@ -33,8 +33,9 @@ from members.models.tags import tag_key
 from members.organisation import missing
 from members.organisation.confirming import confirm, may_act_as_owner
 from members.organisation.forms import ProfileForm, RecordForm
-from members.organisation.history import revisions
+from members.organisation.history import photo_revisions, revisions
 from members.organisation.logo import scale_logo
+from members.organisation.photo_forms import scale_photos
 from members.permissions import founder_of, is_owner, keeps_organisation, keeps_ownership, organisations_of, signed_in
 
 View = Callable[[HttpRequest, Member], HttpResponse]
@@ -78,6 +79,7 @@ def for_its_people(view: View) -> Callable[..., HttpResponse]:
         if request.method != "POST":
             return view(request, member)
         scale_logo(request)
+        scale_photos(request)
         lock_table(Member)
         if not keeps_organisation(signed_in(request), member):
             return refused(request, slug)
@@ -101,6 +103,9 @@ def refused(request: HttpRequest, slug: str) -> HttpResponse:
         text = request.POST.get(name, "").strip()
         if text:
             typed.append((labels.get(name, ""), text))
+    for name, description in request.POST.dict().items():
+        if name.endswith(("-alt_lt", "-alt_en")) and description:
+            typed.append((_("What the picture shows"), description))
     return render(request, "members/not_yours.html", {"former": former, "typed": typed}, status=403)
 
 
@@ -239,7 +244,13 @@ def organisation_history(request: HttpRequest, member: Member) -> HttpResponse:
     answered = member.recordchanges.exclude(outcome=RecordChange.Outcome.WAITING).select_related(
         "asked_by", "decided_by"
     )
-    context = {"member": member, "editions": revisions(member), "answered": answered[:20], "steps": member.steps.all()}
+    context = {
+        "member": member,
+        "editions": revisions(member),
+        "answered": answered[:20],
+        "steps": member.steps.all(),
+        "photo_revisions": photo_revisions(member),
+    }
     return render(request, "members/organisation_history.html", context)
 
 

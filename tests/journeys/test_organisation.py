@@ -1,9 +1,10 @@
-"""Browser tests of an owner uploading an SVG logo, the coordinator accepting it, and visitors seeing it."""
+"""Browser tests of an owner uploading a logo and a photograph, and of the warning about unsaved changes."""
 
 import pytest
 from playwright.sync_api import expect
 
 from tests import factories
+from tests.members.test_photo_editing import jpeg
 
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 SVG = b"""<?xml version="1.0" encoding="UTF-8"?><!-- Drawn by hand -->
@@ -31,7 +32,7 @@ def owner():
     return owner
 
 
-def test_a_logo_from_svg_is_seen_accepted_and_shown(opened_by, owner, coordinator):
+def test_a_logo_from_svg_is_seen_accepted_and_shown_and_a_photograph_is_added(opened_by, owner, coordinator):
     page = opened_by(owner, "/mano-organizacija/alfa/")
     page.get_by_role("link", name="Įkelkite logotipą").click()
     page.get_by_label("Logotipas").set_input_files({"name": "alfa.svg", "mimeType": "image/svg+xml", "buffer": SVG})
@@ -49,6 +50,14 @@ def test_a_logo_from_svg_is_seen_accepted_and_shown(opened_by, owner, coordinato
     expect(page.locator(".member-head img.logo")).to_be_visible()
     page.get_by_role("link", name="Redaguoti").click()
     expect(page.get_by_role("link", name="Įkelkite logotipą")).to_have_count(0)
+
+    page.get_by_role("link", name="Pridėkite savo gaminių nuotraukų").click()
+    photo = {"name": "cechas.jpg", "mimeType": "image/jpeg", "buffer": jpeg("green").read()}
+    page.get_by_label("Pridėti nuotraukų").set_input_files(photo)
+    page.get_by_role("button", name="Išsaugoti nuotraukas").click()
+    page.get_by_label("Kas pavaizduota").fill("Mūsų cechas")
+    page.get_by_role("button", name="Išsaugoti nuotraukas").last.click()
+    expect(page.get_by_role("img", name="Mūsų cechas")).to_have_js_property("naturalWidth", 90)
 
 
 def test_the_browser_asks_before_a_page_is_left_with_what_nobody_has_saved(opened_by, owner):

@@ -365,6 +365,7 @@ def test_what_is_missing_leads_to_its_field(client, member, people):
     assert missing() == [
         f"{RECORD}#id_logo",
         "#id_offers",
+        f"{PAGE}nuotraukos/#id_new_photos",
         "#id_seeks",
         "#id_summary_en",
         "#id_description_lt",
@@ -373,10 +374,8 @@ def test_what_is_missing_leads_to_its_field(client, member, people):
         "#id_email",
         f"{RECORD}#id_municipality",
     ]
-    page = client.get(PAGE).content.decode()
-    record = client.get(RECORD).content.decode()
     fields = [address.rpartition("#") for address in missing()]
-    assert [field for of, _mark, field in fields if f'id="{field}"' not in (record if of else page)] == []
+    assert [field for of, _mark, field in fields if f'id="{field}"' not in client.get(of or PAGE).text] == []
     client.post(PAGE, opened(client, people[0]) | {"offers": "lazeriai", "phone": "+37061234567"})
     assert {"#id_offers", "#id_email"}.isdisjoint(missing())
 

@@ -1,0 +1,200 @@
+"""The form in which a member's photographs are added, described, put first and removed, all with one button.
+
+Representatives and the desk use the same form.
+"""
+
+from hashlib import sha256
+from typing import NamedTuple
+
+from django import forms
+from django.conf import settings
+from django.core.files.uploadedfile import UploadedFile
+from django.http import HttpRequest, QueryDict
+from django.utils import timezone
+from django.utils.datastructures import MultiValueDict
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.forms.editing import EditForm
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.base.uploads.documents import messages_naming_file
+from cluster_portal.base.uploads.photos import resize_photo
+from cluster_portal.base.uploads.pictures import KeepsPicture
+from members.models import Member, MemberPhoto
+
+
+class _Resized(NamedTuple):
+    """The outcome of resizing uploads: an unsaved photograph for each accepted file, with its name, and the errors."""
+
+    photos: list[tuple[str, MemberPhoto]]
+    errors: list[str]
+
+
+def scale_photos(request: HttpRequest) -> None:
+    """Resize the request's uploaded photographs in advance, and attach the outcome to the first for `PhotosField`.
+
+    Resizing takes seconds, so it should happen before the caller takes the lock under which the form is validated.
+    """
+    if uploads := request.FILES.getlist("new_photos"):
+        vars(uploads[0])["resized"] = _resize(uploads)
+
+
+def _resize(uploads: list[UploadedFile]) -> _Resized:
+    """Resize as many uploads as a page can show. Each refused file gets an error that names it."""
+    resized = _Resized(photos=[], errors=[])
+    for upload in uploads[: MemberPhoto.PER_MEMBER]:
+        name = clean_line(upload.name or "")
+        try:
+            files = resize_photo(upload)
+        except forms.ValidationError as refusal:
+            resized.errors.extend(messages_naming_file(refusal, name))
+            continue
+        digest = sha256(files.large.read()).hexdigest()
+        files.large.seek(0)
+        resized.photos.append((name, MemberPhoto(file=files.large, small=files.small, digest=digest)))
+    if surplus := uploads[MemberPhoto.PER_MEMBER :]:
+        message = gettext("A page shows at most %(max)d photographs, so these were left out: %(names)s.")
+        names = ", ".join(clean_line(upload.name or "") for upload in surplus)
+        resized.errors.append(message % {"max": MemberPhoto.PER_MEMBER, "names": names})
+    return resized
+
+
+class PhotosInput(KeepsPicture):
+    """A file input for several photographs, which shows them again with a refused form."""
+
+    allow_multiple_selected = True
+
+
+class PhotosField(forms.FileField):
+    """A field for several uploaded photographs. It cleans to a list of unsaved `MemberPhoto` without a member."""
+
+    # Without HEIC in this list, an iPhone converts its photographs to JPEG as it sends them.
+    widget = PhotosInput(attrs={"accept": "image/jpeg,image/png,image/webp"})
+
+    def clean(self, data: list[UploadedFile] | None, initial: object = None) -> list[MemberPhoto]:
+        """Return the resized photographs, or raise ValidationError naming every refused file.
+
+        The widget remembers the accepted ones, so the user need not upload them again after an error.
+        """
+        if not data:
+            return []
+        resized = getattr(data[0], "resized", None) or _resize(data)
+        for name, photo in resized.photos:
+            self.widget.keep(name, photo.file)
+        if resized.errors:
+            raise forms.ValidationError(resized.errors)
+        return [photo for _name, photo in resized.photos]
+
+
+class PhotoForm(EditForm):
+    """The descriptions of one stored photograph, and whether to remove it."""
+
+    remove = forms.BooleanField(label=_("Remove this photograph"), required=False)
+
+    class Meta:
+        model = MemberPhoto
+        fields = ("alt_lt", "alt_en")
+        labels = {"alt_lt": _("What the picture shows"), "alt_en": _("The same in English")}
+
+
+class GalleryForm(Prompts, forms.Form):
+    """All photographs of a member. `rows` has a `PhotoForm` for each stored one.
+
+    To save the form, the caller must lock the members table before building it. Otherwise two requests could together
+    add more photographs than a page may have.
+    """
+
+    new_photos = PhotosField(label=_("Add photographs"), required=False)
+    # The primary key of the photograph to put first. It is empty to keep the order, whoever has changed it meanwhile.
+    first = forms.CharField(required=False)
+
+    def __init__(
+        self, data: QueryDict | None, files: MultiValueDict[str, UploadedFile] | None, *, member: Member
+    ) -> None:
+        """Build a row for each of the member's photographs, and say how many more fit."""
+        super().__init__(data, files)
+        self.member = member
+        self.rows = [self._row(photo) for photo in member.photos.all()]
+        megabytes = {"max": settings.PICTURE_MAX_BYTES // 1024**2}
+        new_photos = self.fields["new_photos"]
+        if len(self.rows) < MemberPhoto.PER_MEMBER:
+            new_photos.help_text = gettext("Choose one or several: JPEG, PNG or WebP, up to %(max)d MB at a time.")
+            new_photos.help_text %= megabytes
+        else:
+            new_photos.help_text = gettext("The page is full. To add a photograph, mark another for removal below.")
+        # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
+        new_photos.widget.attrs |= {
+            "data-bytes-max": settings.PICTURE_MAX_BYTES,
+            "data-too-much": gettext("You can send up to %(max)d MB at a time. Choose fewer photographs.") % megabytes,
+        }
+
+    def _row(self, photo: MemberPhoto) -> PhotoForm:
+        """Return the photograph's form. It is unbound if the photograph was added after the page was opened."""
+        prefix = f"photo-{photo.pk}"
+        if f"{prefix}-seen" in self.data:
+            return PhotoForm(self.data, instance=photo, prefix=prefix)
+        return PhotoForm(instance=photo, prefix=prefix)
+
+    def _staying(self) -> list[MemberPhoto]:
+        """Return the stored photographs that are not marked for removal."""
+        return [row.instance for row in self.rows if not row["remove"].data]
+
+    def clean_new_photos(self) -> list[MemberPhoto]:
+        """Skip the photographs that the page already has, as after a double press, and refuse more than fit."""
+        staying = self._staying()
+        known = {photo.digest for photo in staying}
+        new_photos = []
+        for photo in self.cleaned_data["new_photos"]:
+            if photo.digest not in known:
+                known.add(photo.digest)
+                new_photos.append(photo)
+        count = len(staying) + len(new_photos)
+        if new_photos and count > MemberPhoto.PER_MEMBER:
+            raise forms.ValidationError(
+                gettext(
+                    "A page shows at most %(max)d photographs, and this would make %(count)d. Leave out a new one, or"
+                    " remove an old one."
+                ),
+                code="too_many",
+                params={"max": MemberPhoto.PER_MEMBER, "count": count},
+            )
+        return new_photos
+
+    def clean(self) -> None:
+        """Refuse the form with the errors of its rows, each with the number of its photograph."""
+        for number, row in enumerate(self.rows, start=1):
+            for errors in row.errors.values():
+                for error in errors:
+                    message = gettext("Photograph %(number)d: %(error)s")
+                    self.add_error(None, message % {"number": number, "error": error})
+
+    def save(self) -> bool:
+        """Save the valid form, and return whether that changed anything."""
+        changed_rows = [row for row in self.rows if row.is_bound and row.has_changed()]
+        for row in changed_rows:
+            if row.cleaned_data["remove"]:
+                row.instance.delete()
+            else:
+                row.save()
+        photos = self._staying()
+        is_reordered = self._put_chosen_first(photos)
+        last_position = max((photo.position for photo in photos), default=-1)
+        for position, photo in enumerate(self.cleaned_data["new_photos"], start=last_position + 1):
+            photo.member = self.member
+            photo.position = position
+            photo.save()
+        is_changed = bool(changed_rows or is_reordered or self.cleaned_data["new_photos"])
+        if is_changed:
+            Member.objects.filter(pk=self.member.pk).update(updated_at=timezone.now())
+        return is_changed
+
+    def _put_chosen_first(self, photos: list[MemberPhoto]) -> bool:
+        """Move the photograph that the user chose before the others, and return whether the order has changed."""
+        ordered = sorted(photos, key=lambda photo: str(photo.pk) != self.cleaned_data["first"])
+        if ordered == photos:
+            return False
+        for position, photo in enumerate(ordered):
+            photo.position = position
+        MemberPhoto.objects.bulk_update(ordered, ["position"])
+        return True
