@@ -21,7 +21,7 @@ from cluster_portal.base.uploads.pictures import KeepsPicture
 from cluster_portal.identity.cluster_file import Fault, File
 from cluster_portal.identity.mark import mark_from_upload
 from cluster_portal.identity.models import PLAIN_PRIMARY, Identity
-from cluster_portal.identity.picture import PictureField
+from cluster_portal.identity.picture import PictureField, PictureInput
 
 COLOUR_INPUT = forms.TextInput(attrs={"type": "color"})
 # The home page may show the totals of this many years, counted back from the current one.
@@ -80,6 +80,7 @@ class IdentityForm(EditForm):
         labels = {"mark": _("Logo")}
         widgets = {
             "mark": KeepsPicture(attrs={"accept": "image/svg+xml,image/png,image/jpeg,image/webp"}),
+            "picture": PictureInput(attrs={"accept": "image/png,image/jpeg,image/webp"}),
             "primary_colour": COLOUR_INPUT,
             "signal_colour": COLOUR_INPUT,
             **{f"{name}_lt": forms.Textarea(attrs={"rows": 3}) for name in TEXTAREA_FIELDS},

@@ -20,7 +20,7 @@ class PictureInput(KeepsPicture, forms.ClearableFileInput):
 class PictureField(forms.FileField):
     """An upload that cleans to the large file of a photograph. `files` then has its small copy too."""
 
-    widget = PictureInput(attrs={"accept": "image/png,image/jpeg,image/webp"})
+    widget: PictureInput
     files: PhotoFiles | None = None
 
     def to_python(self, data: File | None) -> ContentFile | None:
