@@ -28,7 +28,8 @@ PICTURE_SRC = re.compile(rf'src="(/media/{PICTURE.pattern})"')
 SHOWN_PICTURE = re.compile(
     rf"""(?:!\[(?P<alt>(?:\\.|[^\[\]\\])*)\]\(\s*<?|<img\s[^<>]*?src=["'])/media/(?P<name>{PICTURE.pattern})"""
 )
-# The width of the text column, as the `sizes` attribute of a picture.
+# The width of the text column, as the `sizes` attribute of a picture. It is rounded up on a computer, where the small
+# copy would show its compression.
 TEXT_WIDTHS = "(min-width: 48rem) 46rem, calc(100vw - 2rem)"
 TABLE = re.compile(r"<table>.*?</table>", re.DOTALL)
 MAIN_HEADING = re.compile(r"(</?)h1>")
