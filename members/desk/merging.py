@@ -16,7 +16,7 @@ from django.db.models import Exists, ForeignObjectRel, OuterRef
 from django.utils import timezone
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, ngettext
 from pghistory.models import Event
 
 from cluster_portal.base.dates import short_date
@@ -36,6 +36,7 @@ from members.models import (
     Member,
     MemberAccessRequest,
     MemberInvitation,
+    MemberPhoto,
     RecordChange,
     User,
     YearlyConfirmation,
@@ -54,6 +55,7 @@ FIELDS = (
     "website",
     "email",
     "phone",
+    "public_contact",
     *PRIVATE_COLUMNS,
     "areas",
     "summary_lt",
@@ -62,12 +64,13 @@ FIELDS = (
     "description_en",
     "offers",
     "seeks",
+    "certifications",
     "founded",
     "employees",
     "joined_on",
     "logo",
 )
-LIST_FIELDS = ("areas", "offers", "seeks")
+LIST_FIELDS = ("areas", "offers", "seeks", "certifications")
 SIMILAR_NAME_THRESHOLD = 0.3  # Names with a higher trigram similarity are suggested for merging.
 
 # Other apps add functions to these two lists in `contents.py`. Each function receives `kept` and `other`.
@@ -123,7 +126,13 @@ def related_rows(relation: ForeignObjectRel, member: Member) -> models.QuerySet:
     return relation.related_model._base_manager.filter(**{relation.field.name: member})
 
 
-def describe_moved_rows(other: Member) -> list[str]:
+def _surplus_photos(kept: Member, other: Member) -> list[MemberPhoto]:
+    """Return the last photographs of `other`, for which there is no room after those of `kept`."""
+    both = [*kept.photos.all(), *other.photos.all()]
+    return both[MemberPhoto.PER_MEMBER :]
+
+
+def describe_moved_rows(kept: Member, other: Member) -> list[str]:
     """Return a text such as "Representatives: 2" for each kind of row that a merge moves away from `other`.
 
     Fees are left out, because not all staff may know of them.
@@ -134,6 +143,8 @@ def describe_moved_rows(other: Member) -> list[str]:
             continue
         name = str(capfirst(relation.related_model._meta.verbose_name_plural))
         counts[name] = related_rows(relation, other).count()
+        if relation.related_model is MemberPhoto:
+            counts[name] -= len(_surplus_photos(kept, other))
     return [f"{name}: {count}" for name, count in counts.items() if count]
 
 
@@ -216,8 +227,9 @@ class Merge(TouchesFees):
         return bool(kept[name])
 
     def state(self) -> str:
-        """Return a checksum of both members' field values, which is compared on submit to notice concurrent edits."""
-        return json.dumps(digests(self.stored))
+        """Return a checksum of both members' values and photographs, by which a concurrent edit is noticed."""
+        photos = [photo.pk for member in (self.record, self.other) for photo in member.photos.all()]
+        return json.dumps(digests({**self.stored, "photos": photos}))
 
     def clean_joined_on(self) -> str:
         """Refuse choosing the duplicate's joining date if it is later than an event of the remaining membership.
@@ -263,7 +275,16 @@ class Merge(TouchesFees):
                     " guests."
                 )
             )
-        counts = describe_moved_rows(other)
+        if surplus := len(_surplus_photos(kept, other)):
+            message = ngettext(
+                "A page has room for %(limit)d photographs, so %(count)d photograph of “%(name)s”, the last in its"
+                " order, will be deleted.",
+                "A page has room for %(limit)d photographs, so %(count)d photographs of “%(name)s”, the last in its"
+                " order, will be deleted.",
+                surplus,
+            )
+            sentences.append(message % {"limit": MemberPhoto.PER_MEMBER, "count": surplus, "name": other})
+        counts = describe_moved_rows(kept, other)
         if counts:
             sentences.append(_("These will move to the remaining member:") + " " + "; ".join(counts))
         if self.shows_fees:
@@ -295,6 +316,7 @@ def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list
         now = timezone.now()
         _mark_as_merged(kept, other, now, gives_up_logo="logo" in chosen)
         _remove_conflicting_rows(kept, other, by, now)
+        _line_up_photos(kept, other)
         corrections.merge_fees(kept, other)
         _move_related_rows(kept, other)
 
@@ -322,6 +344,8 @@ def _mark_as_merged(kept: Member, other: Member, now: datetime, *, gives_up_logo
         "merged_into": kept,
         "company_code": "",
         "vat_code": "",
+        # Nobody can edit a merged record, so nobody could remove this name later.
+        "public_contact": "",
         "is_founder": False,
         "edited_at": None,
         "updated_at": now,
@@ -351,6 +375,14 @@ def _remove_conflicting_rows(kept: Member, other: Member, by: User, now: datetim
         revoke(certificate, by)
     for prepare in PREPARATIONS:
         prepare(kept, other)
+
+
+def _line_up_photos(kept: Member, other: Member) -> None:
+    """Before a merge, place the photographs of `other` after those of `kept`, and delete those that have no room."""
+    for photo in _surplus_photos(kept, other):
+        photo.delete()
+    for position, photo in enumerate([*kept.photos.all(), *other.photos.all()]):
+        MemberPhoto.objects.filter(pk=photo.pk).update(position=position)
 
 
 def _move_related_rows(kept: Member, other: Member) -> None:

@@ -70,6 +70,8 @@ class EnteredByMistake(TouchesFees):
             message = _("These people no longer represent it, and keep their accounts: %(people)s.")
             sentences.append(message % {"people": ", ".join(map(str, people))})
         sentences.append(_("Its invitations and waiting requests end, and its contact person is erased."))
+        if member.photos.exists():
+            sentences.append(_("Its photographs are deleted."))
         for certificate in member.certificates.filter(revoked_at=None):
             sentences.append(_("Certificate no. %(number)s will be revoked.") % {"number": certificate.number})
         sentences += shutting_out.preview(shutting_out.loss_of_membership(member, leaves=True))
@@ -85,7 +87,7 @@ class EnteredByMistake(TouchesFees):
         """Remove a wrongly entered member from the register, and return the success message.
 
         Its row stays, with the status "mistake". Its open requests are closed, its certificates are revoked, its fees
-        are waived and its people lose access.
+        are waived, its photographs are deleted and its people lose access.
         """
         member = self.record
         reason = self.cleaned_data["reason"]
@@ -97,6 +99,7 @@ class EnteredByMistake(TouchesFees):
             revoke_certificate(certificate, by)
         shutting_out.shut_out(shutting_out.loss_of_membership(member, leaves=True))
         member.representatives.all().delete()
+        member.photos.all().delete()
         corrections.waive_all(member)
         _mark_as_mistake(member)
         for detach in DETACHERS:
@@ -120,9 +123,9 @@ def _close_open_requests(member: Member, by: User) -> None:
 
 
 def _mark_as_mistake(member: Member) -> None:
-    """Set the status to "mistake" and clear the member's codes and contact person.
+    """Set the status to "mistake" and clear the member's codes and contact persons.
 
-    The codes remain in the history. The contact person is cleared because a later erasure of personal data would not
+    The codes remain in the history. The contact persons are cleared because a later erasure of personal data would not
     find this record.
     """
     member.status = Member.Status.MISTAKE
@@ -131,4 +134,5 @@ def _mark_as_mistake(member: Member) -> None:
     member.contact_name = ""
     member.contact_email = ""
     member.contact_phone = ""
+    member.public_contact = ""
     member.save()

@@ -24,7 +24,7 @@ from cluster_portal.base.text.cleaning import clean_line
 from members.directory.export import dialled, with_parts
 from members.directory.query import PAGE_SIZE, DirectoryQuery
 from members.directory.tags import shown_tags
-from members.models import Member
+from members.models import Member, MemberPhoto
 
 router = Router(tags=["members"])
 Language = Literal["lt", "en"]
@@ -55,8 +55,17 @@ class MemberOut(Schema):
     is_example: bool = Field(description="Demonstration data, not a real organisation")
 
 
+class PhotoOut(Schema):
+    """A photograph on a member's page, as a WebP file."""
+
+    url: str
+    width: int
+    height: int
+    alt: str = Field(description="What it shows, in the language of the answer if that is known; may be empty")
+
+
 class MemberDetailOut(MemberOut):
-    """A member with all that its page tells."""
+    """A member with all that its page tells, except the name of its contact person."""
 
     description: str
     address: str
@@ -64,6 +73,8 @@ class MemberDetailOut(MemberOut):
     phone: str
     founded: int | None
     employees: int | None
+    certifications: list[str] = Field(description="Names of its certificates, such as ISO 9001")
+    photos: list[PhotoOut] = Field(description="Up to six, in the member's order")
 
 
 class MembersOut(Schema):
@@ -148,6 +159,8 @@ def as_list(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> l
             "url": settings.SITE_URL + member.get_absolute_url(),
             "phone": dialled(member.phone),
         }
+        if schema is MemberDetailOut:
+            computed["photos"] = [_as_photo(photo) for photo in member.photos.all()]
         result = {}
         for name in schema.model_fields:
             if name in computed:
@@ -156,6 +169,12 @@ def as_list(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> l
                 result[name] = getattr(member, name)
         results.append(result)
     return results
+
+
+def _as_photo(photo: MemberPhoto) -> PhotoOut:
+    """Serialise a member's photograph in the active language."""
+    width, height = photo.size
+    return PhotoOut(url=settings.SITE_URL + photo.url, width=width, height=height, alt=photo.alt)
 
 
 def json_file(members: QuerySet[Member]) -> bytes:

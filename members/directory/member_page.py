@@ -15,10 +15,11 @@ from cluster_portal.base.addresses import address
 from cluster_portal.page_cache.pages import public_page
 from members.contacts.listing import listed_people_of
 from members.directory import schema_org
+from members.directory.gallery import gallery
 from members.directory.partners import Partner, partners_of
 from members.directory.picture import SIZE
 from members.directory.tags import ShownTag
-from members.models import Member, User
+from members.models import Member, MemberPhoto, User
 from members.permissions import has_member_access, organisations_of
 
 PARTNERS_SHOWN = 12
@@ -27,10 +28,7 @@ PARTNERS_SHOWN = 12
 class ExchangeSection(NamedTuple):
     """The page's section about either the member's offers or its needs, with the matching partners."""
 
-    heading: str
-    name: str
     tags: list[ShownTag]
-    others_heading: str
     why: str
     partners: list[Partner]
 
@@ -72,22 +70,40 @@ def page(request: HttpRequest, member: Member, template: str = "members/detail.h
 
     Users with access on behalf of any member also see this member's listed people.
     """
+    is_own = request.user.is_authenticated and organisations_of(request.user).filter(pk=member.pk).exists()
+    offers, needs = sides(member)
+    photos = list(member.photos.all())
     context = {
         "member": member,
-        "is_own": request.user.is_authenticated and organisations_of(request.user).filter(pk=member.pk).exists(),
-        "kind": member.get_kind_display(),
-        "place": member.municipality,
+        "is_own": is_own,
+        "can_write": member.takes_messages and not is_own,
+        "website_name": _website_name(member.website),
         "areas": member.areas.all(),
-        "sides": sides(member),
+        "offers": offers,
+        "needs": needs,
+        "sides": [offers, needs],
+        "gallery": gallery(photos),
         **{name: get_fact(member, request.user) for name, get_fact in FACTS.items()},
-        "linked_data": linked_data(member),
-        "shared_picture": (address("members:picture", member.slug), *SIZE),
+        "linked_data": linked_data(member, photos),
+        "shared_picture": _shared_picture(member, photos),
     }
     # The page cache neither stores nor serves the page of a logged-in user, so strangers never get these.
     # Being staff is not enough, because this public page does not ask for their second factor.
     if has_member_access(request.user):
         context["listed_people"] = listed_people_of(member)
     return render(request, template, context)
+
+
+def _website_name(url: str) -> str:
+    """Return a website's address as people say it: "alfa.lt" for "https://www.alfa.lt/"."""
+    return url.partition("://")[2].removeprefix("www.").removesuffix("/") or url
+
+
+def _shared_picture(member: Member, photos: list[MemberPhoto]) -> tuple[str, int, int]:
+    """Return the URL path, width and height of the sharing preview: the first photograph, or else a drawn card."""
+    if photos:
+        return (photos[0].url, *photos[0].size)
+    return (address("members:picture", member.slug), *SIZE)
 
 
 def sides(member: Member) -> list[ExchangeSection]:
@@ -99,28 +115,22 @@ def sides(member: Member) -> list[ExchangeSection]:
     customers, suppliers, tags = partners_of(member, PARTNERS_SHOWN)
     return [
         ExchangeSection(
-            heading=_("Offers"),
-            name="offers",
             tags=[tags[name] for name in member.offers],
-            others_heading=_("Members who need this"),
             why=_("looks for:"),
             partners=customers,
         ),
         ExchangeSection(
-            heading=_("Looking for"),
-            name="seeks",
             tags=[tags[name] for name in member.seeks],
-            others_heading=_("Members who supply this"),
             why=_("offers:"),
             partners=suppliers,
         ),
     ]
 
 
-def linked_data(member: Member) -> list[dict]:
+def linked_data(member: Member, photos: list[MemberPhoto]) -> list[dict]:
     """Return two schema.org (JSON-LD) objects for the member's page: its Organization and the BreadcrumbList.
 
-    Email addresses are left out.
+    Email addresses and the contact person are left out.
     """
     page = settings.SITE_URL + member.get_absolute_url()
     organisation = {
@@ -130,7 +140,9 @@ def linked_data(member: Member) -> list[dict]:
         "legalName": member.legal_name,
         "url": member.website or page,
         "logo": settings.SITE_URL + member.logo_url if member.logo else "",
+        "image": [settings.SITE_URL + photo.url for photo in photos],
         "description": member.summary,
+        "hasCertification": [{"@type": "Certification", "name": name} for name in member.certifications],
         "identifier": member.company_code,
         "vatID": member.vat_code,
         "foundingDate": str(member.founded or ""),

@@ -5,9 +5,11 @@ import pgtrigger
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.addresses import address
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowFileField
+from cluster_portal.base.uploads.photos import size_of
 from members.models.member import Member
 
 
@@ -45,3 +47,13 @@ class MemberPhoto(models.Model):
     def __str__(self) -> str:
         """Return the photograph's description in the active language, or else the name of its file."""
         return self.alt or str(self.file.name)
+
+    @property
+    def url(self) -> str:
+        """Return the URL path of the large file."""
+        return address("media", str(self.file))
+
+    @property
+    def size(self) -> tuple[int, int]:
+        """Return the width and the height of the large file in pixels."""
+        return size_of(str(self.file))

@@ -10,6 +10,7 @@ from django.contrib.contenttypes.models import ContentType
 from django.db.models import Q, QuerySet
 from django.utils.functional import Promise
 
+from cluster_portal.base.text.cleaning import bare_words
 from members.models import Member, User
 
 # Common values of `PersonalDataTable.stays`.
@@ -101,3 +102,19 @@ def about(user: User) -> Q:
 def invited(user: User) -> Q:
     """Return a filter for the invitations that were sent to the user or accepted by them."""
     return addressed("email")(user) | Q(accepted_by=user)
+
+
+def named_in_public(user: User) -> Q:
+    """Return a filter for the members whose public contact person is the user.
+
+    That field is free text, so it must contain the user's whole name. To spare namesakes, the user must also have
+    represented the member at some time, or the member must have one of the user's email addresses.
+    """
+    name = set(bare_words(user.get_full_name()))
+    if not name:
+        return Q(pk__in=[])
+    represented = apps.get_model("members.RepresentativeEvent").objects.filter(user=user).values("member")
+    by_role = Q(pk__in=represented) | Q(merged__in=represented)
+    by_address = addressed("contact_email")(user) | addressed("email")(user)
+    contacts = Member.objects.filter(by_role | by_address).values_list("pk", "public_contact")
+    return Q(pk__in=[pk for pk, contact in contacts if name.issubset(bare_words(contact))])

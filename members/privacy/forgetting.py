@@ -13,7 +13,7 @@ from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.mail import outbox
 from members.models import Member, User
 from members.people import shutting_out
-from members.privacy.excerpts import about, addressed, addresses
+from members.privacy.excerpts import about, addressed, addresses, named_in_public
 
 
 def close_account(user: User) -> None:
@@ -76,3 +76,14 @@ def contact_effects(user: User) -> list[str]:
     for member in Member.objects.filter(addressed("email")(user)):
         sentences.append(message % {"member": member})
     return sentences
+
+
+def clear_public_contact(user: User) -> None:
+    """Clear the user's name from the pages of the members whose public contact person they are."""
+    Member.objects.filter(named_in_public(user)).update(public_contact="")
+
+
+def public_contact_effects(user: User) -> list[str]:
+    """Return sentences that name the members whose public contact person an erasure of the user clears."""
+    message = _("The page of “%(member)s” no longer names this person as its contact.")
+    return [message % {"member": member} for member in Member.objects.filter(named_in_public(user))]

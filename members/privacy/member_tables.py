@@ -14,7 +14,8 @@ OF_MEMBER = [
         title=_("Organisation"),
         fields="number name legal_name kind company_code vat_code status is_founder joined_on municipality__name_lt"
         " address website email phone summary_lt summary_en description_lt description_en offers seeks founded"
-        " employees logo contact_name contact_email contact_phone created_at confirmed_on",
+        " employees logo contact_name contact_email contact_phone created_at confirmed_on public_contact"
+        " certifications",
         of="pk",
     ),
     Excerpt(
@@ -22,6 +23,13 @@ OF_MEMBER = [
         model="members.Member_areas",
         title=_("Interests in the cluster"),
         fields="area__name_lt area__name_en",
+        of="member",
+    ),
+    Excerpt(
+        key="photos",
+        model="members.MemberPhoto",
+        title=_("Photographs"),
+        fields="position file alt_lt alt_en",
         of="member",
     ),
     Excerpt(
@@ -64,7 +72,7 @@ OF_MEMBER = [
         model="members.MemberEvent",
         title=_("History of the organisation’s page"),
         fields="pgh_created_at name legal_name status address website email phone summary_lt summary_en description_lt"
-        " description_en offers seeks",
+        " description_en offers seeks certifications",
         of="pgh_obj",
     ),
 ]

@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.mail.models import LEAVE_MARK, Content
 from members.privacy import forgetting
-from members.privacy.excerpts import BY_NUMBER, RECORD, PersonalDataTable, about, addressed, invited
+from members.privacy.excerpts import BY_NUMBER, RECORD, PersonalDataTable, about, addressed, invited, named_in_public
 
 # The tables are listed in the order of the download. They are erased in reverse order, so that the account and its
 # email addresses are available until the end.
@@ -115,6 +115,16 @@ TABLES = [
         of=addressed("contact_email"),
         erase=forgetting.clear_contact,
         effects=forgetting.contact_effects,
+    ),
+    # This follows the table above so that it is erased first, while the members still have the person's address.
+    PersonalDataTable(
+        key="public_contact_of_members",
+        model="members.Member",
+        title=_("Members whose public contact person you are"),
+        fields="name public_contact",
+        of=named_in_public,
+        erase=forgetting.clear_public_contact,
+        effects=forgetting.public_contact_effects,
     ),
     PersonalDataTable(
         key="emails",

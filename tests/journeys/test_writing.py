@@ -20,7 +20,8 @@ def test_a_stranger_writes_to_a_member_that_offers_what_another_looks_for(person
     page.goto("/nariai/alfa/")
     found = faults(page, "member")
     page.emulate_media(media="print")  # In print, the contact details come first and buttons are hidden.
-    assert page.locator(".facts").bounding_box()["y"] < page.get_by_role("heading", name="Pasiūla").bounding_box()["y"]
+    contact = page.locator(".profile-contact").bounding_box()
+    assert contact["y"] < page.get_by_role("heading", name="Gaminiai ir paslaugos").bounding_box()["y"]
     expect(page.locator(".btn:visible")).to_have_count(0)
     page.emulate_media(media="screen")
     page.goto("/nariai/?view=matches")

@@ -43,6 +43,9 @@ CONTACT = {"contact_name", "contact_email", "contact_phone"}  # These are person
 DESCRIPTIONS = {"description_lt", "description_en"}
 SUMMARIES = {"summary_lt", "summary_en"}
 NO_COLUMN = {"logo", "takes_messages"}
+# The released formats of spreadsheets and of the cluster's file have no place for these. Members enter them themselves.
+NOT_IN_FILES = {"certifications", "public_contact", *NO_COLUMN}
+PAGE = ("detail", "page/head", "page/contact", "page/facts")
 
 
 def in_both_languages(names) -> list[str]:
@@ -83,9 +86,14 @@ def places() -> dict[str, tuple]:
                 *CONTACT,
             },
         ),
-        "templates/members/detail.html": (
-            named_in("templates/members/detail.html", r"member\.(?:get_)?(\w+?)(?:_display)?\b"),
-            {"kind", "municipality", "areas", *CONTACT},  # The first three are shown through other variables.
+        "templates/members/detail.html or its parts": (
+            [
+                name
+                for part in PAGE
+                for name in named_in(f"templates/members/{part}.html", r"member\.(?:get_)?(\w+?)(?:_display)?\b")
+            ],
+            # Except for the private contact, these are shown through other variables or a shared template.
+            {"areas", "offers", "seeks", *NO_COLUMN, *CONTACT},
         ),
         "templates/members/confirm_organisation.html": (
             named_in("templates/members/confirm_organisation.html", r"member\.(\w+)"),
@@ -93,17 +101,18 @@ def places() -> dict[str, tuple]:
         ),
         "members/directory/api.py: MemberOut or MemberDetailOut": (
             in_both_languages(MemberDetailOut.model_fields),
-            {"takes_messages", *CONTACT},
+            {"takes_messages", "public_contact", *CONTACT},
         ),
-        "members/directory/export.py: CSV_COLUMNS or PRIVATE_COLUMNS": ([*CSV_COLUMNS, *PRIVATE_COLUMNS], NO_COLUMN),
+        "members/directory/export.py: CSV_COLUMNS or PRIVATE_COLUMNS": ([*CSV_COLUMNS, *PRIVATE_COLUMNS], NOT_IN_FILES),
         "members/files/rows.py: Cells.readers, unless a cell is taken as it is": (
             Cells(False).readers,
-            {"legal_name", "address", "contact_name", *SUMMARIES, *DESCRIPTIONS, *NO_COLUMN},
+            {"legal_name", "address", "contact_name", *SUMMARIES, *DESCRIPTIONS, *NOT_IN_FILES},
         ),
         "members/privacy/member_tables.py: OF_MEMBER, record": ([*download["record"], "areas"], {"takes_messages"}),
         "members/privacy/member_tables.py: OF_MEMBER, history": (
             download["history"],
             {
+                "public_contact",
                 "kind",
                 "company_code",
                 "vat_code",
@@ -118,7 +127,7 @@ def places() -> dict[str, tuple]:
         ),
         "docs/identity.md: the fields of founders and members": (
             named_in("docs/identity.md", r"`(\w+?)(?:_\*)?`"),
-            NO_COLUMN,
+            NOT_IN_FILES,
         ),
     }
 

@@ -31,9 +31,9 @@ def test_partners_are_named_with_the_reason(client):
     factories.member("Gama", offers=["plienas"])
     factories.member("Buvusi", offers=["plienas"], status="former")
     sides = client.get("/nariai/alfa/").context["sides"]
-    assert [(side.name, [(partner.name, reasons) for partner, reasons, _url in side.partners]) for side in sides] == [
-        ("offers", [("Beta", "LED, optika")]),
-        ("seeks", [("Gama", "plienas")]),
+    assert [[(partner.name, reasons) for partner, reasons, _url in side.partners] for side in sides] == [
+        [("Beta", "LED, optika")],
+        [("Gama", "plienas")],
     ]
     Tag.objects.get(name_lt="plienas").rename("plienas", "steel")
     assert "offers: steel" in client.get("/en/members/alfa/").content.decode()
@@ -115,6 +115,20 @@ def test_contacts_can_be_used_at_once(client):
     assert '<a href="tel:+370-343-12345;ext=12">+370 343 12345 ext. 12</a>' in page
 
 
+def test_offers_come_first_and_lead_to_the_directory_in_their_own_language(client):
+    factories.member("Alfa", offers=["kūgiai & rutuliai"], description_lt="Dirbame nuo seno.")
+    body = markup(client.get("/en/members/alfa/")).partition("<main")[2]
+    link = '?offers=k%C5%ABgiai%20%26%20rutuliai"><span lang="lt">kūgiai &amp; rutuliai</span></a>'
+    assert body.index("What we make") < body.index(link) < body.index("Dirbame nuo seno.")
+
+
+def test_a_page_with_only_a_name_has_no_empty_parts(client):
+    factories.member("Alfa", takes_messages=False)
+    body = markup(client.get("/en/members/alfa/")).partition("<main")[2].partition("</main>")[0]
+    assert re.findall(r"<h2[^>]*>(.*?)</h2>", body) == ["Organisation"]
+    assert "profile-main" not in body
+
+
 def test_linked_data_tells_whose_member_it_is_and_cannot_break_out(client):
     factories.member("Alfa </script><b>", slug="alfa", company_code="121215434", municipality_id="LT-25")
     page = markup(client.get("/nariai/alfa/"))
@@ -172,7 +186,7 @@ def test_the_page_asks_the_database_as_often_for_many_partners(client, path):
         counts.append(len(queries))
         for _number in range(20):
             factories.member(offers=["plienas", "LED"], seeks=["LED"], municipality_id="LT-25")
-    assert (counts[0] - counts[1], counts[1] <= 7) == (0, True)
+    assert (counts[0] - counts[1], counts[1] <= 8) == (0, True)
 
 
 def test_the_list_as_csv_can_be_imported_again(client, tmp_path):

@@ -122,7 +122,7 @@ def somebody(db, coordinator, founders):
     """Return a person whose data is in many tables."""
     person = factories.person(ADDRESS, first_name="Žygimantė", last_name=NAME, job_title=JOB_TITLE, phone=PHONE)
     contact = {"contact_name": f"Žygimantė {NAME}", "contact_email": ADDRESS, "contact_phone": "+37061234567"}
-    member = factories.member("Alfa", **contact)
+    member = factories.member("Alfa", public_contact=f"Žygimantė {NAME}, pardavimai", **contact)
     Representative.objects.create(member=member, user=person, role="owner")
     Note.objects.create(record=person, author=coordinator, text=f"{NAME} prašė paskambinti.")
     other = factories.person()
@@ -150,6 +150,7 @@ def test_one_press_gives_all_that_is_kept(client, somebody):
     assert [note["text"] for note in person["notes"]] == [f"{NAME} prašė paskambinti."]
     assert [role["member_name"] for role in person["roles"]] == ["Alfa"]
     assert [one["name"] for one in person["contact_of_members"]] == ["Alfa"]
+    assert [one["name"] for one in person["public_contact_of_members"]] == ["Alfa"]
     assert len(person["applications"]) == 2
     assert len(person["contact_in_applications"]) == 2
     assert {mail["to"] for mail in person["emails"]} == {ADDRESS}

@@ -81,6 +81,8 @@ class StatusStep(MemberStep):
             sentences.append(_("Its representatives may still edit the page, but get no announcements."))
         else:
             sentences.append(_("Its representatives can no longer edit the page and get no announcements."))
+            if member.public_contact:
+                sentences.append(_("The name of its public contact person is erased for good."))
         if member.is_founder:
             sentences.append(
                 _(
@@ -98,6 +100,9 @@ class StatusStep(MemberStep):
         """
         if member.status == Status.FORMER and not member.steps.filter(kind=Kind.END, day=day).exists():
             member.joined_on = day
+        if cls.status == Status.FORMER:
+            # The name was given for a page that is now gone, and the representatives can no longer remove it.
+            member.public_contact = ""
         member.status = cls.status
         member.save()
 
