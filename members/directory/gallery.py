@@ -37,12 +37,12 @@ class Row(NamedTuple):
 
     @property
     def sizes(self) -> str:
-        """Return about how wide the row's largest photograph is shown, as the `sizes` of an `img` tag."""
+        """Return about how wide the row's largest photograph is on a wide screen, for the tag `{% photo %}`."""
         if len(self.frames) == 1:
-            return "(min-width: 60rem) 48rem, 92vw"
+            return "48rem"
         if self.is_mosaic:
-            return "(min-width: 40rem) 32rem, 92vw"
-        return "(min-width: 60rem) 28rem, 55vw"
+            return "32rem"
+        return "28rem"
 
 
 def gallery(photos: Iterable[MemberPhoto]) -> list[Row]:

@@ -92,8 +92,8 @@ def places() -> dict[str, tuple]:
                 for part in PAGE
                 for name in named_in(f"templates/members/{part}.html", r"member\.(?:get_)?(\w+?)(?:_display)?\b")
             ],
-            # Except for the private contact, these are shown through other variables or a shared template.
-            {"areas", "offers", "seeks", *NO_COLUMN, *CONTACT},
+            # The view passes the first four as other variables.
+            {"areas", "offers", "seeks", "takes_messages", *CONTACT},
         ),
         "templates/members/confirm_organisation.html": (
             named_in("templates/members/confirm_organisation.html", r"member\.(\w+)"),
