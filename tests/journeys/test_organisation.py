@@ -47,7 +47,7 @@ def test_a_logo_from_svg_is_seen_accepted_and_shown_and_a_photograph_is_added(op
     expect(desk.get_by_text("Nario duomenys pakeisti.")).to_be_visible()
 
     page.goto("/nariai/alfa/")
-    expect(page.locator(".member-head img.logo")).to_be_visible()
+    expect(page.locator(".profile-head img.logo")).to_be_visible()
     page.get_by_role("link", name="Redaguoti").click()
     expect(page.get_by_role("link", name="Įkelkite logotipą")).to_have_count(0)
 
