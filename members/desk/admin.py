@@ -257,7 +257,10 @@ class MemberAdmin(MemberList, CertificateSteps):
             form.save()
             messages.success(request, gettext("The photographs have been saved."))
             return redirect("admin:members_member_photos", pk)
-        return self.show(request, "admin/members/member/photos.html", _("Photographs"), record=member, form=form)
+        back = reverse("admin:members_member_overview", args=[pk])
+        return self.show(
+            request, "admin/members/member/photos.html", _("Photographs"), record=member, form=form, back=back
+        )
 
     def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
         """Confirm (GET) or perform (POST) the change of membership that `kind` names, such as "suspend" or "end"."""

@@ -137,7 +137,6 @@ class MemberForm(EditForm):
     )
 
     class Meta:
-        labels = {"areas": _("Interests in the cluster")}
         help_texts = {
             "public_contact": _(
                 "Optional: a name, and a job title if you wish. Everyone will see it, so get the person’s agreement"
@@ -193,7 +192,7 @@ class ProfileForm(MemberForm):
             "seeks",
             "areas",
         )
-        labels = {**MemberForm.Meta.labels, "takes_messages": _("Others may write to us through the portal")}
+        labels = {"takes_messages": _("Others may write to us through the portal")}
         widgets = {
             "areas": forms.CheckboxSelectMultiple,
             "summary_lt": forms.Textarea(attrs={"rows": 2}),

@@ -95,7 +95,6 @@ class PhotoForm(EditForm):
     class Meta:
         model = MemberPhoto
         fields = ("alt_lt", "alt_en")
-        labels = {"alt_lt": _("What the picture shows"), "alt_en": _("The same in English")}
 
 
 class GalleryForm(Prompts, forms.Form):

@@ -55,7 +55,7 @@ def test_a_logo_from_svg_is_seen_accepted_and_shown_and_a_photograph_is_added(op
     photo = {"name": "cechas.jpg", "mimeType": "image/jpeg", "buffer": jpeg("green").read()}
     page.get_by_label("Pridėti nuotraukų").set_input_files(photo)
     page.get_by_role("button", name="Išsaugoti nuotraukas").click()
-    page.get_by_label("Kas pavaizduota").fill("Mūsų cechas")
+    page.get_by_label("Kas pavaizduota (lietuviškai)").fill("Mūsų cechas")
     page.get_by_role("button", name="Išsaugoti nuotraukas").last.click()
     expect(page.get_by_role("img", name="Mūsų cechas")).to_have_js_property("naturalWidth", 90)
 
