@@ -15,7 +15,7 @@ from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import bare, bare_words
 from cluster_portal.base.text.rendering import as_html
 from members.directory.highlight import Marker, former_name
-from members.directory.reasons import Reason, Source, in_both_languages, reasons
+from members.directory.reasons import Reason, SearchedText, in_both_languages, reasons
 from members.directory.tags import shown_tags
 from members.models import Area, Member, Tag
 
@@ -218,11 +218,11 @@ def _listed(items: Iterable[SafeString]) -> SafeString:
     return format_html_join(", ", "{}", ((item,) for item in items))
 
 
-def _hidden_texts(member: Member) -> Iterator[Source]:
+def _hidden_texts(member: Member) -> Iterator[SearchedText]:
     """Yield the texts that the search reads (`member_lay_out` in SQL) and a card does not show, the clearest first."""
-    yield Source(gettext("Legal name"), member.legal_name)
-    yield Source(gettext("Company code"), member.company_code)
-    yield Source(gettext("VAT code"), member.vat_code)
+    yield SearchedText(gettext("Legal name"), member.legal_name)
+    yield SearchedText(gettext("Company code"), member.company_code)
+    yield SearchedText(gettext("VAT code"), member.vat_code)
     if member.municipality:
         yield from in_both_languages(gettext("Municipality"), member.municipality, "name")
         yield from in_both_languages(gettext("County"), member.municipality.county, "name")
@@ -230,5 +230,5 @@ def _hidden_texts(member: Member) -> Iterator[Source]:
     yield from in_both_languages(gettext("Description"), member, "summary")
     for field in field_order("interests"):
         for name in getattr(member, field):
-            yield Source(gettext("Interests in the cluster"), name, field.removeprefix("interests_"))
-    yield Source(gettext("Website"), member.website)
+            yield SearchedText(gettext("Interests in the cluster"), name, field.removeprefix("interests_"))
+    yield SearchedText(gettext("Website"), member.website)

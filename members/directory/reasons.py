@@ -10,7 +10,7 @@ from cluster_portal.base.text.bilingual import field_order
 from members.directory.highlight import Marker
 
 
-class Source(NamedTuple):
+class SearchedText(NamedTuple):
     """A text that the search reads, but that a card does not show."""
 
     label: str
@@ -20,7 +20,7 @@ class Source(NamedTuple):
 
 
 class Reason(NamedTuple):
-    """An excerpt of a source, with the words of the search marked."""
+    """An excerpt of a searched text, with the words of the search marked."""
 
     label: str
     html: SafeString
@@ -29,16 +29,16 @@ class Reason(NamedTuple):
 
 def in_both_languages(
     label: str, record: object, name: str, as_html: Callable[[str], str] | None = None
-) -> list[Source]:
+) -> list[SearchedText]:
     """Return the record's attributes `<name>_lt` and `<name>_en` as sources, with the page's language first."""
     sources = []
     for field in field_order(name):
         language = field.removeprefix(f"{name}_")
-        sources.append(Source(label, getattr(record, field) or "", language, as_html))
+        sources.append(SearchedText(label, getattr(record, field) or "", language, as_html))
     return sources
 
 
-def reasons(marker: Marker, shown: set[str], sources: Iterable[Source]) -> list[Reason]:
+def reasons(marker: Marker, shown: set[str], sources: Iterable[SearchedText]) -> list[Reason]:
     """Return an excerpt for each word of the search that is not among those `shown`, from the first source with it."""
     lacking = [word for word in marker.words if word not in shown]
     found = []
@@ -58,7 +58,7 @@ def reasons(marker: Marker, shown: set[str], sources: Iterable[Source]) -> list[
     return found
 
 
-def _readable(source: Source, finder: Marker) -> str:
+def _readable(source: SearchedText, finder: Marker) -> str:
     """Return the text as a reader sees it, or as it was typed if the words are only in the address of a link."""
     if source.as_html:
         text = rendering.without_tags(source.as_html(source.text))
