@@ -36,6 +36,7 @@ DOUBLED_STOP = re.compile(r"(?:%\((?:day|date)\)s|\{(?:day|deadline)\})\.(?!\.)"
 TAG = re.compile(r"</?\w+")
 WORD = re.compile(r"[^\W\d_]+")
 LITHUANIAN_LETTER = re.compile("[ąčęėįšųūž„]", re.IGNORECASE)
+LITHUANIAN_ENDING = re.compile(r"(?:[iy]mas|ai|ija|ika|inis|[a-z]{3}os)\b")
 # Messages with these contexts are not prose, so their wording and spelling are not checked.
 TECHNICAL_CONTEXTS = {"url", "date format", "file name"}
 
@@ -132,6 +133,7 @@ def lithuanian_files() -> Iterator[tuple[Path, str, str]]:
                 yield path, str(number), line.strip()
     for path, data in cluster_files():
         yield from ((path, *pair) for pair in values(data, "_lt"))
+        yield from ((path, *pair) for pair in lithuanian_synonyms(data))
     for path in project_files("commands/seed_*.py"):
         tree = ast.parse((ROOT / path).read_text("utf-8"))
         pieces = {piece for node in ast.walk(tree) if isinstance(node, ast.JoinedStr) for piece in node.values}
@@ -140,8 +142,19 @@ def lithuanian_files() -> Iterator[tuple[Path, str, str]]:
                 yield path, str(node.lineno), str(node.value)
 
 
+def lithuanian_synonyms(data: dict[str, Any]) -> Iterator[tuple[str, str]]:
+    """Yield (dotted key, text) for the Lithuanian entries in a vocabulary's lists `same` and `related`.
+
+    These lists mix both languages, so an entry counts as Lithuanian by its letters or by the ending of a word.
+    """
+    for key, term in data.get("terms", {}).items():
+        for text in term.get("same", []) + term.get("related", []):
+            if LITHUANIAN_LETTER.search(text) or LITHUANIAN_ENDING.search(text):
+                yield f"terms.{key}", text
+
+
 def cluster_files() -> Iterator[tuple[Path, dict[str, Any]]]:
-    """Yield the path and parsed content of the cluster files (docs/identity.md) and the demo's member files."""
+    """Yield the path and parsed content of the cluster files (docs/identity.md), vocabularies and demo files."""
     for path in project_files("*.toml"):
         if {"identity", "commands"} & set(path.parts):
             yield path, tomllib.loads((ROOT / path).read_text("utf-8"))

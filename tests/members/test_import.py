@@ -20,6 +20,7 @@ from cluster_portal.country.lt.places import Places
 from members.directory.export import CSV_COLUMNS
 from members.models import Area, Member, Municipality, Representative, Tag
 from members.models.tags import join_tags, split_tags
+from members.models.tags import TagGroup
 from tests import factories
 
 pytestmark = pytest.mark.django_db
@@ -362,26 +363,23 @@ def test_a_missing_file_is_told(tmp_path):
 
 def test_synthetic_members_are_the_same_for_the_same_seed():
     call_command("make_members", 40, seed=7, stdout=StringIO())
-    first = list(Member.objects.values_list("name", "company_code", "slug"))
-    assert all(company_code_is_valid(code) for _name, code, _slug in first)
+    first = list(Member.objects.values_list("name", "company_code", "slug", "offers"))
+    assert all(company_code_is_valid(code) for _name, code, _slug, _offers in first)
     assert Member.objects.filter(is_example=True).count() == 40
     Member.objects.all().delete()
     call_command("make_members", 40, seed=7, stdout=StringIO())
     call_command("make_members", 40, seed=7, stdout=StringIO())
-    assert list(Member.objects.values_list("name", "company_code", "slug")) == first
+    assert list(Member.objects.values_list("name", "company_code", "slug", "offers")) == first
 
 
-def test_what_synthetic_members_offer_has_english_names_and_is_found_by_them(client):
+def test_synthetic_members_offer_the_terms_of_every_group():
     mine = factories.member("Mano", offers=["Matavimo paslaugos"])
     Tag.objects.get().rename("matavimai", "measuring")
-    call_command("make_members", 60, stdout=StringIO())
-    assert [tag.name_lt for tag in Tag.objects.all() if not tag.name_en] == []
+    call_command("make_members", 100, stdout=StringIO())
+    assert not Tag.objects.filter(group=None).exists()
+    assert TagGroup.objects.with_members().count() == TagGroup.objects.count() > 0
     mine.refresh_from_db()
     assert mine.offers == ["matavimai"]  # Offers that people entered are left unchanged.
-    cutters = Member.objects.filter(offers=["lazerinis pjovimas"])
-    assert cutters.count() > 0
-    assert set(cutters) <= set(Member.objects.search("laser cutting"))
-    assert "laser cutting" in client.get("/en/members/?q=laser+cutting").content.decode()
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,9 @@ from django.utils.text import slugify
 
 from cluster_portal.base.numbering import next_number
 from cluster_portal.country.lt.codes import check_digit
-from members.models import Area, Kind, Member, MemberAddress, Municipality, Tag
+from members.models import Area, Kind, Member, MemberAddress, Municipality
+from members.vocabulary.loading import extend_shipped
+from members.vocabulary.reading import SHIPPED_FILE, Term, read_vocabulary
 
 PLACES = [
     "Kauno",
@@ -45,24 +47,21 @@ ROOTS = [
     "Ėriukas",
     "Granitas",
 ]
-# Each trade is a word for the organisation's name, and a tag in Lithuanian and in English.
-TRADES = [
-    ("metalas", "metalo apdirbimas", "metalworking"),
-    ("plastikas", "plastiko liejimas", "plastic moulding"),
-    ("mediena", "medienos gaminiai", "wood products"),
-    ("elektronika", "elektronikos surinkimas", "electronics assembly"),
-    ("robotika", "robotų diegimas", "robot integration"),
-    ("optika", "tikslioji optika", "precision optics"),
-    ("maistas", "maisto gamyba", "food production"),
-    ("chemija", "pramoninė chemija", "industrial chemicals"),
-    ("tekstilė", "techninė tekstilė", "technical textiles"),
-    ("pakuotė", "pakuočių gamyba", "packaging production"),
-    ("automatika", "linijų automatizavimas", "line automation"),
-    ("staklės", "staklių priežiūra", "machine tool maintenance"),
-    ("lazeriai", "lazerinis pjovimas", "laser cutting"),
-    ("baldai", "baldų gamyba", "furniture production"),
-    ("matavimai", "matavimo paslaugos", "measurement services"),
-]
+# The last word of an organisation's name, by the slug of the vocabulary's group in which it works.
+TRADES = {
+    "metalo-apdirbimas": "metalas",
+    "pavirsiu-apdorojimas": "dangos",
+    "plastikai-ir-guma": "plastikas",
+    "mediena-ir-baldai": "mediena",
+    "elektronika-ir-optika": "elektronika",
+    "masinos-ir-irankiai": "mechanika",
+    "automatika-ir-it": "sistemos",
+    "inzinerija-ir-bandymai": "inžinerija",
+    "pakuotes-ir-spauda": "pakuotė",
+    "tekstile-maistas-chemija": "gamyba",
+    "energetika-ir-aplinka": "energija",
+    "logistika-ir-paslaugos": "partneriai",
+}
 LEGAL_FORMS = {Kind.COMPANY: "UAB", Kind.INSTITUTION: "VšĮ", Kind.OTHER: "Asociacija"}
 NAMES_WITHOUT_NUMBER = 500  # Later names get their index appended, because the word lists run out of combinations.
 BATCH_SIZE = 1000
@@ -81,12 +80,13 @@ class Command(BaseCommand):
         """Create `count` random example members for benchmarks, skipping those whose company code already exists."""
         if not 0 <= count <= 1_000_000:
             raise CommandError("N must be from 0 to 1,000,000.")
-        Tag.introduce({work: work_en for _word, work, work_en in TRADES})
+        extend_shipped()
+        terms = list(read_vocabulary(SHIPPED_FILE).terms.values())
         random = Random(seed)
         places = list(Municipality.objects.order_by("code"))
         areas = list(Area.objects.order_by("slug"))
         first_code = 80_000_000 + seed % 19 * 1_000_000
-        members = [make_member(random, f"{first_code + index:08}", index, places) for index in range(count)]
+        members = [make_member(random, f"{first_code + index:08}", index, places, terms) for index in range(count)]
         existing_codes = set(Member.objects.values_list("company_code", flat=True))
         members = [member for member in members if member.company_code not in existing_codes]
 
@@ -105,10 +105,12 @@ class Command(BaseCommand):
         self.stdout.write(f"{len(members)} made, {count - len(members)} were there already.")
 
 
-def make_member(random: Random, code_prefix: str, index: int, places: list[Municipality]) -> Member:
+def make_member(random: Random, code_prefix: str, index: int, places: list[Municipality], terms: list[Term]) -> Member:
     """Return a random, unsaved member. `code_prefix` is its company code without the check digit."""
-    trade, work, _work_en = random.choice(TRADES)
-    _trade, other, _other_en = random.choice(TRADES)
+    offers = _similar_terms(random, terms)
+    work = offers[0]
+    trade = TRADES[work.group]
+    seeks = [term for term in random.sample(terms, 2) if term not in offers]
     name = f"{random.choice(PLACES)} {random.choice(ROOTS).lower()} ir {trade}"
     if index >= NAMES_WITHOUT_NUMBER:
         name += f" {index}"
@@ -122,14 +124,21 @@ def make_member(random: Random, code_prefix: str, index: int, places: list[Munic
         address=f"Pramonės g. {random.randint(1, 120)}",
         website=f"https://{slugify(trade)}-{index}.example.org/",
         email=f"info{index}@example.org",
-        summary_lt=f"Mūsų darbas – {work}.",
-        summary_en=f"A synthetic example organisation no. {index}.",
-        description_lt=f"Pavyzdinė organizacija. Pagrindinė veikla – {work}, taip pat {other}.",
+        summary_lt=f"Mūsų sritis – {work.name_lt}.",
+        summary_en=f"Our field is {work.name_en}.",
+        description_lt=f"Pavyzdinė organizacija. Pagrindinė veikla – {work.name_lt}.",
         description_en="A synthetic organisation, made for measuring.",
-        offers=[work],
-        seeks=[other],
+        offers=[term.name_lt for term in offers],
+        seeks=[term.name_lt for term in seeks],
         founded=random.randint(1990, 2024),
         employees=random.randint(2, 900),
         joined_on=date(2021, 1, 1) + timedelta(days=random.randint(0, 1800)),
         is_example=True,
     )
+
+
+def _similar_terms(random: Random, terms: list[Term]) -> list[Term]:
+    """Return one to four terms that one organisation might offer. The vocabulary lists such terms together."""
+    first = random.randrange(len(terms))
+    neighbours = terms[first : first + random.randint(1, 4)]
+    return [term for term in neighbours if term.group == terms[first].group]
