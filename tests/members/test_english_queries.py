@@ -81,7 +81,7 @@ FOUND = {
     "3PL": "Sigma",
     "R&D": "Tau",
     "artificial intelligence": "Tau",
-    "contract manufacturing": "Ipsilon",
+    "contract manufacturing": "Ipsilon Niu",
     "custom machinery": "Omega",
     "robot integrator": "Omega",
     "automation": "Omega",
