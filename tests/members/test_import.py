@@ -19,8 +19,7 @@ from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_v
 from cluster_portal.country.lt.places import Places
 from members.directory.export import CSV_COLUMNS
 from members.models import Area, Member, Municipality, Representative, Tag
-from members.models.tags import join_tags, split_tags
-from members.models.tags import TagGroup
+from members.models.tags import TagGroup, join_tags, split_tags
 from tests import factories
 
 pytestmark = pytest.mark.django_db

@@ -106,7 +106,8 @@ def query_words(query: str) -> list[str]:
 
     If the query contains company or VAT codes, only those are returned.
     """
-    words = re.findall(r"[^\W_]+", query[:QUERY_LENGTH].lower())
+    # "R&D" stays one word, because each of its letters alone would match every word that begins with it.
+    words = re.findall(r"[a-z]&[a-z]\b|[^\W_]+", query[:QUERY_LENGTH].lower())
     # A code identifies an organisation, so the words around it ("įmonės kodas", "PVM") do not matter.
     if codes := [word for word in words if CODE.fullmatch(word)]:
         return codes[:QUERY_WORDS]
