@@ -35,6 +35,7 @@ from members.models import (
     YearlyConfirmation,
 )
 from members.organisation.history import PHOTO_SENTENCES
+from members.vocabulary.loading import BY_LOADING
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -220,6 +221,6 @@ TRAILS = [
     history_of(User),
     Trail(LogIn, {User: "user"}, describe_log_in, at="at", by="user", only=Q(user__desk_areas__len__gt=0)),
     history_of(Area),
-    history_of(Tag, only=~Q(pgh_label=KNOWN)),
+    history_of(Tag, only=~Q(pgh_label=KNOWN) & ~BY_LOADING),
     *trails_of(MemberInvitation, MemberAccessRequest, Member),
 ]

@@ -21,7 +21,7 @@ class Migration(migrations.Migration):
     operations = [
         migrations.RunSQL((ROOT / "cluster_portal/country/lt/sql/stems.sql").read_text(), migrations.RunSQL.noop),
         migrations.CreateModel(
-            name='Coverage',
+            name='TagCoverage',
             fields=[
                 ('tag', models.OneToOneField(db_constraint=False, on_delete=django.db.models.deletion.DO_NOTHING, primary_key=True, related_name='+', serialize=False, to='members.tag')),
                 ('covers', django.contrib.postgres.fields.ArrayField(base_field=models.BigIntegerField(), size=None)),
@@ -65,7 +65,7 @@ class Migration(migrations.Migration):
             field=models.GeneratedField(db_persist=True, expression=models.Func('related', function='stems_of_names'), output_field=django.contrib.postgres.fields.ArrayField(base_field=models.TextField(), size=None)),
         ),
         migrations.AddIndex(
-            model_name='coverage',
+            model_name='tagcoverage',
             index=django.contrib.postgres.indexes.GinIndex(fastupdate=False, fields=['covers'], name='coverage_covers'),
         ),
         migrations.AddField(

@@ -25,7 +25,7 @@ from members.models.photos import MemberPhoto
 from members.models.places import County, Municipality
 from members.models.register import MemberAddress, MembershipStep
 from members.models.requests import Departure, MemberRequest, RecordChange, YearlyConfirmation
-from members.models.tags import SearchWord, Tag, TagName
+from members.models.tags import SearchWord, Tag, TagCoverage, TagGroup, TagName
 from members.models.tariff import Billing, FeeClass, FeeSettings
 
 if TYPE_CHECKING:
@@ -78,6 +78,8 @@ __all__ = [
     "Representative",
     "SearchWord",
     "Tag",
+    "TagCoverage",
+    "TagGroup",
     "TagName",
     "Transfer",
     "Upload",

@@ -158,8 +158,9 @@ class Tag(models.Model):
         if not names:
             return {}
         with connection.cursor() as cursor:
-            cursor.execute("SELECT name, offers_covering(ARRAY[name]) FROM unnest(%s::text[]) AS name", [names])
-            return {name: set(offers) for name, offers in cursor.fetchall()}
+            cursor.execute("SELECT sought, array_agg(offer) FROM covering(%s::text[]) GROUP BY sought", [names])
+            offers = dict(cursor.fetchall())
+        return {name: set(offers.get(name, ())) for name in names}
 
     @staticmethod
     def found_by(words: list[str], offers: Iterable[str]) -> dict[str, set[str]]:
@@ -172,7 +173,7 @@ class Tag(models.Model):
             return {}
         query = """
             SELECT tag.name_lt, array_agg(word) FROM unnest(%s::text[]) AS word, member_word_query(word) AS query,
-                members_tag AS tag JOIN members_coverage AS coverage ON coverage.tag_id = tag.id
+                members_tag AS tag JOIN members_tagcoverage AS coverage ON coverage.tag_id = tag.id
             WHERE tag.name_lt = ANY (%s) AND coverage.search_vector @@ query GROUP BY tag.name_lt
         """
         with connection.cursor() as cursor:
@@ -201,7 +202,7 @@ class Tag(models.Model):
 
     def covered_terms(self) -> "models.QuerySet[Tag]":
         """Return the other terms that whoever offers this tag also offers."""
-        covered = Coverage.objects.filter(tag=self).values(term=Func("covers", function="unnest"))
+        covered = TagCoverage.objects.filter(tag=self).values(term=Func("covers", function="unnest"))
         return Tag.objects.filter(pk__in=covered).exclude(pk=self.pk)
 
     @transaction.atomic
@@ -270,7 +271,7 @@ class TagName(models.Model):
         return self.key
 
 
-class Coverage(models.Model):
+class TagCoverage(models.Model):
     """What an offer of one tag covers, and the words that find it. Only triggers write the rows."""
 
     # There is no constraint, because the previous release deletes tags without knowing of this table.

@@ -75,7 +75,7 @@ BEGIN
         query := public.member_word_query(word);
         EXECUTE known_to INTO found USING query;
         IF NOT found AND shape ~ '^[[:alpha:]]{6,40}$' AND NOT EXISTS (
-            SELECT FROM public.members_coverage JOIN public.members_tag AS term ON term.id = tag_id
+            SELECT FROM public.members_tagcoverage JOIN public.members_tag AS term ON term.id = tag_id
             WHERE term.group_id IS NOT NULL AND search_vector @@ query
         ) THEN
             FOR near IN

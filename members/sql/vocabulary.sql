@@ -1,5 +1,5 @@
 -- What each offer covers: its own tag, the terms that it names, and their broader terms. A term is a tag with a group.
--- Triggers work it out once for each tag, in `members_coverage`. Search, groups and calls all read that table.
+-- Triggers work it out once for each tag, in `members_tagcoverage`. Search, groups and calls all read that table.
 
 -- The tags that a tag names: itself and, unless it is a term, the terms with a name or a related wording whose
 -- stems it contains. One that is part of a longer one does not count: „medienos frezavimas“ is no milling of metal.
@@ -40,17 +40,20 @@ BEGIN
         SELECT id FROM reached WHERE id IS NOT NULL ORDER BY id);
 END $$;
 
--- The words of all the names of these tags, once each. Aliases are stored without diacritics, and names with them.
+-- All the names of these tags as one text. Each name stays whole, because words that stand together rank higher.
 CREATE FUNCTION tag_words(tags bigint[], with_related boolean) RETURNS text LANGUAGE plpgsql STABLE
 AS $$
 BEGIN
     RETURN (
-        SELECT coalesce(string_agg(DISTINCT word, ' ' ORDER BY word), '') FROM (
-            SELECT concat_ws(' ', name_lt, name_en, CASE WHEN with_related THEN array_to_string(related, ' ') END)
-            FROM public.members_tag WHERE id = ANY (tags)
-            UNION ALL
-            SELECT key FROM public.members_tagname WHERE tag_id = ANY (tags)
-        ) AS called (name), string_to_table(lower(name), ' ') AS word);
+        SELECT coalesce(string_agg(name, ' ' ORDER BY name), '') FROM (
+            -- Of a name and its alias, the one with diacritics is kept.
+            SELECT DISTINCT ON (public.tag_key(name)) name FROM (
+                SELECT unnest(ARRAY[name_lt, name_en] || CASE WHEN with_related THEN related END)
+                FROM public.members_tag WHERE id = ANY (tags)
+                UNION ALL
+                SELECT key FROM public.members_tagname WHERE tag_id = ANY (tags)
+            ) AS called (name) ORDER BY public.tag_key(name), octet_length(name) DESC, name
+        ) AS once);
 END $$;
 
 -- Bring the coverage up to date after these tags or their names have changed, and then the members that it concerns.
@@ -59,7 +62,7 @@ CREATE FUNCTION lay_out_tags(changed bigint[]) RETURNS void LANGUAGE plpgsql
 SET plan_cache_mode = force_generic_plan
 AS $$
 DECLARE
-    affected bigint[] := changed || ARRAY(SELECT tag_id FROM public.members_coverage WHERE covers && changed);
+    affected bigint[] := changed || ARRAY(SELECT tag_id FROM public.members_tagcoverage WHERE covers && changed);
     renewed varchar[];
     fresh_words text;
 BEGIN
@@ -68,15 +71,15 @@ BEGIN
         affected := affected || ARRAY(SELECT id FROM public.members_tag);
     END IF;
     -- A tag without names is about to be deleted.
-    DELETE FROM public.members_coverage AS coverage WHERE tag_id = ANY (changed)
+    DELETE FROM public.members_tagcoverage AS coverage WHERE tag_id = ANY (changed)
         AND NOT EXISTS (SELECT FROM public.members_tagname WHERE tag_id = coverage.tag_id);
     WITH written AS (
-        INSERT INTO public.members_coverage (tag_id, covers, direct_words, all_words)
+        INSERT INTO public.members_tagcoverage (tag_id, covers, direct_words, all_words)
             SELECT tag.id, covers, public.tag_words(named, false), public.tag_words(covers, true)
             FROM public.members_tag AS tag, public.named_tags(tag) AS named, public.with_broader(named) AS covers
             WHERE tag.id = ANY (affected) AND EXISTS (SELECT FROM public.members_tagname WHERE tag_id = tag.id)
             EXCEPT
-            SELECT tag_id, covers, direct_words, all_words FROM public.members_coverage WHERE tag_id = ANY (affected)
+            SELECT tag_id, covers, direct_words, all_words FROM public.members_tagcoverage WHERE tag_id = ANY (affected)
         ON CONFLICT (tag_id) DO UPDATE
             SET covers = excluded.covers, direct_words = excluded.direct_words, all_words = excluded.all_words
         RETURNING tag_id, direct_words
@@ -125,32 +128,36 @@ END $$;
 CREATE TRIGGER tags_changed AFTER UPDATE ON members_tag
     REFERENCING OLD TABLE AS earlier NEW TABLE AS later FOR EACH STATEMENT EXECUTE FUNCTION tags_changed();
 
--- The offers that cover any of these names. A name that is no term also means the tags with the same stems, with or
--- without a word such as „paslaugos“.
-CREATE FUNCTION offers_covering(names text[]) RETURNS varchar[] LANGUAGE sql STABLE
+-- Each of these sought names with each offer that covers it. A name that is no term also means the tags with the same
+-- stems, with or without a word such as „paslaugos“.
+CREATE FUNCTION covering(names text[]) RETURNS TABLE (sought text, offer varchar) LANGUAGE sql STABLE
 AS $$
-    SELECT ARRAY(
-        SELECT tag.name_lt FROM public.members_tag AS tag JOIN public.members_coverage ON tag_id = tag.id
-        WHERE covers && ARRAY(
-            SELECT meant.id FROM unnest(names) AS sought
-                LEFT JOIN public.members_tagname AS name ON name.key = public.tag_key(sought)
-                LEFT JOIN public.members_tag AS own ON own.id = name.tag_id,
-                public.name_stems(sought) AS typed,
-                public.name_stems(regexp_replace(sought, '\m(darbai|paslaug\w+|services?)\M', '', 'gi')) AS plain,
-                LATERAL (
-                    SELECT own.id
-                    UNION
-                    SELECT tag_id FROM public.members_tagname
-                    WHERE own.group_id IS NULL AND stems[1] IN (typed[1], plain[1]) AND stems IN (typed, plain)
-                ) AS meant
-            WHERE meant.id IS NOT NULL))
+    WITH known AS (
+        SELECT sought, tag.id, tag.group_id FROM unnest(names) AS sought
+            LEFT JOIN public.members_tagname AS name ON name.key = public.tag_key(sought)
+            LEFT JOIN public.members_tag AS tag ON tag.id = name.tag_id
+    ), stemmed AS MATERIALIZED (
+        SELECT sought, public.name_stems(wording) AS stems
+        FROM known, unnest(ARRAY[sought, regexp_replace(sought, '\m(darbai|paslaug\w+|services?)\M', '', 'gi')]) AS wording
+        WHERE group_id IS NULL
+    ), meant AS (
+        SELECT sought, id FROM known
+        UNION
+        SELECT sought, tag_id FROM stemmed JOIN public.members_tagname AS name USING (stems) WHERE stems <> '{}'
+    )
+    SELECT DISTINCT sought, tag.name_lt FROM meant
+        JOIN (SELECT tag_id, unnest(covers) AS id FROM public.members_tagcoverage) AS coverage USING (id)
+        JOIN public.members_tag AS tag ON tag.id = coverage.tag_id
 $$;
+
+CREATE FUNCTION offers_covering(names text[]) RETURNS varchar[] LANGUAGE sql STABLE
+AS $$ SELECT ARRAY(SELECT DISTINCT offer FROM public.covering(names)) $$;
 
 -- The offers that cover a term of any of the groups with these slugs.
 CREATE FUNCTION offers_in_groups(slugs text[]) RETURNS varchar[] LANGUAGE sql STABLE
 AS $$
     SELECT ARRAY(
-        SELECT tag.name_lt FROM public.members_tag AS tag JOIN public.members_coverage ON tag_id = tag.id
+        SELECT tag.name_lt FROM public.members_tag AS tag JOIN public.members_tagcoverage ON tag_id = tag.id
         WHERE covers && ARRAY(
             SELECT term.id FROM public.members_tag AS term
                 JOIN public.members_taggroup AS heading ON heading.id = term.group_id WHERE heading.slug = ANY (slugs)))
@@ -185,7 +192,7 @@ BEGIN
         WHERE active.member_id = NEW.id;
     SELECT string_agg(concat_ws(' ', name_lt, name_en), ' '), public.joined_vectors(coverage.search_vector)
         INTO offered, covered
-        FROM public.members_tag AS tag JOIN public.members_coverage AS coverage ON coverage.tag_id = tag.id
+        FROM public.members_tag AS tag JOIN public.members_tagcoverage AS coverage ON coverage.tag_id = tag.id
         WHERE name_lt = ANY (NEW.offers);
     sought := public.tag_words(ARRAY(SELECT id FROM public.members_tag WHERE name_lt = ANY (NEW.seeks)), false);
     -- People write "ISO 9001" and "ISO9001", so each is also stored as the other.
@@ -211,7 +218,7 @@ END $$;
 
 CREATE TRIGGER public_changed AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON members_taggroup
     FOR EACH STATEMENT EXECUTE FUNCTION public_changed();
-CREATE TRIGGER public_changed AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON members_coverage
+CREATE TRIGGER public_changed AFTER INSERT OR UPDATE OR DELETE OR TRUNCATE ON members_tagcoverage
     FOR EACH STATEMENT EXECUTE FUNCTION public_changed();
 
 SELECT lay_out_tags(ARRAY(SELECT id FROM members_tag)) WHERE EXISTS (SELECT FROM members_tag);

@@ -12,14 +12,14 @@ from lucide import IconDoesNotExist
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.templatetags.components import icon
 from cluster_portal.identity.cluster_file import OWN_FILE, Fault, File, FileRefused, Table, as_list, read_file
+from members.models import Tag, TagGroup, TagName
 from members.models.organisation import TAG_LENGTH
-from members.models.tags import Tag, TagGroup, TagName
 
 SHIPPED_FILE = OWN_FILE.with_name("vocabulary.toml")
 
 
 @dataclass(frozen=True)
-class Group:
+class GroupEntry:
     """An entry of the file's `[groups]`."""
 
     name_lt: str
@@ -28,7 +28,7 @@ class Group:
 
 
 @dataclass(frozen=True)
-class Term:
+class TermEntry:
     """An entry of the file's `[terms]`. `group` and `broader` hold keys of other entries."""
 
     group: str
@@ -48,8 +48,8 @@ class Term:
 class Vocabulary:
     """The content of a valid vocabulary file, by the keys of its entries."""
 
-    groups: dict[str, Group] = field(default_factory=dict)
-    terms: dict[str, Term] = field(default_factory=dict)
+    groups: dict[str, GroupEntry] = field(default_factory=dict)
+    terms: dict[str, TermEntry] = field(default_factory=dict)
 
 
 class _NamesTable(Table):
@@ -110,7 +110,7 @@ def read_vocabulary(path: Path) -> Vocabulary:
     return Vocabulary(groups, terms)
 
 
-def name_keys(terms: Iterable[Term]) -> dict[str, str]:
+def name_keys(terms: Iterable[TermEntry]) -> dict[str, str]:
     """Return a dictionary from every name of the terms to the form in which `TagName` stores it."""
     names = [name for term in terms for name in term.names]
     with connection.cursor() as cursor:
@@ -118,14 +118,14 @@ def name_keys(terms: Iterable[Term]) -> dict[str, str]:
         return dict(cursor.fetchall())
 
 
-def _group(entry: File) -> Group:
+def _group(entry: File) -> GroupEntry:
     """Return the group that a valid entry describes."""
-    return Group(clean_line(entry["name_lt"]), clean_line(entry["name_en"]), entry["icon"])
+    return GroupEntry(clean_line(entry["name_lt"]), clean_line(entry["name_en"]), entry["icon"])
 
 
-def _term(entry: File) -> Term:
+def _term(entry: File) -> TermEntry:
     """Return the term that a valid entry describes."""
-    return Term(
+    return TermEntry(
         group=entry["group"],
         name_lt=clean_line(entry["name_lt"]),
         name_en=clean_line(entry["name_en"]),
@@ -135,7 +135,7 @@ def _term(entry: File) -> Term:
     )
 
 
-def _name_faults(terms: dict[str, Term]) -> Iterator[Fault]:
+def _name_faults(terms: dict[str, TermEntry]) -> Iterator[Fault]:
     """Yield an error for each name that an earlier term has too, or that grows too long without its diacritics."""
     keys = name_keys(terms.values())
     owners: dict[str, str] = {}

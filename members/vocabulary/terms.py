@@ -11,8 +11,8 @@ from django.db import connection
 
 from cluster_portal.base.text.cleaning import bare
 from cluster_portal.identity.models import LaidOut
-from members.models.tags import Tag, TagGroup, TagName
-from members.vocabulary.reading import Term, Vocabulary, name_keys
+from members.models import Tag, TagGroup, TagName
+from members.vocabulary.reading import TermEntry, Vocabulary, name_keys
 
 # `LaidOut` remembers the loaded terms under this name.
 TERMS = "terms"
@@ -43,7 +43,7 @@ def _save_groups(vocabulary: Vocabulary) -> dict[str, TagGroup]:
 class _Saving:
     """The steps of saving terms. Each writes once, because the triggers work after every statement."""
 
-    def __init__(self, terms: dict[str, Term]) -> None:
+    def __init__(self, terms: dict[str, TermEntry]) -> None:
         """Read all tags, their names, and which of the terms were loaded before."""
         self.terms = terms
         self.keys = name_keys(terms.values())
@@ -113,7 +113,7 @@ class _Saving:
         holders = (self.holders.get(self.keys[name]) for name in self.terms[key].names)
         return list(dict.fromkeys([self.main[key], *filter(None, holders)]))
 
-    def _is_synonym(self, tag: Tag, term: Term) -> bool:
+    def _is_synonym(self, tag: Tag, term: TermEntry) -> bool:
         """Return whether the tag's own wording is a name of the term. A translation or an alias may be loose."""
         return bare(tag.name_lt) in map(bare, term.names)
 

@@ -4,8 +4,7 @@ import pytest
 from django.db import connection
 from django.db.models import Count
 
-from members.models import Member
-from members.models.tags import Coverage, Tag, TagGroup, TagName
+from members.models import Member, Tag, TagCoverage, TagGroup, TagName
 from members.vocabulary.loading import load_vocabulary
 from tests import factories
 
@@ -90,6 +89,12 @@ def test_a_direct_offer_ranks_above_a_narrower_one_and_both_above_a_need(query):
     assert found(query) == ["D", "C", "B"]
 
 
+def test_one_offer_with_all_the_words_ranks_above_two_that_share_them():
+    factories.member("A", offers=["plasma cutting", "laser marking"])
+    factories.member("B", offers=["lazerinis pjovimas", "tekinimas"])
+    assert found("laser cutting") == ["B", "A"]
+
+
 def test_certificates_are_searched_and_the_public_contact_is_not():
     factories.member("A", certifications=["ISO 9001:2015", "EN 1090-2"], public_contact="Ona Liepaitė")
     factories.member("B", certifications=["ISO14001"])
@@ -142,7 +147,7 @@ def test_a_rename_and_a_merge_reach_narrower_offers_without_a_trace_in_their_his
     merged = tag("frezavimas").pk
     tag("skutimas").absorb(Tag.objects.filter(pk=merged))
     assert offering("skutimas") == offering("apdirbimas pjovimu") == ["A", "B"]
-    assert not Coverage.objects.filter(covers__contains=[merged]).exists()
+    assert not TagCoverage.objects.filter(covers__contains=[merged]).exists()
     assert member.events.count() == 1
 
 

@@ -10,8 +10,7 @@ from django.urls import reverse
 from cluster_portal.identity.cluster_file import OWN_FILE
 from cluster_portal.identity.models import LaidOut
 from deploy.installation import copy_cluster_file
-from members.models import Member, MemberEvent
-from members.models.tags import Coverage, Tag, TagGroup, TagName
+from members.models import Member, MemberEvent, Tag, TagCoverage, TagGroup, TagName
 from members.vocabulary import loading
 from tests import factories
 
@@ -80,7 +79,7 @@ def offering(name: str) -> list[str]:
 
 
 def rows() -> list[list[dict]]:
-    models = (Tag, TagName, TagGroup, Coverage, LaidOut, Member, Tag.events.rel.related_model)
+    models = (Tag, TagName, TagGroup, TagCoverage, LaidOut, Member, Tag.events.rel.related_model)
     return [list(model.objects.order_by("pk").values()) for model in models]
 
 

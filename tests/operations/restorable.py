@@ -96,8 +96,11 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
     name = f"{usual['NAME']}_copy"
     owner = f"{name}_owner"
     copy = Portal(name, folder, storages_in(folder))
+    server = usual["HOST"]
+    if usual["PORT"] and not server.startswith("/"):
+        server += f":{usual['PORT']}"
     settings = {
-        "DATABASE_OWNER_URL": f"postgres://{owner}@{usual['HOST']}/{name}",
+        "DATABASE_OWNER_URL": f"postgres://{owner}@{server}/{name}",
         "STORAGES": copy.storages,
     }
     with pytest.MonkeyPatch.context() as patch:
