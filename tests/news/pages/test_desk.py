@@ -32,7 +32,7 @@ def test_a_page_is_written_previewed_published_hidden_and_deleted(desk, client):
     assert "Puslapis išsaugotas." in desk.post(edit, {**data, "is_page": "True", "_save": "1"}, follow=True).text
 
     hide = f"{reverse('admin:news_post_take_back')}?post={written.pk}"
-    assert "Puslapis ir nuoroda į jį iškart dings" in desk.get(hide).text
+    assert "Puslapis ir nuoroda į jį iš karto dings" in desk.get(hide).text
     assert "Puslapis vėl tapo juodraščiu." in desk.post(hide, follow=True).text
     assert client.get("/p/projektai/").status_code == 404
     deleted = desk.post(reverse("admin:news_post_delete", args=[written.pk]), {"post": "yes"})
