@@ -117,7 +117,7 @@ class Identity(models.Model):
     )
     # The coordinator names the year, because a total that followed each new answer would give that answer away.
     totals_year = models.PositiveSmallIntegerField(
-        _("members’ totals on the home page"), null=True, blank=True, db_default=None
+        _("members’ totals on the home page"), null=True, blank=True
     )
     description_lt = line(_("description for search engines (Lithuanian)"), length=300)
     description_en = line(_("description for search engines (English)"), length=300)

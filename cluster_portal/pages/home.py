@@ -30,14 +30,15 @@ from members.models.tags import TagGroup
 from news.models import Post
 
 WORDS_LIMIT = 300
-CHIPS_SHOWN = 4
+CHIPS_SHOWN = 3
 POSTS_IN_A_ROW = 3
 # Groups and logos replace the members' own tiles from this many members on, if the offers fill a row of groups.
 MANY_MEMBERS = 12
 GROUPS_IN_A_ROW = 4
 MEMBER_FIELDS = ("name", "slug", "kind", "logo", "offers", "seeks", "employees", "joined_on", "number", "municipality")
 MEMBER_FLAGS = ("is_founder", "is_coordinator", "is_example")
-TAG = re.compile(r"<[^>]*>")
+# This finds what a reader does not see of a page: its tags, and the entries of its closed menus.
+UNSEEN = re.compile(r"</summary>.*?</details>|<[^>]*>", re.DOTALL)
 # A full stop before a small letter belongs to an abbreviation, as in "2020 m. balandžio".
 SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[„“\"A-ZĄČĘĖĮŠŲŪŽ])")
 
@@ -51,12 +52,14 @@ class Size(NamedTuple):
     members: int
     offers: int
     posts: int
+    names_logos: bool = False
 
 
 SIZES = (
-    Size(lead_words=40, benefits=4, groups=12, members=12, offers=2, posts=6),
+    Size(lead_words=40, benefits=4, groups=12, members=12, offers=2, posts=6, names_logos=True),
+    Size(lead_words=25, benefits=3, groups=8, members=12, offers=2, posts=6, names_logos=True),
     Size(lead_words=25, benefits=3, groups=8, members=12, offers=1, posts=6),
-    Size(lead_words=25, benefits=3, groups=8, members=6, offers=1, posts=6),
+    Size(lead_words=20, benefits=2, groups=8, members=6, offers=1, posts=6),
     Size(lead_words=20, benefits=2, groups=4, members=6, offers=1, posts=6),
     Size(lead_words=20, benefits=2, groups=4, members=6, offers=1, posts=3),
     Size(lead_words=12, benefits=0, groups=4, members=3, offers=1, posts=1),
@@ -99,6 +102,7 @@ class Content:
             "benefits": [line for line in identity().benefits.splitlines() if line.strip()][: size.benefits],
             "groups": [group for group in self.groups if group in largest_groups],
             "members": members,
+            "logos_stand_alone": not size.names_logos,
             "member_tiles": tiles,
             "tiles_show_offers": 2 * sum(bool(member.offers) for member in members) > len(members),
             "rows": self._rows(size.posts),
@@ -212,6 +216,6 @@ def _first_sentences(text: str, words_max: int) -> str:
 
 
 def _count_words(page: str) -> int:
-    """Count the words and numbers in a page's body, including those in closed menus and those for screen readers."""
-    text = unescape(TAG.sub(" ", page.partition("<body")[2]))
-    return sum(any(map(str.isalnum, word)) for word in text.split())
+    """Count the words in a page's body, including numbers and the words that are only for screen readers."""
+    body = page[page.index("<body") :]
+    return len(unescape(UNSEEN.sub(" ", body)).split())

@@ -129,8 +129,8 @@ def assert_within_limits(client) -> None:
     for path in ("/", "/en/"):
         with CaptureQueriesContext(connection) as queries:
             page = client.get(path).text
-        words = [word for word in text_of(page[page.index("<body") :]).split() if re.search(r"\w", word)]
-        assert len(words) < 300
+        before_menu, _menu, rest = page[page.index("<body") :].partition('<div class="menu-list">')
+        assert len(text_of(before_menu + rest.partition("</header>")[2]).split()) < 300
         assert len(queries) <= 9
 
 

@@ -31,7 +31,7 @@ def test_a_picture_needs_a_description_and_is_kept_until_it_has_one(desk, django
     assert 'class="valley"' not in home
     for name in files:
         assert name in home
-        assert Client().get(f"/media/{name}").status_code == 200
+        assert Client().get(f"/media/{name}").getvalue().startswith(b"RIFF")
 
     save(desk, "texts", headline_lt="Kita")
     assert stored("picture", "small_picture") == files

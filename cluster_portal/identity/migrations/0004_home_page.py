@@ -44,7 +44,7 @@ class Migration(migrations.Migration):
         migrations.AddField(
             model_name='identity',
             name='totals_year',
-            field=models.PositiveSmallIntegerField(blank=True, db_default=None, null=True, verbose_name='members’ totals on the home page'),
+            field=models.PositiveSmallIntegerField(blank=True, null=True, verbose_name='members’ totals on the home page'),
         ),
         migrations.AddField(
             model_name='identityevent',
@@ -64,7 +64,7 @@ class Migration(migrations.Migration):
         migrations.AddField(
             model_name='identityevent',
             name='totals_year',
-            field=models.PositiveSmallIntegerField(blank=True, db_default=None, null=True, verbose_name='members’ totals on the home page'),
+            field=models.PositiveSmallIntegerField(blank=True, null=True, verbose_name='members’ totals on the home page'),
         ),
         pgtrigger.migrations.AddTrigger(
             model_name='identity',

@@ -11,17 +11,18 @@ register = template.Library()
 
 
 @register.inclusion_tag("includes/fee_card.html")
-def fee_card(*, asks_for_missing_fee: bool = False) -> dict[str, object]:
+def fee_card(*, asks_for_missing_fee: bool = False, is_brief: bool = False) -> dict[str, object]:
     """Render what membership costs, with the button to apply.
 
     The cluster's own text about the fee replaces the classes of fee, which are then not queried. If the cluster
-    states no fee, `asks_for_missing_fee` adds a link for asking about it.
+    states no fee, `asks_for_missing_fee` adds a link for asking about it. If it `is_brief`, a class that depends on
+    size is called only by its range of employees.
     """
     cluster = identity()
     fees = None
     if not cluster.fee:
         fees = public_fees()
-    return {"cluster": cluster, "fees": fees, "asks_for_missing_fee": asks_for_missing_fee, "demo": settings.DEMO}
+    return {"cluster": cluster, "fees": fees, "asks_for_missing_fee": asks_for_missing_fee, "is_brief": is_brief, "demo": settings.DEMO}
 
 
 @register.inclusion_tag("includes/person_to_call.html")
