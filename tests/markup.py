@@ -1,6 +1,7 @@
 """A page's HTML without the template's indentation, so that tests do not depend on how a template is formatted."""
 
 import re
+from html import unescape
 
 _BLOCK = (
     "article|aside|blockquote|br|caption|dd|details|div|dl|dt|fieldset|footer|form|h[1-6]|header|legend|li|main|nav|ol"
@@ -19,3 +20,11 @@ def markup(response) -> str:
     html = re.sub(rf"{_LINE_BREAK}(?=</|<(?:{_BLOCK})\b)", "", html)
     html = re.sub(rf"(<(?!input|img)\w[^<>]*>|</(?:{_BLOCK})>){_LINE_BREAK}", r"\1", html)
     return re.sub(_LINE_BREAK, " ", html).replace("\0", "\n")
+
+
+def visible_words(response) -> list[str]:
+    """Return the words and numbers that a visitor sees on a page, including its header and footer."""
+    html = markup(response)
+    unseen = r'</summary>.*?</details>|<a class="skip".*?</a>|<span\s+class="visually-hidden".*?</span>|<[^>]+>'
+    text = unescape(re.sub(unseen, " ", html[html.index("<body") :]))
+    return [word for word in text.split() if re.search(r"\w", word)]

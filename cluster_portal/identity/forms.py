@@ -89,12 +89,13 @@ class IdentityForm(EditForm):
         help_texts = {
             "name_lt": _("At the head of every page, in emails and documents."),
             "short_name_lt": _("At the head of the desk."),
-            "official_name_lt": _("At the foot of every page, if it differs from the name."),
+            "official_name_lt": _("On the page about the cluster, if it differs from the name."),
             "formed_on": _("On the page about the cluster."),
             "contact_person": _("On the page about the cluster."),
             "contact_email": _("At the foot of every page."),
             "contact_phone": _("At the foot of every page."),
             "mark": _("Any picture. It stands at the head of every page and document."),
+            "introduction_lt": _("One sentence below the heading of the home page. Further ones are not shown."),
             "picture": _("Optional: a wide photograph beside the heading. Without one, a drawing stands there."),
             "picture_alt_lt": _("For people who cannot see it."),
             "totals_year": _(

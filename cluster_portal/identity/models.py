@@ -116,9 +116,7 @@ class Identity(models.Model):
         _("what the picture shows (English)"), max_length=200, blank=True, default="", db_default=""
     )
     # The coordinator names the year, because a total that followed each new answer would give that answer away.
-    totals_year = models.PositiveSmallIntegerField(
-        _("members’ totals on the home page"), null=True, blank=True
-    )
+    totals_year = models.PositiveSmallIntegerField(_("members’ totals on the home page"), null=True, blank=True)
     description_lt = line(_("description for search engines (Lithuanian)"), length=300)
     description_en = line(_("description for search engines (English)"), length=300)
     purpose_lead_lt = line(_("purpose in a sentence (Lithuanian)"), length=300)

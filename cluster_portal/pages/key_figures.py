@@ -1,4 +1,4 @@
-"""The key figures of the home page. A figure is shown only if it is known, and says so if it leaves members out."""
+"""The key figures of the home page. A figure is shown only if it is known, and a partial sum says that it is one."""
 
 from collections.abc import Sequence
 from decimal import Decimal
@@ -18,7 +18,7 @@ FIGURES_USUAL = 3
 MILLION = 1_000_000
 
 
-class KeyFigure(NamedTuple):
+class PublicFigure(NamedTuple):
     """A number as it is written, and what it counts. `given_by` is the number of members behind a partial figure."""
 
     number: str
@@ -26,7 +26,7 @@ class KeyFigure(NamedTuple):
     given_by: int | None = None
 
 
-def key_figures(cluster: Identity, members: Sequence[Member]) -> list[KeyFigure]:
+def key_figures(cluster: Identity, members: Sequence[Member]) -> list[PublicFigure]:
     """Return the figures about the cluster and all its active `members`. Totals of private figures take one query."""
     if not members:
         return []
@@ -35,7 +35,7 @@ def key_figures(cluster: Identity, members: Sequence[Member]) -> list[KeyFigure]
         totals = {total.name: total for total in publishable_totals(cluster.totals_year)}
     year = {"year": cluster.totals_year}
     candidates = [
-        KeyFigure(write_amount(len(members)), npgettext("key figure", "member", "members", len(members))),
+        PublicFigure(write_amount(len(members)), npgettext("key figure", "member", "members", len(members))),
         _private_employees(totals.get("employees"), cluster.totals_year, members) or _public_employees(members),
         _money(totals.get("turnover"), _("turnover in %(year)s") % year),
         _money(totals.get("exports"), _("exports in %(year)s") % year),
@@ -47,36 +47,28 @@ def key_figures(cluster: Identity, members: Sequence[Member]) -> list[KeyFigure]
     return figures[:FIGURES_MAX]
 
 
-def _public_employees(members: Sequence[Member]) -> KeyFigure | None:
-    """Return the sum of the employees that the members' own pages state."""
+def _public_employees(members: Sequence[Member]) -> PublicFigure | None:
+    """Return the sum of the employees that the members' own pages state, if at least half of them do."""
     stated = [member.employees for member in members if member.employees is not None]
     count = sum(stated)
-    if not count:
+    if not count or 2 * len(stated) < len(members):
         return None
-    label = npgettext("key figure", "employee", "employees", count)
-    return _from_pages(count, label, given_by=len(stated), member_count=len(members))
+    figure = PublicFigure(write_amount(count), npgettext("key figure", "employee", "employees", count))
+    if len(stated) < len(members):
+        return figure._replace(given_by=len(stated))
+    return figure
 
 
-def _municipalities(members: Sequence[Member]) -> KeyFigure | None:
-    """Return the number of municipalities in which the members are, unless there is only one."""
+def _municipalities(members: Sequence[Member]) -> PublicFigure | None:
+    """Return the number of municipalities in which members are, if there are several and half the members name one."""
     stated = [member.municipality_id for member in members if member.municipality_id]
     count = len(set(stated))
-    if count < 2:
+    if count < 2 or 2 * len(stated) < len(members):
         return None
-    label = npgettext("key figure", "municipality", "municipalities", count)
-    return _from_pages(count, label, given_by=len(stated), member_count=len(members))
+    return PublicFigure(write_amount(count), npgettext("key figure", "municipality", "municipalities", count))
 
 
-def _from_pages(count: int, label: str, *, given_by: int, member_count: int) -> KeyFigure | None:
-    """Return a figure made from the members' public data, or None if most members have not given theirs."""
-    if given_by == member_count:
-        return KeyFigure(write_amount(count), label)
-    if 2 * given_by < member_count:
-        return None
-    return KeyFigure(write_amount(count), label, given_by)
-
-
-def _private_employees(total: Total | None, year: int | None, members: Sequence[Member]) -> KeyFigure | None:
+def _private_employees(total: Total | None, year: int | None, members: Sequence[Member]) -> PublicFigure | None:
     """Return the total of the employees in the yearly figures, if it hides the members that keep theirs private.
 
     A reader can subtract the numbers that members state on their pages, so those hide nothing.
@@ -88,21 +80,21 @@ def _private_employees(total: Total | None, year: int | None, members: Sequence[
         return None
     count = int(_rounded(total.value))
     label = ngettext("employee in %(year)s", "employees in %(year)s", count) % {"year": year}
-    return KeyFigure(write_amount(count), label, total.answers)
+    return PublicFigure(write_amount(count), label, total.answers)
 
 
-def _money(total: Total | None, label: str) -> KeyFigure | None:
+def _money(total: Total | None, label: str) -> PublicFigure | None:
     """Return a rounded total in euros, such as "€450,000" or "€9.6m"."""
     if total is None:
         return None
     amount = _rounded(total.value)
     if amount < MILLION:
-        return KeyFigure(euros(amount), label, total.answers)
+        return PublicFigure(euros(amount), label, total.answers)
     millions = write_amount(amount / MILLION)
     if amount % MILLION:
         # The amount has been written with two decimals, of which the rounding left only the first.
         millions = millions.removesuffix("0")
-    return KeyFigure(_("€%(millions)sm") % {"millions": millions}, label, total.answers)
+    return PublicFigure(_("€%(millions)sm") % {"millions": millions}, label, total.answers)
 
 
 def _rounded(value: int | Decimal) -> Decimal:
@@ -111,12 +103,12 @@ def _rounded(value: int | Decimal) -> Decimal:
     return round(exact, 1 - exact.adjusted())
 
 
-def _beginning(cluster: Identity, members: Sequence[Member]) -> list[KeyFigure]:
+def _beginning(cluster: Identity, members: Sequence[Member]) -> list[PublicFigure]:
     """Return the number of founders, unless they are all the members, and the year in which the cluster was formed."""
     figures = []
     founders = sum(member.is_founder for member in members)
     if 0 < founders < len(members):
-        figures.append(KeyFigure(str(founders), npgettext("key figure", "founder", "founders", founders)))
+        figures.append(PublicFigure(str(founders), npgettext("key figure", "founder", "founders", founders)))
     if cluster.formed_on:
-        figures.append(KeyFigure(str(cluster.formed_on.year), pgettext("key figure", "year founded")))
+        figures.append(PublicFigure(str(cluster.formed_on.year), pgettext("key figure", "year founded")))
     return figures

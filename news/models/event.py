@@ -118,6 +118,15 @@ class EventDetails(models.Model):
         return bool(self.online_url) or not self.address
 
     @property
+    def town(self) -> str:
+        """Return the venue in short: its last part without a house number, which is the town in a usual address."""
+        parts = [part.strip() for part in self.venue.split(",")]
+        names = [part for part in parts if part and not re.search(r"\d", part)]
+        if names:
+            return names[-1]
+        return self.where
+
+    @property
     def where(self) -> str:
         """Return the venue for display, with a note if people can also join online or the link is still missing."""
         if not self.venue and self.starts_at is None:

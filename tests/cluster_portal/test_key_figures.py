@@ -35,7 +35,7 @@ def test_a_sum_that_leaves_members_out_says_how_many_it_counts():
     member(employees=40, municipality_id="LT-15")
     assert shown()[1:] == [("1,240", "employees", None), ("2", "municipalities", None)]
     member()
-    assert shown()[1:] == [("1,240", "employees", 2), ("2", "municipalities", 2)]
+    assert shown()[1:] == [("1,240", "employees", 2), ("2", "municipalities", None)]
 
 
 def test_private_totals_are_shown_rounded_for_the_chosen_year_if_four_members_contribute():

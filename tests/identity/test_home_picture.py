@@ -28,7 +28,7 @@ def test_a_picture_needs_a_description_and_is_kept_until_it_has_one(desk, django
     files = stored("picture", "small_picture")
     home = markup(Client().get("/"))
     assert 'alt="Cechas"' in home
-    assert 'class="valley"' not in home
+    assert 'class="hero-drawing"' not in home
     for name in files:
         assert name in home
         assert Client().get(f"/media/{name}").getvalue().startswith(b"RIFF")
@@ -40,7 +40,7 @@ def test_a_picture_needs_a_description_and_is_kept_until_it_has_one(desk, django
         save(desk, "texts", **{"picture-clear": "on"})
     assert stored("picture", "small_picture", "picture_alt_lt") == ("", "", "")
     assert not any(default_storage.exists(name) for name in files)
-    assert 'class="valley"' in markup(Client().get("/"))
+    assert 'class="hero-drawing"' in markup(Client().get("/"))
 
 
 def test_the_preview_shows_a_chosen_picture_without_storing_it(desk):

@@ -22,7 +22,13 @@ def fee_card(*, asks_for_missing_fee: bool = False, is_brief: bool = False) -> d
     fees = None
     if not cluster.fee:
         fees = public_fees()
-    return {"cluster": cluster, "fees": fees, "asks_for_missing_fee": asks_for_missing_fee, "is_brief": is_brief, "demo": settings.DEMO}
+    return {
+        "cluster": cluster,
+        "fees": fees,
+        "asks_for_missing_fee": asks_for_missing_fee,
+        "is_brief": is_brief,
+        "demo": settings.DEMO,
+    }
 
 
 @register.inclusion_tag("includes/person_to_call.html")
