@@ -14,10 +14,9 @@ from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.places import Places
 from cluster_portal.country.lt.search import query_words, searched, shared_root, without_vague
-from members.models import Area, County, Kind, Member, Municipality, Tag
+from members.models import Area, County, Kind, Member, Municipality, Tag, TagGroup
 from members.models.member import MemberQuerySet
 from members.models.organisation import TAG_LENGTH
-from members.models.tags import TagGroup
 
 PAGE_SIZE = 24
 VALUES_MAX = 20  # The most values of one parameter that are used. Further ones are ignored.

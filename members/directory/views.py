@@ -26,8 +26,7 @@ from members.directory.export import csv_file, member_rows
 from members.directory.filters import FILTERS, filters, labelled_values, members_by_choice, members_by_group
 from members.directory.query import CHOICES, PAGE_SIZE, DirectoryQuery
 from members.directory.tags import shown_tags
-from members.models import Member
-from members.models.tags import TagGroup
+from members.models import Member, TagGroup
 
 EXPORTS = ConcurrencyLimit(at_once=1, waiting=1)
 FEW = 20  # A directory with at most this many members has no filters, sort links or map.
