@@ -47,12 +47,12 @@ from members.organisation.views import (
     organisation_history,
     organisation_record,
     stay_in_cluster,
-    suggest_tags,
     withdraw_change,
 )
 from members.people.access_pages import access_request, invitation
 from members.privacy.download import my_data
 from members.privacy.erasure import ask_erasure
+from members.vocabulary.suggestions import suggest_tags
 from news.document_list import documents
 from news.views import post_detail
 

@@ -21,6 +21,7 @@ from cluster_portal.mail.models import BadAddress
 from members.accounts.second_factor import FACTORS
 from members.models import Member, MemberAccessRequest, User, YearlyConfirmation
 from members.people.contact_persons import unrepresented
+from members.vocabulary.english import untranslated
 
 MEMBER_PAGE = "admin:members_member_overview"
 MEMBER_FORM = "admin:members_member_change"
@@ -205,6 +206,21 @@ WAITING = [
         urgency=Urgency.HOUSEKEEPING,
         button=pgettext_lazy("to do", "Translate"),
         button_page=MEMBER_FORM,
+    ),
+    Source(
+        name="tags-without-english",
+        title=_("Translate the members’ offers and needs"),
+        records=lambda person: untranslated(),
+        page="admin:members_tag_change",
+        label="name_lt",
+        moment="since",
+        row_title=_("Translate “%(name)s”"),
+        hint=_("English pages show the Lithuanian text until there is one"),
+        whole_list="admin:members_tag_changelist?name_en__isempty=1&used=yes",
+        step=pgettext_lazy("to do", "Translate"),
+        icon="languages",
+        urgency=Urgency.HOUSEKEEPING,
+        button=pgettext_lazy("to do", "Translate"),
     ),
 ]
 

@@ -1,11 +1,13 @@
-"""The desk's pages for naming tags in both languages and merging synonyms."""
+"""The desk's pages for naming tags in both languages, placing them in the vocabulary and merging synonyms."""
 
 from typing import TYPE_CHECKING, Any, TypedDict
 
 from django import forms
 from django.contrib import admin, messages
 from django.db import models
+from django.forms.widgets import Script
 from django.http import HttpRequest, HttpResponse
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
@@ -13,6 +15,8 @@ from cluster_portal.base.forms.editing import EditForm, RecordRows
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Member, Tag
+from members.organisation.forms import TagsField
+from members.vocabulary.english import uses_outer_tag
 
 if TYPE_CHECKING:
     from django_stubs_ext import WithAnnotations
@@ -25,7 +29,7 @@ class MemberCount(TypedDict):
 
 
 class TagForm(EditForm):
-    """The form for a tag's names. It rejects a name that another tag has, because those tags should be merged."""
+    """The form for a tag's names. It rejects a new name that another tag has, because those tags should be merged."""
 
     class Meta:
         model = Tag
@@ -34,14 +38,42 @@ class TagForm(EditForm):
     prompts = {"name_lt": _("Enter the name in Lithuanian.")}
 
     def clean(self) -> dict[str, Any]:
-        """Refuse a new name that another tag has. An upgrade may have given two synonyms the same English name."""
+        """Refuse a changed name that another tag has. A member or the vocabulary may have given two tags one name."""
         cleaned = super().clean() or {}
-        names = [
-            cleaned[field] for field in ("name_lt", "name_en") if field in self.changed_data and cleaned.get(field)
-        ]
+        names = [cleaned[name] for name in ("name_lt", "name_en") if name in self.changed_data and cleaned.get(name)]
         if any(tag.pk != self.instance.pk for tag in Tag.meant_by(names).values()):
             raise forms.ValidationError(_("Another tag already has this name: merge the two in the list."))
         return cleaned
+
+
+class TagPlaceForm(TagForm):
+    """The form on a tag's own page, which also has its place in the vocabulary."""
+
+    broader = TagsField(
+        label=_("Also counts as"),
+        required=False,
+        help_text=_("Broader terms of the vocabulary. Whoever looks for one of them also finds this."),
+    )
+
+    class Meta:
+        model = Tag
+        fields = ["name_lt", "name_en", "group", "broader"]
+        labels = {"group": _("Group")}
+        help_texts = {"group": _("With a group, the tag belongs to the vocabulary, and visitors can browse to it.")}
+
+    def clean_broader(self) -> list[str]:
+        """Refuse a changed list that names anything but the vocabulary's terms."""
+        names: list[str] = self.cleaned_data["broader"]
+        if "broader" not in self.changed_data:
+            return names
+        tags = Tag.meant_by(names)
+        terms = set(Tag.objects.filter(name_lt__in=[tag.name_lt for tag in tags.values()]).exclude(group=None))
+        for name in names:
+            if tags.get(name) not in terms:
+                raise forms.ValidationError(
+                    _("The vocabulary has no term “%(name)s”. Choose one of the suggestions."), params={"name": name}
+                )
+        return names
 
 
 class TagFormSet(RecordRows):
@@ -56,12 +88,29 @@ class TagFormSet(RecordRows):
             raise forms.ValidationError(_("Two tags cannot have the same name: merge the two in the list."))
 
 
+class UsedFilter(admin.SimpleListFilter):
+    """A filter that hides the many terms of the vocabulary that no member has."""
+
+    title = _("use")
+    parameter_name = "used"
+
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, str]]:
+        """Return the filter's one choice."""
+        return [("yes", gettext("Members have it"))]
+
+    def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
+        """Keep the tags that an active member offers or seeks, if the filter is set."""
+        if self.value() == "yes":
+            return queryset.filter(models.Exists(Member.objects.public().filter(uses_outer_tag())))
+        return queryset
+
+
 @admin.register(Tag)
 class TagAdmin(DeskAdmin):
     """The admin for tags, which say what members offer and look for.
 
-    Tags are created from what people type or import, in Lithuanian only. Staff fill in the English names in the list
-    and merge synonyms.
+    Tags come from the vocabulary, and from what people type or import. Staff fill in the missing English names in the
+    list, and merge synonyms.
     """
 
     section = "settings"
@@ -70,13 +119,17 @@ class TagAdmin(DeskAdmin):
     form = TagForm
     list_title = _("Tags")
     change_title = _("Names of the tag")
-    list_display = ["name_lt", "name_en", "members_with"]
+    list_display = ["name_lt", "name_en", "group_name", "members_with"]
+    list_select_related = ["group"]
     list_editable = ["name_en"]
-    list_filter = [("name_en", admin.EmptyFieldListFilter)]
+    list_filter = [UsedFilter, ("name_en", admin.EmptyFieldListFilter), "group"]
     search_fields = ["name_lt", "name_en"]
     search_help_text = _("Search by name")
-    fields = ["name_lt", "name_en"]
+    fields = ["name_lt", "name_en", "group", "broader"]
     actions = ["merge"]
+
+    class Media:
+        js = [Script("js/forms.js", defer=True)]
 
     def lock(self, object_id: str | None) -> None:
         """Lock the member table, because renaming a tag also updates the members that use it."""
@@ -88,12 +141,15 @@ class TagAdmin(DeskAdmin):
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
         """Annotate each tag with `number`, the count of members that offer or look for it."""
-        tag_name = models.OuterRef("name_lt")
-        uses_tag = models.Q(offers__contains=[tag_name]) | models.Q(seeks__contains=[tag_name])
-        members = Member.objects.unmerged().order_by().filter(uses_tag)
+        members = Member.objects.unmerged().order_by().filter(uses_outer_tag())
         # Grouping by a constant makes the subquery return one row with the total.
         count = members.annotate(group=models.Value(1)).values("group").annotate(total=models.Count("pk"))
         return super().get_queryset(request).annotate(number=models.Subquery(count.values("total")))
+
+    @admin.display(description=_("Group"), ordering="group__position")
+    def group_name(self, tag: Tag) -> str:
+        """Return the name of the tag's group, or an empty string for a tag outside the vocabulary."""
+        return str(tag.group or "")
 
     @admin.display(description=_("members"), ordering="number")
     def members_with(self, tag: "WithAnnotations[Tag, MemberCount]") -> int:
@@ -101,8 +157,16 @@ class TagAdmin(DeskAdmin):
         return tag.number or 0
 
     def save_model(self, request: HttpRequest, obj: Tag, form: forms.ModelForm, change: bool) -> None:
-        """Save the tag's Lithuanian and English names, and update the members that use the tag."""
+        """Save the tag's names and its place in the vocabulary, and update the members that use the tag."""
         obj.rename(obj.name_lt, obj.name_en)
+        if {"group", "broader"} & set(form.changed_data):
+            obj.place(obj.group, Tag.meant_by(obj.broader).values())
+
+    def get_form(
+        self, request: HttpRequest, obj: Tag | None = None, change: bool = False, **kwargs: Any
+    ) -> type[forms.ModelForm]:
+        """Return the form of a tag's own page. The list's rows use the shorter `form`."""
+        return super().get_form(request, obj, change, form=TagPlaceForm, **kwargs)
 
     def get_changelist_formset(self, request: HttpRequest, **kwargs: Any) -> type[forms.BaseModelFormSet]:
         """Validate the list's editable rows with `TagFormSet`, which refuses duplicate English names."""

@@ -223,12 +223,15 @@ class Tag(models.Model):
         """Rename the tag, also in every member that uses it. The old names remain as aliases."""
         # Wait for transactions that are saving a member: they may be adding the same names.
         lock_table(Member)
-        old = Tag.objects.select_for_update().get(pk=self.pk).name_lt
+        old = Tag.objects.select_for_update().get(pk=self.pk)
         self.name_lt = name_lt
         self.name_en = name_en
         self.save(update_fields=["name_lt", "name_en"])
-        self.known_as(name_lt, name_en)
-        Member.objects.rewrite_tags([old])
+        self.known_as(name_lt)
+        # An unchanged English name may be one that another tag had first, and it keeps meaning that tag.
+        if name_en != old.name_en:
+            self.known_as(name_en)
+        Member.objects.rewrite_tags([old.name_lt])
 
     @transaction.atomic
     def absorb(self, others: "models.QuerySet[Tag]") -> None:

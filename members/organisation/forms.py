@@ -19,8 +19,10 @@ from members import emails
 from members.models import Member, MembershipStep, RecordChange, User
 from members.models.organisation import TAG_LENGTH
 from members.models.tags import join_tags, split_tags
+from members.organisation.english_names import EnglishNameField, field_name
 from members.organisation.history import revisions
 from members.organisation.logo import LogoField, LogoInput
+from members.vocabulary.english import name_in_english, nameable_by
 
 TAGS_MAX = 12
 
@@ -209,6 +211,26 @@ class ProfileForm(MemberForm):
                 " they see who writes."
             ),
         }
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Add a field for each English name that the member may give, below the list that has the offer or need."""
+        super().__init__(*args, **kwargs)
+        self.english_names = {field_name(tag): EnglishNameField(tag) for tag in nameable_by(self.instance)}
+        order = []
+        for name in self.fields:
+            order.append(name)
+            if name in ("offers", "seeks"):
+                listed = getattr(self.instance, name)
+                order += [english for english, field in self.english_names.items() if field.tag.name_lt in listed]
+        self.fields.update(self.english_names)
+        self.order_fields(order)
+
+    def save(self, commit: bool = True) -> Member:
+        """Save the member, and the English names that were entered."""
+        for name, field in self.english_names.items():
+            if name in self.changed_data and self.cleaned_data[name]:
+                name_in_english(field.tag, self.cleaned_data[name])
+        return super().save(commit)
 
 
 class RecordForm(MemberForm):

@@ -9,9 +9,7 @@ from django import forms
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.db import transaction
-from django.db.models import F, Q, Value
-from django.db.models.functions import Concat
-from django.http import HttpRequest, HttpResponse, JsonResponse
+from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.text import capfirst
@@ -26,10 +24,7 @@ from cluster_portal.base.forms.unsent import keeps_typed
 from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.directory import member_page
-from members.directory.exchange import commonest
-from members.directory.tags import shown_tags
-from members.models import Departure, Member, RecordChange, Tag
-from members.models.tags import tag_key
+from members.models import Departure, Member, RecordChange
 from members.organisation import missing
 from members.organisation.confirming import confirm, may_act_as_owner
 from members.organisation.forms import ProfileForm, RecordForm
@@ -39,7 +34,6 @@ from members.organisation.photo_forms import scale_photos
 from members.permissions import founder_of, is_owner, keeps_organisation, keeps_ownership, organisations_of, signed_in
 
 View = Callable[[HttpRequest, Member], HttpResponse]
-SUGGESTED = 8  # The number of tags to suggest.
 # The form fields whose text `refused` shows again, so that the user does not lose it.
 TEXTS = (
     "name",
@@ -157,6 +151,7 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
         "organisations": organisations_of(request.user),
         "certificate": next(valid_certificates, None),
         "unsent": typed_before is not None,
+        "untranslated": [form[name] for name, field in form.english_names.items() if not field.tag.name_en],
         "waiting": waiting,
         "departure": Departure.waiting_of(member),
         "is_owner": is_owner(signed_in(request), member),
@@ -216,25 +211,6 @@ def withdraw_change(request: HttpRequest, member: Member) -> HttpResponse:
             request, _("No answer is needed: the coordinator has answered, or the request has been withdrawn.")
         )
     return redirect("organisation-record", member.slug)
-
-
-@require_safe
-def suggest_tags(request: HttpRequest) -> JsonResponse:
-    """Return tag suggestions in the active language, as the JSON `{"names": [...]}`.
-
-    With the query parameter `q`, these are the tags in whose names a word starts with `q`. Without it, they are
-    members' most common offers, or their most common needs if the parameter `side` is "seeks".
-    """
-    typed = request.GET.get("q", "").strip()
-    if typed:
-        starts_word = Q(names__key__startswith=F("prefix")) | Q(names__key__contains=Concat(Value(" "), F("prefix")))
-        tags = Tag.objects.alias(prefix=tag_key(typed)).filter(starts_word).distinct()[:SUGGESTED]
-        names = [str(tag) for tag in tags]
-    else:
-        side = "seeks" if request.GET.get("side") == "seeks" else "offers"
-        most_common = commonest(Member.objects.public().values_list(side, flat=True))[:SUGGESTED]
-        names = [tag.name for tag in shown_tags(most_common)]
-    return JsonResponse({"names": names})
 
 
 @require_safe

@@ -1,0 +1,46 @@
+"""English names for the offers and needs that the vocabulary lacks. Members give them, or else the coordinator."""
+
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
+
+from members.models import Member, Tag, TagName
+from members.models.tags import tag_key
+
+
+def uses_outer_tag() -> Q:
+    """Return the condition that a member offers or seeks the tag of the outer query."""
+    name = OuterRef("name_lt")
+    return Q(offers__contains=[name]) | Q(seeks__contains=[name])
+
+
+def untranslated() -> QuerySet[Tag]:
+    """Return the tags of active members that have no English name.
+
+    Each is annotated with `since`, the time at which the oldest of those members was entered.
+    """
+    members = Member.objects.public().filter(uses_outer_tag())
+    since = Subquery(members.order_by("created_at").values("created_at")[:1])
+    return Tag.objects.filter(Exists(members), name_en="").annotate(since=since)
+
+
+def nameable_by(member: Member) -> list[Tag]:
+    """Return the member's offers and needs that it may name in English, in its own order.
+
+    All members share the tags. A member may therefore fill in a missing name, but correct one only if the tag is
+    outside the vocabulary and no other member has it.
+    """
+    names = [*member.offers, *member.seeks]
+    others = Member.objects.unmerged().exclude(pk=member.pk).filter(uses_outer_tag())
+    is_its_own = Q(group=None) & ~Exists(others)
+    tags = Tag.objects.filter(Q(name_en="") | is_its_own, name_lt__in=names)
+    return sorted(tags, key=lambda tag: names.index(tag.name_lt))
+
+
+def name_in_english(tag: Tag, name: str) -> None:
+    """Give the tag the English name that a member typed. The caller must hold the lock on the members table.
+
+    If the name belongs to another tag, such as "milling", it is shown and searched, but keeps meaning that other tag.
+    """
+    tag.name_en = name
+    tag.save(update_fields=["name_en"])
+    if not TagName.objects.filter(key=tag_key(name)).exists():
+        tag.known_as(name)
