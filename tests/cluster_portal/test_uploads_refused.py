@@ -29,7 +29,8 @@ from tests.processes import free_port
 
 pytestmark = pytest.mark.django_db
 ROOM = 100_000  # This limit in bytes is below the size of the uploads and above the size of the tests' log.
-PICTURE = Image.frombytes("RGB", (500, 500), random.Random(1).randbytes(500 * 500 * 3))
+# A picture of the size of a small copy would be compressed to less than ROOM.
+PICTURE = Image.frombytes("RGB", (750, 750), random.Random(1).randbytes(750 * 750 * 3))
 SENTENCE = "Portalas šiuo metu negali išsaugoti failų."
 
 
