@@ -13,7 +13,7 @@ from cluster_portal.base.numbering import next_number
 from cluster_portal.country.lt.codes import check_digit
 from members.models import Area, Kind, Member, MemberAddress, Municipality
 from members.vocabulary.loading import extend_shipped
-from members.vocabulary.reading import SHIPPED_FILE, Term, read_vocabulary
+from members.vocabulary.reading import SHIPPED_FILE, TermEntry, read_vocabulary
 
 PLACES = [
     "Kauno",
@@ -105,7 +105,9 @@ class Command(BaseCommand):
         self.stdout.write(f"{len(members)} made, {count - len(members)} were there already.")
 
 
-def make_member(random: Random, code_prefix: str, index: int, places: list[Municipality], terms: list[Term]) -> Member:
+def make_member(
+    random: Random, code_prefix: str, index: int, places: list[Municipality], terms: list[TermEntry]
+) -> Member:
     """Return a random, unsaved member. `code_prefix` is its company code without the check digit."""
     offers = _similar_terms(random, terms)
     work = offers[0]
@@ -137,7 +139,7 @@ def make_member(random: Random, code_prefix: str, index: int, places: list[Munic
     )
 
 
-def _similar_terms(random: Random, terms: list[Term]) -> list[Term]:
+def _similar_terms(random: Random, terms: list[TermEntry]) -> list[TermEntry]:
     """Return one to four terms that one organisation might offer. The vocabulary lists such terms together."""
     first = random.randrange(len(terms))
     neighbours = terms[first : first + random.randint(1, 4)]
