@@ -11,7 +11,7 @@ from members.models import MemberPhoto
 SHAPES = (("panorama", 2.1), ("landscape", 1.15), ("square", 0.87), ("portrait", 0))
 
 
-class Frame(NamedTuple):
+class PhotoFrame(NamedTuple):
     """A photograph in the gallery. `number` counts from 1 in the member's own order."""
 
     photo: MemberPhoto
@@ -29,10 +29,10 @@ class Frame(NamedTuple):
         return self.number > 1
 
 
-class Row(NamedTuple):
+class PhotoRow(NamedTuple):
     """Up to three photographs. They stand side by side, or in a mosaic: a large one beside two small ones."""
 
-    frames: list[Frame]
+    frames: list[PhotoFrame]
     is_mosaic: bool = False
 
     @property
@@ -45,13 +45,13 @@ class Row(NamedTuple):
         return "28rem"
 
 
-def gallery(photos: Iterable[MemberPhoto]) -> list[Row]:
+def gallery(photos: Iterable[MemberPhoto]) -> list[PhotoRow]:
     """Arrange the photographs in rows. The member's first photograph stays first.
 
     A panorama would be a thin strip beside other photographs, so each has a row to itself.
     """
-    frames = [Frame(photo, number, _shape_of(photo)) for number, photo in enumerate(photos, start=1)]
-    panoramas = [Row([frame]) for frame in frames if frame.shape == "panorama"]
+    frames = [PhotoFrame(photo, number, _shape_of(photo)) for number, photo in enumerate(photos, start=1)]
+    panoramas = [PhotoRow([frame]) for frame in frames if frame.shape == "panorama"]
     others = _rows([frame for frame in frames if frame.shape != "panorama"])
     if frames and frames[0].shape == "panorama":
         return panoramas + others
@@ -64,15 +64,15 @@ def _shape_of(photo: MemberPhoto) -> str:
     return next(name for name, lowest_ratio in SHAPES if width / height >= lowest_ratio)
 
 
-def _rows(frames: list[Frame]) -> list[Row]:
+def _rows(frames: list[PhotoFrame]) -> list[PhotoRow]:
     """Divide the frames into rows of three and two, so that no photograph is left over alone."""
-    rows: list[Row] = []
+    rows: list[PhotoRow] = []
     while frames:
         length = 3
         if len(frames) == 4:
             length = 2
-        taken = frames[:length]
+        in_row = frames[:length]
         frames = frames[length:]
-        is_mosaic = not rows and [frame.shape for frame in taken] == ["landscape"] * 3
-        rows.append(Row(taken, is_mosaic))
+        is_mosaic = not rows and [frame.shape for frame in in_row] == ["landscape"] * 3
+        rows.append(PhotoRow(in_row, is_mosaic))
     return rows
