@@ -15,7 +15,7 @@ from members.models import Member, Representative, Tag, User
 from news.models import Post, Proposal
 from news.tasks import mail_new_posts
 from tests.identity.test_second_cluster import FILE as SECOND
-from tests.markup import markup
+from tests.markup import markup, visible_words
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("demo")]
 
@@ -106,6 +106,11 @@ def test_the_members_start_page_shows_every_part(client):
     assert cards["contacts_question"]
     assert "trys-sluoksniai@example.org" in client.get("/en/for-members/contacts/").text
     assert len(client.get(cards["coming_events"][0].post.get_absolute_url()).context["organisations"]) > 1
+
+
+@pytest.mark.parametrize("path", ["/", "/en/"])
+def test_the_home_page_has_under_300_words(client, path):
+    assert len(visible_words(client.get(path))) < 300
 
 
 def test_one_proposal_waits_at_the_desk(client):
