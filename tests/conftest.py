@@ -383,7 +383,7 @@ def keeping(settings, transactional_db):
 
 @pytest.fixture
 def vocabulary(db):
-    """Load the shipped vocabulary, which the test database otherwise lacks."""
+    """Load the default vocabulary, which the test database otherwise lacks."""
     from members.vocabulary.loading import load_vocabulary
 
     load_vocabulary()

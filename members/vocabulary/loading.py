@@ -1,4 +1,4 @@
-"""Which vocabulary a portal has: the shipped one, which upgrades extend, or the cluster's own in its place."""
+"""Which vocabulary a portal has: the default one, which upgrades extend, or the cluster's own in its place."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -17,7 +17,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.identity.cluster_file import Fault, FileRefused
 from cluster_portal.identity.models import LaidOut
 from members.models import Member, Tag
-from members.vocabulary.reading import SHIPPED_FILE, Vocabulary, read_vocabulary
+from members.vocabulary.reading import DEFAULT_FILE, Vocabulary, read_vocabulary
 from members.vocabulary.terms import TERMS, save_terms
 
 # This condition finds the rows in the history of tags that loading a vocabulary wrote.
@@ -25,25 +25,25 @@ BY_LOADING = Q(pgh_context__metadata__has_key="vocabulary")
 # Under these names `LaidOut` remembers the vocabulary in use, and what the cluster file said of it.
 _IN_USE = "vocabulary"
 _NAMED = "named_vocabulary"
-_SHIPPED = "shipped"
+_DEFAULT = "default"
 
 
-def load_vocabulary(path: Path = SHIPPED_FILE) -> int:
+def load_vocabulary(path: Path = DEFAULT_FILE) -> int:
     """Make this file the portal's vocabulary, and return the number of new terms.
 
     Raise FileRefused, and save nothing, if the file has any error.
     """
     vocabulary = read_vocabulary(path)
-    if path.read_bytes() == SHIPPED_FILE.read_bytes():
-        return _use(vocabulary, _SHIPPED)
+    if path.read_bytes() == DEFAULT_FILE.read_bytes():
+        return _use(vocabulary, _DEFAULT)
     return _use(vocabulary, _digest(vocabulary))
 
 
-def extend_shipped() -> int:
-    """Add the new terms of the shipped vocabulary, unless the cluster has replaced it, and return their number."""
-    if LaidOut.objects.filter(table=_IN_USE).exclude(key=_SHIPPED).exists():
+def extend_default() -> int:
+    """Add the new terms of the default vocabulary, unless the cluster has replaced it, and return their number."""
+    if LaidOut.objects.filter(table=_IN_USE).exclude(key=_DEFAULT).exists():
         return 0
-    return load_vocabulary(SHIPPED_FILE)
+    return load_vocabulary(DEFAULT_FILE)
 
 
 def extend_after_migrating(**details: object) -> None:
@@ -52,7 +52,7 @@ def extend_after_migrating(**details: object) -> None:
         return
     executor = MigrationExecutor(connection)
     if not executor.migration_plan(executor.loader.graph.leaf_nodes()):
-        extend_shipped()
+        extend_default()
 
 
 def load_for_cluster(named: object, folder: Path) -> int:
@@ -62,7 +62,7 @@ def load_for_cluster(named: object, folder: Path) -> int:
     cluster file it counts only once, so a copy of the cluster file in another folder can be loaded again.
     """
     if named is None:
-        return extend_shipped()
+        return extend_default()
     if LaidOut.objects.filter(table=_NAMED, key=_digest(named)).exists():
         return 0
     if named is False:

@@ -1,4 +1,4 @@
-"""Reading and validating a vocabulary file. The comment at the top of the shipped file describes the format."""
+"""Reading and validating a vocabulary file. The comment at the top of the default file describes the format."""
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
@@ -15,7 +15,7 @@ from cluster_portal.identity.cluster_file import OWN_FILE, Fault, File, FileRefu
 from members.models import Tag, TagGroup, TagName
 from members.models.organisation import TAG_LENGTH
 
-SHIPPED_FILE = OWN_FILE.with_name("vocabulary.toml")
+DEFAULT_FILE = OWN_FILE.with_name("vocabulary.toml")
 
 
 @dataclass(frozen=True)

@@ -160,7 +160,7 @@ def test_changes_in_plain_sql_are_followed():
     assert found("lathe") == []
 
 
-def test_no_two_shipped_terms_have_a_name_with_the_same_stems(vocabulary):
+def test_no_two_default_terms_have_a_name_with_the_same_stems(vocabulary):
     shared = TagName.objects.values("stems").annotate(terms=Count("tag", distinct=True)).filter(terms__gt=1)
     assert list(shared) == []
     factories.member("A", offers=["langų furnitūra"])

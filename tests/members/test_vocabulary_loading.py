@@ -47,11 +47,11 @@ terms.suris = {group = "maistas", name_lt = "sūriai", name_en = "cheese"}
 
 
 @pytest.fixture(autouse=True)
-def shipped(tmp_path, monkeypatch) -> Path:
-    """Put a small file in the place of the shipped vocabulary."""
-    path = tmp_path / "shipped.toml"
+def default_file(tmp_path, monkeypatch) -> Path:
+    """Put a small file in the place of the default vocabulary."""
+    path = tmp_path / "default.toml"
     path.write_text(METAL)
-    monkeypatch.setattr(loading, "SHIPPED_FILE", path)
+    monkeypatch.setattr(loading, "DEFAULT_FILE", path)
     return path
 
 
@@ -63,7 +63,7 @@ def food(tmp_path) -> Path:
 
 
 def upgrade() -> None:
-    loading.extend_shipped()
+    loading.extend_default()
 
 
 def tag(name: str) -> Tag:
@@ -140,7 +140,7 @@ def test_an_upgrade_undoes_no_earlier_merge():
     assert (english()["tekinimas"], offering("milling")) == ("turning", ["A"])
 
 
-def test_a_later_upgrade_adds_what_is_new_and_keeps_every_edit(shipped):
+def test_a_later_upgrade_adds_what_is_new_and_keeps_every_edit(default_file):
     upgrade()
     tag("tekinimas").absorb(Tag.objects.filter(name_lt="frezavimas"))
     tag("tekinimas").place(TagGroup.objects.get(), [])
@@ -153,7 +153,7 @@ def test_a_later_upgrade_adds_what_is_new_and_keeps_every_edit(shipped):
     assert rows() == before
 
     new_term = '[terms.k]\ngroup = "metalas"\nname_lt = "kalimas"\nname_en = "forging"\nbroader = ["apdirbimas"]'
-    shipped.write_text(METAL + new_term)
+    default_file.write_text(METAL + new_term)
     upgrade()
     assert list(tag("kalimas").covered_terms()) == [tag("apdirbimas")]
 
@@ -179,7 +179,7 @@ def test_a_corrected_file_corrects_its_idle_terms(food):
     assert (english(), TagGroup.objects.get().name_en) == ({"sūriai": "cheeses"}, "Dairy")
 
 
-def test_the_command_without_a_file_returns_to_the_shipped_vocabulary(food):
+def test_the_command_without_a_file_returns_to_the_default_vocabulary(food):
     call_command("load_vocabulary", food)
     call_command("load_vocabulary")
     assert ("sūriai" in english(), "frezavimas" in english()) == (False, True)

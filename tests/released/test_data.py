@@ -27,7 +27,7 @@ from cluster_portal.operations.checks import CHECKS, OF_DATABASE, findings, work
 from cluster_portal.operations.checks.finding import State
 from members.accounts.second_factor import SecondFactorAdapter
 from members.models import Member, Tag, User
-from members.vocabulary.reading import SHIPPED_FILE, read_vocabulary
+from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
 from news.calls import emails as call_emails
 from news.emails import mails_about
 from news.events.emails import mails_to_registered
@@ -149,7 +149,7 @@ def _expect_fees_area(people: list[dict]) -> None:
 
 def _check_that_the_vocabulary_came(before: dict[str, list[dict]], now: dict[str, list[dict]]) -> None:
     """Check that the upgrade added the vocabulary without a trace in the members' history, and that it is searched."""
-    assert Tag.objects.exclude(group=None).count() >= len(read_vocabulary(SHIPPED_FILE).terms)
+    assert Tag.objects.exclude(group=None).count() >= len(read_vocabulary(DEFAULT_FILE).terms)
     assert len(now["members_memberevent"]) == len(before["members_memberevent"])
     assert "pavyzdine-gamykla" in [member.slug for member in Member.objects.search("metalworking")]
 

@@ -7,18 +7,18 @@ from django.core.management.base import BaseCommand
 
 from cluster_portal.identity.management.refusals import faults_printed
 from members.vocabulary.loading import load_vocabulary
-from members.vocabulary.reading import SHIPPED_FILE
+from members.vocabulary.reading import DEFAULT_FILE
 
 
 class Command(BaseCommand):
     help = (
-        "Loads a vocabulary of products and services in place of the present one; without a file, the shipped one."
+        "Loads a vocabulary of products and services in place of the present one; without a file, the default one."
         " All of it or nothing. Terms that somebody uses or has edited stay, and no member's wording changes."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Add the optional argument for the path of the TOML file."""
-        parser.add_argument("file", type=Path, nargs="?", default=SHIPPED_FILE)
+        parser.add_argument("file", type=Path, nargs="?", default=DEFAULT_FILE)
 
     def handle(self, *args: object, file: Path, **options: object) -> None:
         """Load the file. If it has errors, print them, save nothing and exit with status 1."""

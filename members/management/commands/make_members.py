@@ -12,8 +12,8 @@ from django.utils.text import slugify
 from cluster_portal.base.numbering import next_number
 from cluster_portal.country.lt.codes import check_digit
 from members.models import Area, Kind, Member, MemberAddress, Municipality
-from members.vocabulary.loading import extend_shipped
-from members.vocabulary.reading import SHIPPED_FILE, TermEntry, read_vocabulary
+from members.vocabulary.loading import extend_default
+from members.vocabulary.reading import DEFAULT_FILE, TermEntry, read_vocabulary
 
 PLACES = [
     "Kauno",
@@ -80,8 +80,8 @@ class Command(BaseCommand):
         """Create `count` random example members for benchmarks, skipping those whose company code already exists."""
         if not 0 <= count <= 1_000_000:
             raise CommandError("N must be from 0 to 1,000,000.")
-        extend_shipped()
-        terms = list(read_vocabulary(SHIPPED_FILE).terms.values())
+        extend_default()
+        terms = list(read_vocabulary(DEFAULT_FILE).terms.values())
         random = Random(seed)
         places = list(Municipality.objects.order_by("code"))
         areas = list(Area.objects.order_by("slug"))
