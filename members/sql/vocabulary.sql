@@ -58,7 +58,7 @@ END $$;
 
 -- Bring the coverage up to date after these tags or their names have changed, and then the members that it concerns.
 CREATE FUNCTION lay_out_tags(changed bigint[]) RETURNS void LANGUAGE plpgsql
--- An import makes thousands of tags, and planning anew for each takes longer than the work.
+-- An import makes thousands of tags, and planning again for each takes longer than the work.
 SET plan_cache_mode = force_generic_plan
 AS $$
 DECLARE
