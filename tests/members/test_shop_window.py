@@ -125,6 +125,26 @@ def test_the_main_representative_downloads_them(client, applicant):
     assert [photo["alt_lt"] for photo in data["photos"]] == ["Lazeris"]
 
 
+@pytest.mark.parametrize(
+    ("status", "expected"),
+    [
+        ("active", {"visitor", "outsider", "editor", "staff"}),
+        ("suspended", {"editor", "staff"}),
+        ("former", {"staff"}),
+    ],
+)
+def test_the_files_of_a_photograph_are_public_only_while_its_member_is_active(desk, status, expected):
+    member = factories.member("Alfa", status=status)
+    [photo] = add_photos(member, 1)
+    clients = {"visitor": Client(), "staff": desk}
+    for who, organisation in (("editor", member), ("outsider", factories.member("Beta"))):
+        role = Representative.objects.create(member=organisation, user=factories.person(), role="editor")
+        clients[who] = Client()
+        clients[who].force_login(role.user)
+    for url, content in ((photo.url, b"large"), (small_copy(photo.url), b"small")):
+        assert {who for who, client in clients.items() if client.get(url).getvalue() == content} == expected
+
+
 def test_backups_and_moves_take_both_files_of_a_photograph():
     [photo] = add_photos(factories.member("Alfa"), 1)
     assert named_files() == {f"media/{photo.file}", f"media/{photo.small}"}
