@@ -26,6 +26,7 @@ FUNCTIONS = {
     "cluster_portal.base.text.cleaning": ["AddressField", "LineField", "LongTextField", "WebsiteField"],
     "cluster_portal.base.uploads.chosen": ["KeepsFiles", "KeepsFiles.keep"],
     "cluster_portal.base.uploads.files": ["RowFileField", "RowImageField"],
+    "cluster_portal.base.uploads.photos": ["resize_photo"],
     "cluster_portal.desk.admin": ["DeskAdmin.log_done"],
     "cluster_portal.desk.overviews": ["AdminWithOverview", "AdminWithOverview.overview"],
     "cluster_portal.desk.permissions": ["keeps_rights", "works_on"],
