@@ -129,7 +129,7 @@ class IdentityForm(EditForm):
         elif picture:
             self._take_picture(cast(PictureField, self.fields["picture"]))
             if cleaned.get("picture_alt_lt") == "":
-                self.add_error("picture_alt_lt", gettext("Say in a few words what the picture shows."))
+                self.add_error("picture_alt_lt", gettext("Describe the picture in a few words."))
         return cleaned
 
     def _take_picture(self, field: PictureField) -> None:
