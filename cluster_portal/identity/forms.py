@@ -95,8 +95,8 @@ class IdentityForm(EditForm):
             "contact_email": _("At the foot of every page."),
             "contact_phone": _("At the foot of every page."),
             "mark": _("Any picture. It stands at the head of every page and document."),
-            "introduction_lt": _("One sentence below the heading of the home page. Further ones are not shown."),
-            "picture": _("Optional: a wide photograph beside the heading. Without one, a drawing stands there."),
+            "introduction_lt": _("One sentence below the heading of the home page. Only the first sentence is shown."),
+            "picture": _("Optional: a wide photograph beside the heading. Without one, a drawing is shown."),
             "picture_alt_lt": _("For people who cannot see it."),
             "totals_year": _(
                 "Rounded sums of the private yearly figures, each from at least four members. Choose a year once the"
@@ -116,7 +116,7 @@ class IdentityForm(EditForm):
         years = {this_year - back for back in range(TOTALS_YEARS)}
         if self.instance.totals_year:
             years.add(self.instance.totals_year)
-        label = gettext("Show those of %(year)s")
+        label = gettext("Show the totals for %(year)s")
         return [("", gettext("Do not show")), *((year, label % {"year": year}) for year in sorted(years, reverse=True))]
 
     def clean(self) -> dict[str, Any]:

@@ -50,16 +50,16 @@ class TagPlaceForm(TagForm):
     """The form on a tag's own page, which also has its place in the vocabulary."""
 
     broader = TagsField(
-        label=_("Also counts as"),
+        label=_("Broader terms"),
         required=False,
-        help_text=_("Broader terms of the vocabulary. Whoever looks for one of them also finds this."),
+        help_text=_("Terms of the vocabulary that include this tag. A search for any of them also finds it."),
     )
 
     class Meta:
         model = Tag
         fields = ["name_lt", "name_en", "group", "broader"]
         labels = {"group": _("Group")}
-        help_texts = {"group": _("With a group, the tag belongs to the vocabulary, and visitors can browse to it.")}
+        help_texts = {"group": _("A tag with a group joins the vocabulary. Visitors find it in that group.")}
 
     def clean_broader(self) -> list[str]:
         """Refuse a changed list that names anything but the vocabulary's terms."""
@@ -96,7 +96,7 @@ class UsedFilter(admin.SimpleListFilter):
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, str]]:
         """Return the filter's one choice."""
-        return [("yes", gettext("Members have it"))]
+        return [("yes", gettext("Used by members"))]
 
     def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
         """Keep the tags that an active member offers or seeks, if the filter is set."""

@@ -387,7 +387,7 @@ class Cells:
             if name.casefold() not in self.area_names:
                 known = "; ".join(area.name for area in self.areas)
                 raise ValidationError(
-                    _("“%(name)s” is not an interest in the cluster; there are: %(known)s.")
+                    _("“%(name)s” is not an interest in the cluster. Choose from: %(known)s.")
                     % {"name": name, "known": known}
                 )
         return list(dict.fromkeys(self.area_names[name.casefold()] for name in names))

@@ -16,7 +16,7 @@ class EnglishNameField(forms.CharField):
         self.tag = tag
         help_text = ""
         if not tag.name_en:
-            help_text = _("Our vocabulary lacks this. Foreign buyers will see the name that you enter.")
+            help_text = _("This term is not in our vocabulary. Foreign buyers will see the name that you enter.")
         super().__init__(
             label=_("“%(name)s” in English") % {"name": tag.name_lt},
             help_text=help_text,

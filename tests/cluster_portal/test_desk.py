@@ -200,7 +200,7 @@ def test_a_choice_not_made_is_named_in_words(client, coordinator, founders):
         assert re.search(f'<option value=""[^>]*>{words}</option>', page), path
         assert "---------" not in page, path
     members = markup(client.get(reverse("admin:members_member_changelist")))
-    assert {"Be interesų", "Be savivaldybės"} <= {*re.findall(r"isnull=True[^>]*>([^<]*)</a>", members)}
+    assert {"Be interesų srities", "Be savivaldybės"} <= {*re.findall(r"isnull=True[^>]*>([^<]*)</a>", members)}
 
 
 def test_nonsense_in_an_address_is_no_failure(client, coordinator):

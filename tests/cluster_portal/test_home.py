@@ -120,9 +120,9 @@ def test_members_see_their_own_posts_and_no_invitation_to_join(client, founders)
     event(1, members_only=True)
     news(1, members_only=True)
     factories.call(members_only=True)
-    assert list(sections(client)) == ["Nariai", "Prisijunkite prie klasterio"]
+    assert list(sections(client)) == ["Nariai", "Tapkite klasterio nariu"]
     client.force_login(factories.person())
-    assert list(sections(client)) == ["Nariai", "Prisijunkite prie klasterio"]
+    assert list(sections(client)) == ["Nariai", "Tapkite klasterio nariu"]
     client.force_login(founders[0].voter)
     assert list(sections(client)) == ["Nariai", "Kas vyksta"]
 

@@ -102,7 +102,8 @@ def test_one_press_describes_reorders_and_removes_and_both_histories_say_who_did
     assert "Rasa" not in str(list(MemberPhotoEvent.objects.values()))
     history = markup(editor.get("/mano-organizacija/alfa/istorija/"))
     assert re.search(
-        r"Ona\s*</dt>\s*<dd>Pakeistas nuotraukos aprašas. Pakeista nuotraukų tvarka. Pašalinta nuotrauka.</dd>", history
+        r"Ona\s*</dt>\s*<dd>Pakeistas nuotraukos aprašymas. Pakeista nuotraukų tvarka. Pašalinta nuotrauka.</dd>",
+        history,
     )
     overview = logged_in(coordinator).get(reverse("admin:members_member_overview", args=[member.pk]))
     entries = overview.context["timeline"].entries
