@@ -85,8 +85,8 @@ class PostQuerySet(SearchQuerySet):
 
     def for_tiles(self) -> "PostQuerySet":
         """Load the posts with their members and places taken, so that `news/tile.html` needs no further query."""
-        taken = Registration.objects.coming().filter(post=OuterRef("pk")).values("post").annotate(count=Count("pk"))
-        return self.select_related("member").annotate(places_taken=Coalesce(Subquery(taken.values("count")), 0))
+        used = Registration.objects.coming().filter(post=OuterRef("pk")).values("post").annotate(count=Count("pk"))
+        return self.select_related("member").annotate(places_taken=Coalesce(Subquery(used.values("count")), 0))
 
     def formerly_at(self, slug: str) -> "PostQuerySet":
         """Return the posts that were once published under this slug and now have a different one.
@@ -464,10 +464,10 @@ class Post(EventDetails, CallDetails, PageDetails):
         """Return the number of free places at the event, or None if there is no limit."""
         if not self.places or not self.pk:
             return self.places
-        taken = self.places_taken
-        if taken is None:
-            taken = self.registrations.coming().count()
-        return max(self.places - taken, 0)
+        used = self.places_taken
+        if used is None:
+            used = self.registrations.coming().count()
+        return max(self.places - used, 0)
 
     def raise_sequence(self) -> None:
         """Increase the version number of the post's calendar entry. The caller must hold the post's row lock."""

@@ -46,10 +46,10 @@ def test_the_first_picture_is_that_of_the_readers_text_or_else_of_the_lithuanian
 
 def test_news_has_its_picture_or_a_sign_and_names_only_a_member_that_wrote_it():
     alfa = factories.member("Alfa")
-    own = tile(make_post("a", body_lt=f"![Salė](/media/{HALL})", member=alfa, is_from_member=True))
+    by_member = tile(make_post("a", body_lt=f"![Salė](/media/{HALL})", member=alfa, is_from_member=True))
     about = tile(make_post("b", member=alfa))
     marks = (HALL, 'loading="lazy"', "Alfa", 'class="sign')
-    assert [mark in own for mark in marks] == [True, True, True, False]
+    assert [mark in by_member for mark in marks] == [True, True, True, False]
     assert [mark in about for mark in marks] == [False, False, False, True]
 
 
