@@ -1,4 +1,4 @@
-"""Creates the demo's posts, events, calls and proposals from the entries in `seed_demo.toml`."""
+"""Creates the demo's posts, events, calls, pages and proposals from the entries in `seed_demo.toml`."""
 
 from datetime import timedelta
 from typing import Any
@@ -9,12 +9,14 @@ from django.utils import timezone
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from cluster_portal.mail.models import MailFile
 from cluster_portal.reports.documents import record
+from members.demo_drawings import drawing_files
 from members.files.downloads import workbook
 from members.mailings import send
 from members.models import Mailing, Member, Representative, User
 from news import audiences, emails
 from news.events.emails import key_of
-from news.models import CallAnswer, CallPartner, Document, Post, Proposal, Registration
+from news.models import CallAnswer, CallPartner, Document, Picture, Post, Proposal, Registration
+from news.pictures import insert_picture
 from news.proposals.emails import tell_of_publication, tell_of_return
 
 ATTENDEES = (
@@ -40,12 +42,17 @@ ATTENDEES = (
 
 
 def example_news(examples: dict[str, Any], members: dict[str, Member], owner: User) -> None:
-    """Create the demo's posts, events, calls and proposals from `examples`, the data in `seed_demo.toml`.
+    """Create the demo's posts, events, calls, pages and proposals from `examples`, the data in `seed_demo.toml`.
 
     `members` maps slugs to members, and `owner` is the member's person as whom visitors log in. Of the posts, only the
     open calls are emailed to members, so that their personal links can be tried out.
     """
     role = owner.representations.select_related("member").get()
+    for entry in [*examples["posts"].values(), *examples["pages"].values()]:
+        if name := entry.pop("drawing", ""):
+            _insert_drawing(entry, name, examples["drawings"][name])
+    for slug, entry in examples["pages"].items():
+        example_post(slug=slug, is_page=True, **entry)
     for slug, entry in examples["posts"].items():
         example_post(slug=slug, member=members.get(entry.pop("member", "")), **entry)
     for slug, entry in examples["events"].items():
@@ -56,6 +63,14 @@ def example_news(examples: dict[str, Any], members: dict[str, Member], owner: Us
         _post_with_files(slug, entry)
     for entry in examples["proposals"]:
         _proposal(entry, role)
+
+
+def _insert_drawing(entry: dict[str, Any], name: str, descriptions: dict[str, str]) -> None:
+    """Store the drawing with this name as a picture, and put it at the top of both texts of a post's `entry`."""
+    files = drawing_files(name)
+    picture = Picture.objects.create(file=files.large, small=files.small, **descriptions)
+    entry["body_lt"] = insert_picture(entry["body_lt"], picture, picture.alt_lt)
+    entry["body_en"] = insert_picture(entry["body_en"], picture, picture.alt_en)
 
 
 def _post_with_files(slug: str, entry: dict[str, Any]) -> None:

@@ -1,21 +1,30 @@
 """Tests of the demo data, which is created once for the whole module."""
 
 import re
+import tomllib
+from pathlib import Path
 
 import pytest
+from django.core.files.images import get_image_dimensions
 from django.core.management import call_command
 from django.test import override_settings
 from django.urls import reverse
 
+from applications.management.commands import seed_demo
 from applications.models import Application, Status
+from cluster_portal.base.uploads.photos import SMALL_BYTES, size_of, small_copy
+from cluster_portal.identity.models import Identity
 from cluster_portal.local_services.folder import log_ins_file
 from cluster_portal.local_services.prepare import seed
 from cluster_portal.mail.models import OutgoingMail
-from members.models import Member, Representative, Tag, User
-from news.models import Post, Proposal
+from members.demo_drawings import FOLDER, drawing_files
+from members.models import Member, MemberPhoto, Representative, Tag, TagGroup, User
+from news.models import Picture, Post, Proposal
 from news.tasks import mail_new_posts
 from tests.identity.test_second_cluster import FILE as SECOND
 from tests.markup import markup, visible_words
+
+EXAMPLES = tomllib.loads(Path(seed_demo.__file__).with_suffix(".toml").read_text("utf-8"))
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("demo")]
 
@@ -69,8 +78,6 @@ def test_the_demo_has_an_example_at_each_stage():
     assert ("voting_closed", "Nusišalino visi steigėjai") in results
     assert set(OutgoingMail.objects.values_list("language", flat=True)) == {"lt", "en"}
     assert all(item.is_example and item.name.endswith("(pavyzdys)") for item in Application.objects.all())
-    assert [tag.name_lt for tag in Tag.objects.filter(name_en="")] == []
-    assert [member.slug for member in Member.objects.search("laser cutting")] == ["pavyzdine-gamykla"]
 
 
 def test_made_up_members_and_posts_say_so_and_find_one_another():
@@ -81,6 +88,73 @@ def test_made_up_members_and_posts_say_so_and_find_one_another():
     assert cluster.count() == 3  # These posts come from the cluster file.
     assert not cluster.filter(member__is_example=True).exists()
     assert mail_new_posts() == 0
+
+
+def test_nothing_is_invented_about_the_real_members():
+    real = Member.objects.filter(is_example=False)
+    assert real.count() == real.filter(photos=None, certifications=[], public_contact="", phone="").count() == 6
+    assert not any(post.first_picture for post in Post.objects.exclude(title_lt__endswith="(pavyzdys)"))
+
+
+def test_offers_in_lithuanian_fill_the_groups_and_one_waits_for_its_english_name():
+    assert TagGroup.objects.with_members().count() >= 8
+    assert [tag.name_lt for tag in Tag.objects.filter(name_en="")] == ["ąžuoliniai laiptai"]
+    for query in ("laser cutting", "milling"):
+        assert [member.slug for member in Member.objects.search(query)] == ["pavyzdine-gamykla"]
+
+
+def test_a_certificate_finds_only_the_members_that_have_it(client):
+    page = client.get("/en/members/", {"q": "ISO 9001"})
+    shown = {member.slug for member in Member.objects.all() if f"/en/members/{member.slug}/" in page.text}
+    assert shown == {"pavyzdine-gamykla", "trys-sluoksniai", "zalia-plokste", "lietos-formos"}
+
+
+def test_every_example_member_has_described_drawings_and_a_contact_person():
+    assert not Member.objects.filter(is_example=True, photos=None).exists()
+    assert MemberPhoto.objects.filter(member__slug="pavyzdine-gamykla").count() == 3
+    assert all(photo.alt_lt and photo.alt_en for photo in MemberPhoto.objects.all())
+    assert all(member.public_contact.endswith("(pavyzdys)") for member in Member.objects.filter(is_example=True))
+
+
+def test_every_drawing_is_described_and_becomes_the_files_of_a_photograph():
+    assert {path.stem for path in FOLDER.glob("*.svg")} == set(EXAMPLES["drawings"])
+    for name in EXAMPLES["drawings"]:
+        large, small = drawing_files(name)
+        assert size_of(str(large.name)) == get_image_dimensions(large)
+        assert small is not None
+        assert small.name == small_copy(str(large.name))
+        assert small.size <= SMALL_BYTES
+
+
+@pytest.mark.parametrize("path", ["/", "/en/"])
+def test_the_home_page_shows_events_and_news_with_pictures_in_few_words(client, path):
+    page = client.get(path)
+    activities, news = page.context["rows"]
+    assert [post.is_event for post in activities.posts] == [True, True, False]
+    assert [bool(post.first_picture) for post in news.posts] == [True, True, True]
+    assert "/media/site/" in page.text
+    assert "Rasa (pavyzdys)" in page.text
+    assert any(figure.label.startswith(("turnover", "apyvarta")) for figure in page.context["figures"])
+    assert len(visible_words(page)) < 300
+
+
+def test_the_home_page_keeps_what_the_cluster_has_chosen():
+    Identity.objects.update(contact_person="", contact_email="", contact_phone="+37061234567", totals_year=2020)
+    stored = Identity.objects.values("picture", "contact_person", "contact_email", "contact_phone", "totals_year")
+    chosen = stored.get()
+    seed_demo.example_home_page(EXAMPLES)
+    assert stored.get() == chosen
+
+
+@pytest.mark.parametrize("prefix", ["", "/en"])
+def test_the_menu_leads_to_a_project_with_its_funder_and_the_footer_to_contacts(client, prefix):
+    header, _main, rest = client.get(f"{prefix}/").text.partition("<main")
+    projects = f"{prefix}/p/pavyzdiniai-projektai/"
+    contacts = f"{prefix}/p/pavyzdiniai-kontaktai/"
+    assert projects in header
+    assert contacts in rest.partition("<footer")[2]
+    assert 'class="text-logo"' in client.get(projects).text
+    assert 'href="tel:+37060000120"' in client.get(contacts).text
 
 
 def test_an_event_is_under_way_with_people_present_and_waiting():
@@ -134,7 +208,8 @@ def test_the_demo_created_again_stays_as_people_have_made_it():
     Member.objects.filter(slug="pavyzdine-gamykla").update(slug="kita-gamykla", name="Kita gamykla")
     User.objects.filter(email="member@example.org").update(first_name="Rasa")
     Application.objects.get(status=Status.DRAFT).delete()
-    models = (Member, User, Post, Proposal, Application, Representative, OutgoingMail)
+    Identity.objects.update(contact_person="", contact_phone="", contact_email="", totals_year=None)
+    models = (Identity, Member, MemberPhoto, User, Post, Picture, Proposal, Application, Representative, OutgoingMail)
     before = [list(model.objects.order_by("pk").values()) for model in models]
     call_command("seed_demo")
     assert [list(model.objects.order_by("pk").values()) for model in models] == before

@@ -1,7 +1,7 @@
 """Creates the demo data: accounts, example members, their news, fees and figures, and applications.
 
-The members, news, events and calls come from `seed_demo.toml`. The applications go through the real workflow. The data
-is created only once, so running the command again keeps what users have changed.
+The members, news, events, calls and pages come from `seed_demo.toml`. The applications go through the real workflow.
+The data is created only once, so running the command again keeps what users have changed.
 """
 
 import tomllib
@@ -30,11 +30,14 @@ from cluster_portal.country.lt.codes import company_code_is_valid
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.identity.cluster_file import OWN_FILE, File, read_file, record_of
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.models import ReportIntroduction
+from members.demo_drawings import drawing_files
 from members.fees.demo import example_fees
 from members.figures.demo import example_figures
-from members.models import Area, Mailing, Member, Representative, Tag, User
+from members.figures.totals import publishable_totals
+from members.models import Area, Mailing, Member, MemberPhoto, Representative, User
 from members.organisation.logo import LOGO_SIDE
 from members.people.voters import create_voter
 from members.permissions import founder_of
@@ -115,7 +118,9 @@ def load(file: File) -> None:
     )
     for founder, voter in zip(founders, voters, strict=True):
         create_voter(founder, voter)
-    example_members(owner, coordinator)
+    examples = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
+    example_members(examples, owner, coordinator)
+    example_home_page(examples)
     for (stage, (name, code)), applicant in zip(EXAMPLES.items(), applicants, strict=True):
         application = example(applicant, name, code)
         for step in steps_to(stage, applicant, coordinator, voters):
@@ -154,16 +159,16 @@ def demo_user(local_part: str, password_hash: str, first_name: str, **fields: An
     )
 
 
-def example_members(owner: User, coordinator: User) -> None:
+def example_members(examples: dict[str, Any], owner: User, coordinator: User) -> None:
     """Create the example members with their people, news, fees and figures, and the coordinator's emails and notes.
 
-    `owner` becomes the main representative of the first member, with which `coordinator` has kept in touch.
+    `examples` is the data in `seed_demo.toml`. `owner` becomes the main representative of the first member, with which
+    `coordinator` has kept in touch.
     """
-    examples = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
-    Tag.introduce(examples["tags"])
     areas = list(Area.objects.all())
     members = {}
     for index, (slug, entry) in enumerate(examples["members"].items()):
+        drawings = {name: examples["drawings"][name] for name in entry.pop("drawings")}
         member = Member.objects.create(
             slug=slug,
             number=next_number(Member),
@@ -174,6 +179,7 @@ def example_members(owner: User, coordinator: User) -> None:
             **entry,
         )
         members[slug] = member
+        example_photos(member, drawings)
         first_area = index % len(areas)
         member.areas.set(areas[first_area : first_area + 2])
     first = next(iter(members.values()))
@@ -185,6 +191,37 @@ def example_members(owner: User, coordinator: User) -> None:
     example_dealings(examples["dealings"], first, coordinator)
     example_fees(members, coordinator)
     example_figures(list(members.values()))
+
+
+def example_photos(member: Member, drawings: dict[str, dict[str, str]]) -> None:
+    """Give the member these drawings as its photographs. `drawings` maps their names to their descriptions."""
+    for position, (name, descriptions) in enumerate(drawings.items()):
+        files = drawing_files(name)
+        MemberPhoto.objects.create(
+            member=member, file=files.large, small=files.small, position=position, **descriptions
+        )
+
+
+def example_home_page(examples: dict[str, Any]) -> None:
+    """Give the home page a picture, a person to call and last year's totals, except where the cluster has its own."""
+    home = examples["home"]
+    cluster = Identity.objects.get()
+    if not cluster.picture:
+        files = drawing_files(home["drawing"])
+        descriptions = examples["drawings"][home["drawing"]]
+        cluster.picture = files.large
+        cluster.small_picture = files.small
+        cluster.picture_alt_lt = descriptions["alt_lt"]
+        cluster.picture_alt_en = descriptions["alt_en"]
+    # An invented name must not stand beside a real phone number or address, so the three are set only together.
+    if not (cluster.contact_person or cluster.contact_phone or cluster.contact_email):
+        cluster.contact_person = home["contact_person"]
+        cluster.contact_phone = home["contact_phone"]
+        cluster.contact_email = home["contact_email"]
+    last_year = timezone.localdate().year - 1
+    if not cluster.totals_year and publishable_totals(last_year):
+        cluster.totals_year = last_year
+    cluster.save()
 
 
 def example_contacts(contacts: dict[str, dict[str, str]], members: dict[str, Member]) -> None:

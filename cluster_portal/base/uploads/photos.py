@@ -53,7 +53,7 @@ def resize_photo(upload: UploadedFile) -> PhotoFiles:
         )
     large = redrawn(upload.read(), LARGE_BYTES, LARGE_SIDE, QUALITY)
     width, height = get_image_dimensions(ContentFile(large))
-    name = f"{uuid4().hex[:16]}-{width}x{height}.webp"
+    name = new_photo_name(required(width), required(height))
     if max(required(width), required(height)) > SMALL_SIDE:
         small = redrawn(large, SMALL_BYTES, SMALL_SIDE, QUALITY)
         return PhotoFiles(ContentFile(large, name=name), ContentFile(small, name=small_copy(name)))
@@ -61,6 +61,11 @@ def resize_photo(upload: UploadedFile) -> PhotoFiles:
     if len(large) > SMALL_BYTES:
         large = redrawn(large, SMALL_BYTES, SMALL_SIDE, QUALITY)
     return PhotoFiles(ContentFile(large, name=name), None)
+
+
+def new_photo_name(width: int, height: int) -> str:
+    """Return an unused file name for a photograph of this size in pixels."""
+    return f"{uuid4().hex[:16]}-{width}x{height}.webp"
 
 
 def small_copy(name: str) -> str:

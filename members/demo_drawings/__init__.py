@@ -1,0 +1,48 @@
+"""The drawings that stand in for photographs in the demo. `seed_demo.toml` describes them and says who gets which."""
+
+from functools import cache
+from io import BytesIO
+from pathlib import Path
+from typing import NamedTuple
+
+from django.core.files.base import ContentFile
+from PIL import Image
+
+from cluster_portal.base.uploads.photos import QUALITY, SMALL_SIDE, PhotoFiles, new_photo_name, small_copy
+from cluster_portal.base.uploads.redrawing import drawn, encoded
+
+FOLDER = Path(__file__).parent
+# Larger files, or a higher effort of the WebP encoder (0 to 6), would delay the start of the demo by seconds.
+SIDE = 960
+EFFORT = 2
+
+
+class _Rendering(NamedTuple):
+    """A drawing as the contents of a large and a small WebP file, with the large one's width and height."""
+
+    large: bytes
+    small: bytes
+    size: tuple[int, int]
+
+
+def drawing_files(name: str) -> PhotoFiles:
+    """Return the drawing as new files like those of an uploaded photograph.
+
+    The drawings are our own, so they need not go through the slow subprocess that confines uploads.
+    """
+    rendering = _render(name)
+    file_name = new_photo_name(*rendering.size)
+    large = ContentFile(rendering.large, name=file_name)
+    return PhotoFiles(large, ContentFile(rendering.small, name=small_copy(file_name)))
+
+
+@cache
+def _render(name: str) -> _Rendering:
+    """Render the SVG file with this name."""
+    png = drawn((FOLDER / f"{name}.svg").read_bytes(), SIDE)
+    picture = Image.open(BytesIO(png)).convert("RGB")
+    size = picture.size
+    large = encoded(picture, "WEBP", quality=QUALITY, method=EFFORT)
+    picture.thumbnail((SMALL_SIDE, SMALL_SIDE))
+    small = encoded(picture, "WEBP", quality=QUALITY, method=EFFORT)
+    return _Rendering(large, small, size)
