@@ -19,4 +19,10 @@ LAST_CALL_CLOSING = (
     " 'Europe/Vilnius')::date)"
 )
 
-SUBQUERIES = [LAST_PUBLICATION, LAST_EVENT_CHANGE, LAST_CALL_CLOSING]
+# The year of a news post ends. From then on the home page shows its date with the year.
+LAST_OF_EARLIER_YEARS = (
+    "(SELECT max(published_at) FROM news_post WHERE status = 'published' AND NOT is_event"
+    " AND published_at < date_trunc('year', %s::timestamptz, 'Europe/Vilnius'))"
+)
+
+SUBQUERIES = [LAST_PUBLICATION, LAST_EVENT_CHANGE, LAST_CALL_CLOSING, LAST_OF_EARLIER_YEARS]

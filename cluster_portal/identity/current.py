@@ -102,6 +102,10 @@ def read_once() -> Iterator[None]:
 def previewing(unsaved: Identity) -> Iterator[None]:
     """Make `identity()` return the given unsaved identity inside the `with` block."""
     unsaved.is_preview = True
+    # The preview's menu and footer need these values, which only the stored identity was read with.
+    stored = identity()
+    for name in READ_ALONG:
+        setattr(unsaved, name, getattr(stored, name))
     token = _cached.set([unsaved])
     try:
         yield

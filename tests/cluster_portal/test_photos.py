@@ -2,11 +2,13 @@
 
 from io import BytesIO
 from random import Random
+from string import ascii_lowercase
 
 import pytest
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
-from PIL import Image
+from django.core.files.uploadedfile import SimpleUploadedFile
+from PIL import Image, ImageDraw, ImageFont, ImageStat
 
 from cluster_portal.base.templatetags.photos import light
 from cluster_portal.base.uploads.light_copies import LOGO_BYTES
@@ -28,6 +30,16 @@ def test_a_photograph_without_a_small_copy_is_as_light_as_one():
     large, small = resize_photo(photographs.photograph(size=(720, 540)))
     assert small is None
     assert large.size <= SMALL_BYTES
+
+
+def test_the_only_file_of_a_small_picture_of_text_is_not_blurred():
+    random = Random(0)
+    programme = Image.new("L", (700, 700), "white")
+    lines = ["".join(random.choices(ascii_lowercase + " ", k=110)) for _ in range(40)]
+    ImageDraw.Draw(programme).text((0, 0), "\n".join(lines), font=ImageFont.load_default(13))
+    large, _small = resize_photo(SimpleUploadedFile("programme.png", encoded(programme, "PNG")))
+    contrast = ImageStat.Stat(Image.open(large).convert("L")).stddev[0]
+    assert contrast > 0.9 * ImageStat.Stat(programme).stddev[0]
 
 
 def test_a_light_picture_keeps_its_quality_and_even_pure_noise_is_made_to_fit():

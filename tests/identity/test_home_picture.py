@@ -10,6 +10,7 @@ from cluster_portal.identity.models import Identity
 from tests.identity.test_desk import BACKEND, faults, filled_in, page, png, save, stored, upload
 from tests.markup import markup
 from tests.members.figures.factories import YEAR, answer
+from tests.news.pages.factories import page as own_page
 
 pytestmark = pytest.mark.django_db
 
@@ -47,6 +48,11 @@ def test_the_preview_shows_a_chosen_picture_without_storing_it(desk):
     shown = save(desk, "texts", picture=upload(png(40, 30)), picture_alt_lt="Cechas", _preview="home lt")
     assert re.search(r'<img src="data:image/webp;base64,[^"]+" alt="Cechas">', markup(shown))
     assert not Identity.objects.get().picture
+
+
+def test_the_preview_has_the_links_to_the_clusters_own_pages(desk):
+    projects = own_page(linked_from="menu")
+    assert projects.get_absolute_url() in markup(save(desk, "texts", _preview="home lt"))
 
 
 def test_what_is_no_picture_is_refused(desk):

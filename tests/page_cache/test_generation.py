@@ -152,6 +152,16 @@ def test_an_event_makes_another_generation_when_registration_closes_when_it_star
     assert seen[0][1] == seen[1][0]
 
 
+def test_a_new_year_makes_another_generation_because_last_years_news_then_shows_its_year(monkeypatch):
+    new_year = timezone.make_aware(datetime(2031, 1, 1))
+    published_at = new_year - timedelta(days=3)
+    Post.objects.create(slug="a", title_lt="A", body_lt="A", status="published", published_at=published_at)
+    monkeypatch.setattr("django.utils.timezone.now", lambda: new_year - timedelta(milliseconds=1))
+    before = read()
+    monkeypatch.setattr("django.utils.timezone.now", lambda: new_year)
+    assert read() != before
+
+
 def test_changes_at_once_neither_wait_nor_hide_one_another(alfa):
     """Three open transactions commit in a different order than they began. Each commit starts a new generation."""
     others = [psycopg2.connect(database_url(), options="-c lock_timeout=500ms") for _ in range(3)]
