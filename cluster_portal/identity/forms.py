@@ -91,7 +91,7 @@ class IdentityForm(EditForm):
             "short_name_lt": _("At the head of the desk."),
             "official_name_lt": _("On the page about the cluster, if it differs from the name."),
             "formed_on": _("On the page about the cluster."),
-            "contact_person": _("On the page about the cluster."),
+            "contact_person": _("On the home page, “About” and “How to join”, and in the welcome email."),
             "contact_email": _("At the foot of every page."),
             "contact_phone": _("At the foot of every page."),
             "mark": _("Any picture. It stands at the head of every page and document."),

@@ -75,7 +75,7 @@ def test_names_in_use_refuses_the_names_of_other_areas_and_locks_the_table():
     area = Area.objects.earliest("pk")
     names = {"name_lt": area.name_lt.upper(), "name_en": "Something new"}
     with translation.override("en"):
-        assert Area.names_in_use(names) == {"name_lt": "Another area has this name."}
+        assert Area.names_in_use(names) == {"name_lt": "Another interest has this name."}
     assert Area.names_in_use(names, but=area.pk) == {}
     with connection.cursor() as cursor:
         cursor.execute("SELECT mode FROM pg_locks WHERE pid = pg_backend_pid() AND relation = 'members_area'::regclass")

@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import required
 from cluster_portal.base.uploads.pictures import redrawn
+from cluster_portal.base.uploads.redrawing import QUALITY_MIN
 
 # A photograph whose longer side has more pixels than this also gets a small copy.
 SMALL_SIDE = 720
@@ -57,10 +58,20 @@ def resize_photo(upload: UploadedFile) -> PhotoFiles:
     if max(required(width), required(height)) > SMALL_SIDE:
         small = redrawn(large, SMALL_BYTES, SMALL_SIDE, QUALITY)
         return PhotoFiles(ContentFile(large, name=name), ContentFile(small, name=small_copy(name)))
-    # Phones get this file, so it must be as light as a small copy.
     if len(large) > SMALL_BYTES:
-        large = redrawn(large, SMALL_BYTES, SMALL_SIDE, QUALITY)
+        large = _lightened(large)
     return PhotoFiles(ContentFile(large, name=name), None)
+
+
+def _lightened(only_file: bytes) -> bytes:
+    """Return the only file of a small picture, which phones get too, as light as a small copy if it stays sharp.
+
+    It may show text, and there is no large file to read that in. It is therefore never softened.
+    """
+    lightest_sharp = redrawn(only_file, LARGE_BYTES, SMALL_SIDE, QUALITY_MIN)
+    if len(lightest_sharp) > SMALL_BYTES:
+        return lightest_sharp
+    return redrawn(only_file, SMALL_BYTES, SMALL_SIDE, QUALITY)
 
 
 def new_photo_name(width: int, height: int) -> str:
