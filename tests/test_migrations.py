@@ -1,6 +1,7 @@
 """Tests that each new migration declares whether the previous release still works after it."""
 
 from importlib import import_module
+from pathlib import Path
 
 import pytest
 from django.db import models
@@ -29,6 +30,13 @@ def test_a_new_migration_says_whether_the_version_before_works_on_it():
             on_old_tables = [one for one in migration.operations if getattr(one, "model_name", "") not in created]
             breaking = [operation.describe() for operation in on_old_tables if breaks_old_code(operation)]
             assert not (migration.old_code_works and breaking), name
+
+
+def test_sql_loads_the_trigram_library_before_it_fixes_one_of_its_settings():
+    # Otherwise the role that migrates, which is no superuser, is refused unless its session happens to have used it.
+    scripts = [path.read_text() for path in Path(__file__).parent.parent.glob("members/sql/*.sql")]
+    beginnings = [script.partition("SET pg_trgm.")[0] for script in scripts if "SET pg_trgm." in script]
+    assert {"SELECT public.similarity(" in beginning for beginning in beginnings} == {True}
 
 
 @pytest.mark.parametrize(

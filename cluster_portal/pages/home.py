@@ -1,11 +1,10 @@
 """The public home page. The numbers of things that it shows are chosen so that it stays under 300 words."""
 
 import re
-from datetime import date
 from typing import NamedTuple
 
 from django.contrib.auth.decorators import login_not_required
-from django.db.models import Q
+from django.db.models import F, Q
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.text import Truncator, capfirst
@@ -13,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
-from cluster_portal.pages.key_figures import key_figures
+from cluster_portal.pages.key_figures import counted_members, key_figures
 from members.directory.exchange import commonest
 from members.directory.tags import ShownTag, shown_tags
 from members.models import Member
@@ -30,7 +29,7 @@ LOGOS_IN_A_ROW = 6
 POSTS_IN_A_ROW = 3
 # A member's tile is headed by two offers if there are at most this many tiles, and otherwise by one.
 FEW_TILES = 6
-MEMBER_FIELDS = ("name", "slug", "kind", "logo", "offers", "seeks", "employees", "joined_on", "number", "municipality")
+MEMBER_FIELDS = ("name", "slug", "kind", "logo", "offers", "municipality")
 MEMBER_FLAGS = ("is_founder", "is_coordinator", "is_example")
 # A full stop before a small letter or after a single one belongs to an abbreviation, as in "2020 m. balandžio".
 SENTENCE_END = re.compile(r"(?<=\w\w[.!?])\s+(?=[„“\"A-ZĄČĘĖĮŠŲŪŽ])")
@@ -57,9 +56,9 @@ class PostRow(NamedTuple):
 def home(request: HttpRequest) -> HttpResponse:
     """Show the home page: key figures, what members make, the latest posts, and an invitation to join."""
     cluster = identity()
-    members = _members()
+    members = counted_members()
     chips = commonest([member.offers for member in members], [member.seeks for member in members])[:CHIPS_SHOWN]
-    foremost = members[:MEMBERS_SHOWN]
+    foremost = _foremost()
     names = {*chips, *(name for member in foremost for name in member.offers)}
     tags = {tag.value: tag for tag in shown_tags(names)}
     first_sentence = SENTENCE_END.split(cluster.introduction)[0]
@@ -78,15 +77,12 @@ def home(request: HttpRequest) -> HttpResponse:
     return render(request, "pages/home.html", context)
 
 
-def _members() -> list[Member]:
-    """Return the active members. Those with a logo and with offers come first, and among equals the newest."""
+def _foremost() -> list[Member]:
+    """Return the active members to show. Those with a logo and with offers come first, and among equals the newest."""
     members = Member.objects.public().select_related("municipality").only(*MEMBER_FIELDS, *MEMBER_FLAGS, "sort_key")
-
-    def precedence(member: Member) -> tuple[bool, bool, date, int]:
-        """Return the key by which a member ranks. The greatest comes first."""
-        return bool(member.logo), bool(member.offers), member.joined_on or date.min, member.number
-
-    return sorted(members, key=precedence, reverse=True)
+    members = members.alias(lacks_logo=Q(logo=""), lacks_offers=Q(offers=[]))
+    newest = F("joined_on").desc(nulls_last=True)
+    return list(members.order_by("lacks_logo", "lacks_offers", newest, "-number")[:MEMBERS_SHOWN])
 
 
 def _on_the_wall(foremost: list[Member]) -> list[Member]:
@@ -148,7 +144,7 @@ def _posts(request: HttpRequest) -> tuple[list[Post], list[Post], list[Post]]:
 def _rows(events: list[Post], calls: list[Post], news: list[Post]) -> list[PostRow]:
     """Return a row of activities, which are events and calls, and a row of news. Too few of either share one row."""
     activities = [*events[: POSTS_IN_A_ROW - len(calls)], *calls]
-    title = _("Coming events")
+    title = _("Upcoming events")
     if calls:
         title = _("Events and partner searches")
     rows = [PostRow(title, activities, has_activities=True), PostRow(_("News"), news, has_news=True)]

@@ -26,7 +26,23 @@ class PublicFigure(NamedTuple):
     given_by: int | None = None
 
 
-def key_figures(cluster: Identity, members: Sequence[Member]) -> list[PublicFigure]:
+class CountedMember(NamedTuple):
+    """The fields of a member that the home page counts. Whole members take much longer to load."""
+
+    pk: int
+    employees: int | None
+    municipality_id: str | None
+    is_founder: bool
+    offers: list[str]
+    seeks: list[str]
+
+
+def counted_members() -> list[CountedMember]:
+    """Return all the active members, in no order."""
+    return [CountedMember(*row) for row in Member.objects.public().order_by().values_list(*CountedMember._fields)]
+
+
+def key_figures(cluster: Identity, members: Sequence[CountedMember]) -> list[PublicFigure]:
     """Return the figures about the cluster and all its active `members`. Totals of private figures take one query."""
     if not members:
         return []
@@ -47,7 +63,7 @@ def key_figures(cluster: Identity, members: Sequence[Member]) -> list[PublicFigu
     return figures[:FIGURES_MAX]
 
 
-def _public_employees(members: Sequence[Member]) -> PublicFigure | None:
+def _public_employees(members: Sequence[CountedMember]) -> PublicFigure | None:
     """Return the sum of the employees that the members' own pages state, if at least half of them do."""
     stated = [member.employees for member in members if member.employees is not None]
     count = sum(stated)
@@ -59,7 +75,7 @@ def _public_employees(members: Sequence[Member]) -> PublicFigure | None:
     return figure
 
 
-def _municipalities(members: Sequence[Member]) -> PublicFigure | None:
+def _municipalities(members: Sequence[CountedMember]) -> PublicFigure | None:
     """Return the number of municipalities in which members are, if there are several and half the members name one."""
     stated = [member.municipality_id for member in members if member.municipality_id]
     count = len(set(stated))
@@ -68,7 +84,7 @@ def _municipalities(members: Sequence[Member]) -> PublicFigure | None:
     return PublicFigure(write_amount(count), npgettext("key figure", "municipality", "municipalities", count))
 
 
-def _private_employees(total: Total | None, year: int | None, members: Sequence[Member]) -> PublicFigure | None:
+def _private_employees(total: Total | None, year: int | None, members: Sequence[CountedMember]) -> PublicFigure | None:
     """Return the total of the employees in the yearly figures, if it hides the members that keep theirs private.
 
     A reader can subtract the numbers that members state on their pages, so those hide nothing.
@@ -103,7 +119,7 @@ def _rounded(value: int | Decimal) -> Decimal:
     return round(exact, 1 - exact.adjusted())
 
 
-def _beginning(cluster: Identity, members: Sequence[Member]) -> list[PublicFigure]:
+def _beginning(cluster: Identity, members: Sequence[CountedMember]) -> list[PublicFigure]:
     """Return the number of founders, unless they are all the members, and the year in which the cluster was formed."""
     figures = []
     founders = sum(member.is_founder for member in members)

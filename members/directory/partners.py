@@ -4,11 +4,12 @@ from collections.abc import Iterable
 from typing import NamedTuple
 from urllib.parse import quote, urlencode
 
-from django.db.models import QuerySet
+from django.db.models import F, Func, IntegerField, Q, QuerySet
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
 from cluster_portal.base.addresses import address
+from cluster_portal.country.lt.search import array
 from members.directory.tags import ShownTag, join_html, shown_tags
 from members.models import Member, Tag
 
@@ -44,14 +45,14 @@ def partners_of(member: Member, limit: int) -> Partners:
 
     There are at most `limit` different members in all. Those that have the most in common with it come first.
     """
-    others = []
-    if member.offers or member.seeks:
-        others = list(_others([member]))
-    covering = Tag.covering({need for seeker in (member, *others) for need in seeker.seeks})
+    covering = Tag.covering(member.seeks, and_covered_by=member.offers)
+    met = list(_needs_met(list(covering), member.offers, covering))
+    wanted = list({offer for need in member.seeks for offer in covering[need]})
+    fitting = _others([member]).filter(Q(seeks__overlap=met) | Q(offers__overlap=wanted))
+    in_common = _count_among("seeks", met) + _count_among("offers", wanted)
+    others = list(fitting.order_by(in_common.desc(), "sort_key", "pk")[:limit])
     needs = {other: _needs_met(sorted(other.seeks), member.offers, covering) for other in others}
     offers = {other: _offers_wanted(other.offers, member.seeks, covering) for other in others}
-    others = [other for other in others if needs[other] or offers[other]]
-    others = sorted(others, key=lambda other: -len(needs[other]) - len(offers[other]))[:limit]
     tags = _by_name(name for each in (member, *others) for name in (*each.offers, *each.seeks))
     return Partners(
         customers=[_as_partner(other, "seeks", needs[other], tags) for other in others if needs[other]],
@@ -69,10 +70,11 @@ def demand_for(suppliers: list[Member], limit: int) -> Demand:
     offered = sorted({name for supplier in suppliers for name in supplier.offers})
     if not offered:
         return Demand([], "")
-    others = list(_others(suppliers).exclude(seeks=[]).order_by("-updated_at", "pk"))
-    covering = Tag.covering({need for other in others for need in other.seeks})
-    needs = {other: _needs_met(sorted(other.seeks), offered, covering) for other in others}
-    seekers = sorted((other for other in others if needs[other]), key=lambda seeker: -len(needs[seeker]))
+    covering = Tag.covering([], and_covered_by=offered)
+    met = list(_needs_met(list(covering), offered, covering))
+    fitting = _others(suppliers).filter(seeks__overlap=met)
+    seekers = list(fitting.order_by(_count_among("seeks", met).desc(), "-updated_at", "pk"))
+    needs = {seeker: _needs_met(sorted(seeker.seeks), offered, covering) for seeker in seekers}
     sought = sorted({need for seeker in seekers for need in needs[seeker]})
     tags = _by_name([*sought, *offered])
     partners = [_as_partner(seeker, "seeks", needs[seeker], tags) for seeker in seekers[:limit]]
@@ -98,9 +100,20 @@ def _others(members: list[Member]) -> QuerySet[Member]:
     return others.only("name", "slug", "logo", "takes_messages", "offers", "seeks")
 
 
+def _count_among(side: str, names: list[str]) -> Func:
+    """Return an SQL expression for how many of a member's "offers" or "seeks", as `side` says, are among the names."""
+    in_both = Func(
+        Func(F(side), function="unnest"),
+        Func(array(names), function="unnest"),
+        template="ARRAY(SELECT %(expressions)s)",
+        arg_joiner=" INTERSECT SELECT ",
+    )
+    return Func(in_both, function="cardinality", output_field=IntegerField())
+
+
 def _needs_met(needs: list[str], offers: list[str], covering: dict[str, set[str]]) -> _Fits:
     """Return each of the needs that one of the offers covers, with the offers that do."""
-    fits = {need: [offer for offer in offers if offer in covering[need]] for need in needs}
+    fits = {need: [offer for offer in offers if offer in covering.get(need, ())] for need in needs}
     return {need: fitting for need, fitting in fits.items() if fitting}
 
 

@@ -98,10 +98,6 @@ class MemberQuerySet(SearchQuerySet):
         """Return the members with an offer that covers any of these names, which need not be tags."""
         return self.filter(offers__overlap=_Offers(array(list(names)), function="offers_covering"))
 
-    def in_groups(self, slugs: Iterable[str]) -> Self:
-        """Return the members with an offer that covers a term of any of the groups with these slugs."""
-        return self.filter(offers__overlap=OffersInGroups(array(list(slugs))))
-
     def founders(self) -> Self:
         """Return the active founders."""
         return self.public().filter(is_founder=True)

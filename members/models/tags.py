@@ -149,18 +149,31 @@ class Tag(models.Model):
         return {tag.typed: tag for tag in cls.objects.raw(query, [words])}
 
     @staticmethod
-    def covering(names: Iterable[str]) -> dict[str, set[str]]:
+    def covering(names: Iterable[str], *, and_covered_by: Iterable[str] = ()) -> dict[str, set[str]]:
         """Return a dictionary from each of the sought `names` to the offers that cover it, in one query.
 
-        The offers are Lithuanian names, as in `Member.offers`. A sought name need not be a tag.
+        The offers are Lithuanian names, as in `Member.offers`. A sought name need not be a tag. The dictionary also has
+        at least every tag that one of the offers `and_covered_by` covers.
         """
         names = list(names)
-        if not names:
+        offers = list(and_covered_by)
+        if not names and not offers:
             return {}
+        # A tag can mean a covered one only if it has all the stems of one of its names. `covering` then decides.
+        query = """
+            SELECT sought, array_agg(offer) FROM covering(%s::text[] || ARRAY(
+                SELECT DISTINCT need.name_lt::text FROM members_tag AS offer
+                    JOIN members_tagcoverage AS coverage ON coverage.tag_id = offer.id
+                    JOIN members_tagname AS covered ON covered.tag_id = ANY (coverage.covers)
+                    JOIN members_tagname AS alike ON alike.stems @> covered.stems
+                    JOIN members_tag AS need ON need.id = alike.tag_id
+                WHERE offer.name_lt = ANY (%s::text[]) AND (need.group_id IS NULL OR need.id = covered.tag_id)
+            )) GROUP BY sought
+        """
         with connection.cursor() as cursor:
-            cursor.execute("SELECT sought, array_agg(offer) FROM covering(%s::text[]) GROUP BY sought", [names])
-            offers = dict(cursor.fetchall())
-        return {name: set(offers.get(name, ())) for name in names}
+            cursor.execute(query, [names, offers])
+            found = {sought: set(covering) for sought, covering in cursor.fetchall()}
+        return {name: set() for name in names} | found
 
     @staticmethod
     def found_by(words: list[str], offers: Iterable[str]) -> dict[str, set[str]]:
@@ -248,7 +261,8 @@ class Tag(models.Model):
             self.group_id = self.group_id or tag.group_id
             self.broader = list(dict.fromkeys([*self.broader, *tag.broader]))
             self.related = list(dict.fromkeys([*self.related, *tag.related]))
-        self.is_placed_by_hand = self.group_id is not None
+        if self.group_id or self.broader:
+            self.is_placed_by_hand = True
         self.save()
         Member.objects.rewrite_tags([self.name_lt, *(tag.name_lt for tag in merged)])
         Tag.objects.filter(pk__in=[tag.pk for tag in merged]).delete()

@@ -34,10 +34,25 @@ BEGIN
              ELSE '''=%1$s'' | ''%1$s'':*' END, shape)::tsquery;
 END $$;
 
+-- Whether a bare word is in the name of an active member, or in that of a municipality.
+CREATE FUNCTION is_proper_name(word text) RETURNS boolean LANGUAGE plpgsql STABLE
+AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM public.members_member WHERE search_vector @@ format('%L:A', word)::tsquery AND status = 'active'
+    ) OR EXISTS (
+        SELECT FROM public.members_municipality
+        WHERE word = ANY (string_to_array(public.bare(name_lt || ' ' || name_en), ' ')));
+END $$;
+
+-- Only a superuser may fix a setting of an extension in a function before the extension's library is loaded.
+SELECT public.similarity('a', 'a');
+
 -- The words to search for: those typed where `source` has rows with all of them; otherwise each typo is replaced by the
--- nearest word that some row has: one slip in 6 to 8 letters, two in more (see `slips`). A word is no typo if a row or
--- the vocabulary has it, or if it has a digit. A slip in a shorter word or in the first letter mostly gives another
--- word, as with "chair" and "chain", or "milling" and "filling". `seen` tells which rows of `source` are public.
+-- nearest word that some row has: one slip in 4 to 8 letters, two in more (see `slips`). A word is no typo if a row or
+-- the vocabulary has it. A slip in under 6 letters, in the first letter or beside a digit mostly gives another word, as
+-- with "chair" and "chain", or "milling" and "filling", so such a slip is corrected only into a proper name.
+-- `seen` tells which rows of `source` are public.
 CREATE OR REPLACE FUNCTION corrected_words(words text[], source text, seen text) RETURNS text[] LANGUAGE plpgsql STABLE
 SET pg_trgm.similarity_threshold = 0.2
 -- Whether a row exists is asked of the GIN index (a bitmap); the planner would scan all the rows for the first.
@@ -54,6 +69,7 @@ DECLARE
     glued text;
     allowed integer;
     query tsquery;
+    is_plain_slip boolean;
     found boolean;
     answer text[] := '{}';
 BEGIN
@@ -74,7 +90,7 @@ BEGIN
         allowed := CASE WHEN length(shape) < 9 THEN 1 ELSE 2 END;
         query := public.member_word_query(word);
         EXECUTE known_to INTO found USING query;
-        IF NOT found AND shape ~ '^[[:alpha:]]{6,40}$' AND NOT EXISTS (
+        IF NOT found AND shape ~ '^[[:alnum:]]{4,40}$' AND shape ~ '[[:alpha:]]' AND NOT EXISTS (
             SELECT FROM public.members_tagcoverage JOIN public.members_tag AS term ON term.id = tag_id
             WHERE term.group_id IS NOT NULL AND search_vector @@ query
         ) THEN
@@ -82,9 +98,10 @@ BEGIN
                 SELECT candidate.word FROM public.members_searchword AS candidate,
                     LATERAL (SELECT public.slips(shape, candidate.word) AS slips) AS counted
                 WHERE candidate.word OPERATOR(public.%) shape AND counted.slips <= allowed + 0.5
-                    AND left(shape, 1) IN (left(candidate.word, 1), substr(candidate.word, 2, 1))
                 ORDER BY counted.slips, left(candidate.word, 1) <> left(shape, 1), candidate.word LIMIT 20
             LOOP
+                is_plain_slip := shape ~ '^[[:alpha:]]{6,}$' AND left(shape, 1) IN (left(near, 1), substr(near, 2, 1));
+                CONTINUE WHEN NOT is_plain_slip AND NOT public.is_proper_name(near);
                 EXECUTE known_to INTO found USING public.member_word_query(near);
                 IF found THEN
                     word := near;

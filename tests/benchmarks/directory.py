@@ -18,13 +18,14 @@ MEMBERS = ("founded", "small", "usual")
 DIRECTORY = "/nariai/"
 SAMPLE = 20  # This many member pages are requested in turn.
 PORTAL, REFERENCE, HELLO = "cluster_portal.wsgi", "tests.benchmarks.reference", "tests.benchmarks.hello"
+TYPOS = ("aedylis", "edilis")  # The search corrects both to "aedilis".
 
 # Each entry is (name, search words, highest allowed ratio of the median time to that in a small directory). Every
 # search has results in a directory of any size.
 SEARCHES = (
     ("a word that matches few", ("aedilis", "prezicika", "proftools"), 2),
     ("a word that matches most", ("veikla", "pavyzdinė", "organizacija"), 3),
-    ("a word with a typo", ("aidylis", "aetylis"), 10),
+    ("a word with a typo", TYPOS, 10),
 )
 
 # The queries of these (name, path) pages are counted at every directory size.

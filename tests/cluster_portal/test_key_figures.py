@@ -6,8 +6,7 @@ import pytest
 from django.utils import translation
 
 from cluster_portal.identity.models import Identity
-from cluster_portal.pages.key_figures import key_figures
-from members.models import Member
+from cluster_portal.pages.key_figures import counted_members, key_figures
 from tests.members.figures.factories import YEAR, answer, member
 
 pytestmark = pytest.mark.django_db
@@ -15,7 +14,7 @@ pytestmark = pytest.mark.django_db
 
 def shown(language: str = "en", **cluster) -> list[tuple]:
     with translation.override(language):
-        return [tuple(figure) for figure in key_figures(Identity(**cluster), list(Member.objects.public()))]
+        return [tuple(figure) for figure in key_figures(Identity(**cluster), counted_members())]
 
 
 def test_a_cluster_of_which_little_is_known_shows_its_beginning():

@@ -124,7 +124,6 @@ def test_groups_count_each_active_member_once():
     factories.member("A", offers=["plieno tekinimas", "frezavimas"], seeks=["plokštės"])
     factories.member("B", offers=["plokštės"], status="former")
     assert [(group.slug, group.member_count) for group in TagGroup.objects.with_members()] == [("metalas", 1)]
-    assert [member.name for member in Member.objects.in_groups(["mediena", "nėra"])] == ["B"]
     assert "plieno tekinimas" in TagGroup.objects.with_offers().get(slug="metalas").offers
 
 

@@ -1,6 +1,7 @@
 """Tests of browsing the directory by group, and of matching offers with needs by what the offers cover."""
 
 import json
+from unittest.mock import patch
 
 import pytest
 
@@ -70,6 +71,14 @@ def test_a_narrower_offer_meets_a_broader_need_and_says_how(members):
         ("Alfa", "CNC frezavimas (mechaninis apdirbimas)"),
         ("Beta", "mechaninis apdirbimas"),
     ]
+
+
+def test_a_need_in_other_words_is_met_and_only_the_partners_that_are_shown_are_loaded(members):
+    factories.member("Zeta", seeks=["frezavimo CNC darbai", "dažymas milteliais", "žvakės"])
+    with patch.object(Member, "from_db", wraps=Member.from_db) as loading:
+        [partner] = partners_of(members["Alfa"], 1).customers
+    assert (partner.member.name, loading.call_count) == ("Zeta", 1)
+    assert "frezavimo CNC darbai (CNC frezavimas)" in partner.shared_tags
 
 
 def test_the_table_names_a_supplier_with_the_offer_that_covers_the_need(client, members):

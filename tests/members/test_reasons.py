@@ -7,6 +7,7 @@ import pytest
 from members.models import Area, Member
 from news.models import Post
 from tests import factories
+from tests.benchmarks.directory import TYPOS
 from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -109,6 +110,23 @@ def test_a_real_word_is_not_corrected_into_another(vocabulary):
     for word in ("chair", "billing", "turning", "iso9002"):
         assert Member.objects.corrected([word]) == [word]
     assert Member.objects.corrected(["castnigs"]) == ["castings"]
+
+
+def test_any_slip_in_the_name_of_a_member_or_a_town_is_corrected(vocabulary):
+    factories.member("Aedilis", municipality_id="LT-15")
+    for name in ("Kopa", "Forma3D"):
+        factories.member(name)
+    factories.member("Zenit", status="suspended")
+    factories.member("Kita", summary_lt="Zenit.")
+    meant = {"edilis": "aedilis", "kopz": "kopa", "kanas": "kaunas", "gaunas": "kaunas", "firma3d": "forma3d"}
+    assert {typed: Member.objects.corrected([typed])[0] for typed in meant} == meant
+    assert Member.objects.corrected(["zenyt"]) == ["zenyt"]
+
+
+@pytest.mark.parametrize("typed", TYPOS)
+def test_the_benchmark_times_corrections_that_succeed(typed):
+    factories.member("Aedilis")
+    assert Member.objects.corrected([typed]) == ["aedilis"]
 
 
 def test_a_near_match_needs_a_reason_in_what_the_member_makes(client):

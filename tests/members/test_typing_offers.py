@@ -123,4 +123,4 @@ def test_the_coordinator_places_a_tag_under_terms_and_in_a_group(client, coordin
     group = TagGroup.objects.last()
     assert client.post(page, form | {"broader": "milling", "group": group.pk}).status_code == 302
     assert found("machining") == ["Alfa"]
-    assert [member.name for member in Member.objects.in_groups([group.slug])] == ["Alfa"]
+    assert "varpų liežuviai" in TagGroup.objects.with_offers().get(pk=group.pk).offers

@@ -140,6 +140,15 @@ def test_an_upgrade_undoes_no_earlier_merge():
     assert (english()["tekinimas"], offering("milling")) == ("turning", ["A"])
 
 
+def test_an_upgrade_keeps_the_place_that_the_coordinator_gave_a_tag_before_merging_it():
+    upgrade()
+    factories.member("A", offers=["velenai", "ašys"])
+    tag("velenai").place(None, [tag("tekinimas")])
+    tag("velenai").absorb(Tag.objects.filter(name_lt="ašys"))
+    upgrade()
+    assert offering("turning") == ["A"]
+
+
 def test_a_later_upgrade_adds_what_is_new_and_keeps_every_edit(default_file):
     upgrade()
     tag("tekinimas").absorb(Tag.objects.filter(name_lt="frezavimas"))
