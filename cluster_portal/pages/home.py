@@ -11,6 +11,7 @@ from django.utils.text import Truncator, capfirst
 from django.utils.translation import gettext as _
 
 from cluster_portal.identity.current import identity
+from cluster_portal.identity.templatetags.cluster import lines
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.pages.key_figures import counted_members, key_figures
 from members.directory.exchange import commonest
@@ -72,7 +73,7 @@ def home(request: HttpRequest) -> HttpResponse:
         "member_tiles": _tiles(foremost, tags),
         "tiles_show_offers": 2 * sum(bool(member.offers) for member in foremost) > len(foremost),
         "rows": _rows(*_posts(request)),
-        "benefits": [line for line in cluster.benefits.splitlines() if line.strip()][:BENEFITS_SHOWN],
+        "benefits": lines(cluster.benefits)[:BENEFITS_SHOWN],
     }
     return render(request, "pages/home.html", context)
 

@@ -58,7 +58,6 @@ class TagPlaceForm(TagForm):
     class Meta:
         model = Tag
         fields = ["name_lt", "name_en", "group", "broader"]
-        labels = {"group": _("Group")}
         help_texts = {"group": _("A tag with a group joins the vocabulary. Visitors find it in that group.")}
 
     def clean_broader(self) -> list[str]:
@@ -118,7 +117,7 @@ class TagAdmin(DeskAdmin):
     purpose = _("What members offer and look for: names, and merging those that mean the same")
     form = TagForm
     list_title = _("Tags")
-    change_title = _("Names of the tag")
+    change_title = _("Edit the tag")
     list_display = ["name_lt", "name_en", "group_name", "members_with"]
     list_select_related = ["group"]
     list_editable = ["name_en"]
@@ -146,7 +145,7 @@ class TagAdmin(DeskAdmin):
         count = members.annotate(group=models.Value(1)).values("group").annotate(total=models.Count("pk"))
         return super().get_queryset(request).annotate(number=models.Subquery(count.values("total")))
 
-    @admin.display(description=_("Group"), ordering="group__position")
+    @admin.display(description=_("group"), ordering="group__position")
     def group_name(self, tag: Tag) -> str:
         """Return the name of the tag's group, or an empty string for a tag outside the vocabulary."""
         return str(tag.group or "")
@@ -159,8 +158,13 @@ class TagAdmin(DeskAdmin):
     def save_model(self, request: HttpRequest, obj: Tag, form: forms.ModelForm, change: bool) -> None:
         """Save the tag's names and its place in the vocabulary, and update the members that use the tag."""
         obj.rename(obj.name_lt, obj.name_en)
-        if {"group", "broader"} & set(form.changed_data):
-            obj.place(obj.group, Tag.meant_by(obj.broader).values())
+        if not {"group", "broader"} & set(form.changed_data):
+            return
+        broader = set(Tag.meant_by(obj.broader).values())
+        if obj.group and not form.initial["group"]:
+            # A term covers only its broader terms, so the tag would lose those that it has covered by its wording.
+            broader.update(obj.covered_terms())
+        obj.place(obj.group, sorted(broader, key=lambda term: term.sort_key))
 
     def get_form(
         self, request: HttpRequest, obj: Tag | None = None, change: bool = False, **kwargs: Any

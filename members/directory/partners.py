@@ -1,5 +1,6 @@
 """Members that could work together, because an offer of one covers a need of the other (`Tag.covering`)."""
 
+from collections import defaultdict
 from collections.abc import Iterable
 from typing import NamedTuple
 from urllib.parse import quote, urlencode
@@ -130,13 +131,19 @@ def _by_name(names: Iterable[str]) -> dict[str, ShownTag]:
 
 def _as_partner(member: Member, side: str, fits: _Fits, tags: dict[str, ShownTag]) -> Partner:
     """Return the member as a partner that has the keys of `fits` among its "offers" or its "seeks", as `side` says."""
-    reasons = []
+    exact = [tags[name] for name, counterparts in fits.items() if name in counterparts]
+    # Tags that fit the same counterparts share one pair of brackets.
+    by_counterparts: dict[tuple[str, ...], list[ShownTag]] = defaultdict(list)
     for name, counterparts in fits.items():
-        reason = tags[name].html
         if name not in counterparts:
-            reason = format_html("{} ({})", reason, join_html(tags[counterpart] for counterpart in counterparts))
-        reasons.append((reason,))
-    return Partner(member, format_html_join(", ", "{}", reasons), write_url(member, side, list(fits)))
+            by_counterparts[tuple(counterparts)].append(tags[name])
+    reasons = []
+    if exact:
+        reasons.append(join_html(exact))
+    for names, fitting in by_counterparts.items():
+        reasons.append(format_html("{} ({})", join_html(fitting), join_html(tags[name] for name in names)))
+    shared_tags = format_html_join("; ", "{}", ([reason] for reason in reasons))
+    return Partner(member, shared_tags, write_url(member, side, list(fits)))
 
 
 def _tags_query(side: str, names: list[str]) -> str:

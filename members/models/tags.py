@@ -107,7 +107,9 @@ class Tag(models.Model):
     name_lt = LineField(_("name (Lithuanian)"), max_length=TAG_LENGTH, unique=True)
     name_en = LineField(_("name (English)"), max_length=TAG_LENGTH, blank=True)
     sort_key = sort_key_field("name_lt")
-    group = models.ForeignKey(TagGroup, models.SET_NULL, null=True, blank=True, related_name="terms")
+    group = models.ForeignKey(
+        TagGroup, models.SET_NULL, null=True, blank=True, related_name="terms", verbose_name=_("group")
+    )
     # Whoever offers this tag also offers the terms with these names. Names follow renames and merges, as aliases do.
     broader = ArrayField(LineField(max_length=TAG_LENGTH), blank=True, default=list, db_default=[])
     # These wordings find the tag in a search, and an offer that contains one covers it. They replace nothing.

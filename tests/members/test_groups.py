@@ -73,6 +73,12 @@ def test_a_narrower_offer_meets_a_broader_need_and_says_how(members):
     ]
 
 
+def test_offers_that_meet_the_same_need_name_it_once(vocabulary):
+    factories.member(offers=["CNC frezavimas", "mechaninis apdirbimas", "tekinimas"])
+    [supplier] = partners_of(factories.member(seeks=["mechaninis apdirbimas"]), 5).suppliers
+    assert supplier.shared_tags == "mechaninis apdirbimas; CNC frezavimas, tekinimas (mechaninis apdirbimas)"
+
+
 def test_a_need_in_other_words_is_met_and_only_the_partners_that_are_shown_are_loaded(members):
     factories.member("Zeta", seeks=["frezavimo CNC darbai", "dažymas milteliais", "žvakės"])
     with patch.object(Member, "from_db", wraps=Member.from_db) as loading:

@@ -114,13 +114,13 @@ def test_what_stays_untranslated_is_housekeeping(client, coordinator):
 
 
 def test_the_coordinator_places_a_tag_under_terms_and_in_a_group(client, coordinator, vocabulary):
-    factories.member("Alfa", offers=["varpų liežuviai"])
+    factories.member("Alfa", offers=["varpų tekinimas"])
     client.force_login(coordinator)
-    page = reverse("admin:members_tag_change", args=[Tag.objects.get(name_lt="varpų liežuviai").pk])
+    page = reverse("admin:members_tag_change", args=[Tag.objects.get(name_lt="varpų tekinimas").pk])
     form = filled_in(client.get(page), "name_lt")
     assert "Žodyne nėra termino „varpai“" in client.post(page, form | {"broader": "milling, varpai"}).text
 
     group = TagGroup.objects.last()
     assert client.post(page, form | {"broader": "milling", "group": group.pk}).status_code == 302
-    assert found("machining") == ["Alfa"]
-    assert "varpų liežuviai" in TagGroup.objects.with_offers().get(pk=group.pk).offers
+    assert found("milling") == found("turning") == ["Alfa"]
+    assert "varpų tekinimas" in TagGroup.objects.with_offers().get(pk=group.pk).offers

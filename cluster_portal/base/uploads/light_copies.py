@@ -46,7 +46,7 @@ def _light_logo(name: str) -> bytes:
     return webp_within(on_white, LOGO_BYTES, QUALITY)
 
 
-@lru_cache(maxsize=64)
+@lru_cache(maxsize=512)
 def _light_photo(name: str) -> bytes:
     """Return the stored small copy of a photograph within the bytes that a new one may have."""
     return webp_within(_decoded(name), SMALL_BYTES, QUALITY)
