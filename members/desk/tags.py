@@ -11,7 +11,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.forms.editing import EditForm, RecordRows
+from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Member, Tag
@@ -29,7 +29,7 @@ class MemberCount(TypedDict):
 
 
 class TagForm(EditForm):
-    """The form for a tag's names. It rejects a new name that another tag has, because those tags should be merged."""
+    """The form for a tag's names. Tags with the same Lithuanian name should be merged instead."""
 
     class Meta:
         model = Tag
@@ -37,13 +37,13 @@ class TagForm(EditForm):
 
     prompts = {"name_lt": _("Enter the name in Lithuanian.")}
 
-    def clean(self) -> dict[str, Any]:
-        """Refuse a changed name that another tag has. A member or the vocabulary may have given two tags one name."""
-        cleaned = super().clean() or {}
-        names = [cleaned[name] for name in ("name_lt", "name_en") if name in self.changed_data and cleaned.get(name)]
-        if any(tag.pk != self.instance.pk for tag in Tag.meant_by(names).values()):
+    def clean_name_lt(self) -> str:
+        """Refuse a changed name that another tag has. Two wordings may well share their English name."""
+        name: str = self.cleaned_data["name_lt"]
+        other = Tag.meant_by([name]).get(name)
+        if "name_lt" in self.changed_data and other and other != self.instance:
             raise forms.ValidationError(_("Another tag already has this name: merge the two in the list."))
-        return cleaned
+        return name
 
 
 class TagPlaceForm(TagForm):
@@ -73,18 +73,6 @@ class TagPlaceForm(TagForm):
                     _("The vocabulary has no term “%(name)s”. Choose one of the suggestions."), params={"name": name}
                 )
         return names
-
-
-class TagFormSet(RecordRows):
-    """The formset for one page of the tag list. It rejects giving the same English name to two tags."""
-
-    def clean(self) -> None:
-        """Refuse giving the same English name to two tags on the page."""
-        super().clean()
-        english_names = [form.cleaned_data.get("name_en") for form in self.forms if form.has_changed()]
-        names = [name.casefold() for name in english_names if name]
-        if len(set(names)) < len(names):
-            raise forms.ValidationError(_("Two tags cannot have the same name: merge the two in the list."))
 
 
 class UsedFilter(admin.SimpleListFilter):
@@ -171,10 +159,6 @@ class TagAdmin(DeskAdmin):
     ) -> type[forms.ModelForm]:
         """Return the form of a tag's own page. The list's rows use the shorter `form`."""
         return super().get_form(request, obj, change, form=TagPlaceForm, **kwargs)
-
-    def get_changelist_formset(self, request: HttpRequest, **kwargs: Any) -> type[forms.BaseModelFormSet]:
-        """Validate the list's editable rows with `TagFormSet`, which refuses duplicate English names."""
-        return super().get_changelist_formset(request, formset=TagFormSet, **kwargs)
 
     @admin.action(description=_("Merge the chosen tags into one"), permissions=["change"])
     def merge(self, request: HttpRequest, queryset: models.QuerySet) -> HttpResponse | None:

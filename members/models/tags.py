@@ -235,18 +235,20 @@ class Tag(models.Model):
 
     @transaction.atomic
     def rename(self, name_lt: str, name_en: str) -> None:
-        """Rename the tag, also in every member that uses it. The old names remain as aliases."""
+        """Rename the tag, also in every member that uses it. The old names remain as aliases.
+
+        An English name that another tag has is shown and searched, but typing it still gives that other tag.
+        """
         # Wait for transactions that are saving a member: they may be adding the same names.
         lock_table(Member)
-        old = Tag.objects.select_for_update().get(pk=self.pk)
+        old = Tag.objects.select_for_update().get(pk=self.pk).name_lt
         self.name_lt = name_lt
         self.name_en = name_en
         self.save(update_fields=["name_lt", "name_en"])
         self.known_as(name_lt)
-        # An unchanged English name may be one that another tag had first, and it keeps meaning that tag.
-        if name_en != old.name_en:
+        if not TagName.objects.filter(key=tag_key(name_en)).exists():
             self.known_as(name_en)
-        Member.objects.rewrite_tags([old.name_lt])
+        Member.objects.rewrite_tags([old])
 
     @transaction.atomic
     def absorb(self, others: "models.QuerySet[Tag]") -> None:

@@ -22,7 +22,7 @@ from members.models.tags import join_tags, split_tags
 from members.organisation.english_names import EnglishNameField, field_name
 from members.organisation.history import revisions
 from members.organisation.logo import LogoField, LogoInput
-from members.vocabulary.english import name_in_english, nameable_by
+from members.vocabulary.english import nameable_by
 
 TAGS_MAX = 12
 
@@ -229,7 +229,7 @@ class ProfileForm(MemberForm):
         """Save the member, and the English names that were entered."""
         for name, field in self.english_names.items():
             if name in self.changed_data and self.cleaned_data[name]:
-                name_in_english(field.tag, self.cleaned_data[name])
+                field.tag.rename(field.tag.name_lt, self.cleaned_data[name])
         return super().save(commit)
 
 

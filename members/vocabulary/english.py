@@ -2,8 +2,7 @@
 
 from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery
 
-from members.models import Member, Tag, TagName
-from members.models.tags import tag_key
+from members.models import Member, Tag
 
 
 def uses_outer_tag() -> Q:
@@ -33,14 +32,3 @@ def nameable_by(member: Member) -> list[Tag]:
     is_its_own = Q(group=None) & ~Exists(others)
     tags = Tag.objects.filter(Q(name_en="") | is_its_own, name_lt__in=names)
     return sorted(tags, key=lambda tag: names.index(tag.name_lt))
-
-
-def name_in_english(tag: Tag, name: str) -> None:
-    """Give the tag the English name that a member typed. The caller must hold the lock on the members table.
-
-    If the name belongs to another tag, such as "milling", it is shown and searched, but keeps meaning that other tag.
-    """
-    tag.name_en = name
-    tag.save(update_fields=["name_en"])
-    if not TagName.objects.filter(key=tag_key(name)).exists():
-        tag.known_as(name)

@@ -131,14 +131,19 @@ def test_english_names_are_filled_in_on_the_list_of_those_without(desk):
         named = {f"form-{row}-name_en": name for row, name in enumerate(names)}
         return desk.post(address, {**form, **named}, follow=True).content.decode()
 
-    assert "Dvi žymos negali vadintis vienodai" in save("optics", "Optics", "")
-    assert "Taip jau vadinasi kita žyma" in save("Lamps", "", "")
-    assert Tag.objects.filter(name_en="").count() == 3
     assert "Išsaugota (žymos): 2 įrašai." in save("optics", "steel", "")
     assert [member.name for member in Member.objects.search("optics")] == ["C"]
     factories.member("D", seeks=["Steel"])
     assert tags("D") == ([], ["plienas"])
     assert desk.get("/en/members/?q=steel").content.decode().count("steel") > 1
+
+
+def test_two_wordings_may_share_an_english_name_which_keeps_meaning_the_first(desk):
+    Tag.objects.get(name_lt="lempos").rename("lempos", "lamps")
+    address = reverse("admin:members_tag_change", args=[Tag.objects.get(name_lt="šviestuvai").pk])
+    assert desk.post(address, {"name_lt": "šviestuvai", "name_en": "lamps"}).status_code == 302
+    assert [member.name for member in Member.objects.search("lamps")] == ["A", "B"]
+    assert Tag.meant_by(["lamps"])["lamps"].name_lt == "lempos"
 
 
 def test_the_coordinator_merges_after_seeing_what_happens(desk):
