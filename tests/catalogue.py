@@ -148,7 +148,7 @@ def lithuanian_synonyms(data: dict[str, Any]) -> Iterator[tuple[str, str]]:
     These lists mix both languages, so an entry counts as Lithuanian by its letters or by the ending of a word.
     """
     for key, term in data.get("terms", {}).items():
-        for text in term.get("same", []) + term.get("related", []):
+        for text in " = ".join(term.get("same", []) + term.get("related", [])).split(" = "):
             if LITHUANIAN_LETTER.search(text) or LITHUANIAN_ENDING.search(text):
                 yield f"terms.{key}", text
 

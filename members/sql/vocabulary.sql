@@ -48,12 +48,28 @@ BEGIN
         SELECT coalesce(string_agg(name, ' ' ORDER BY name), '') FROM (
             -- Of a name and its alias, the one with diacritics is kept.
             SELECT DISTINCT ON (public.tag_key(name)) name FROM (
-                SELECT unnest(ARRAY[name_lt, name_en] || CASE WHEN with_related THEN related END)
-                FROM public.members_tag WHERE id = ANY (tags)
+                SELECT unnest(ARRAY[name_lt, name_en]) FROM public.members_tag WHERE id = ANY (tags)
+                UNION ALL
+                -- The kinds among the related entries are left to `kind_words`.
+                SELECT entry FROM public.members_tag, unnest(related) AS entry
+                WHERE with_related AND id = ANY (tags) AND entry NOT LIKE '% = %'
                 UNION ALL
                 SELECT key FROM public.members_tagname WHERE tag_id = ANY (tags)
             ) AS called (name) ORDER BY public.tag_key(name), octet_length(name) DESC, name
         ) AS once);
+END $$;
+
+-- The kinds of these terms that a tag names, as one text. A kind is a related entry with several wordings, such as
+-- "varis = copper". Its words find only the tags that contain one of them, because copper is not brass.
+CREATE FUNCTION kind_words(tag members_tag, terms bigint[]) RETURNS text LANGUAGE plpgsql STABLE
+AS $$
+DECLARE
+    typed text[] := public.name_stems(tag.name_lt);
+BEGIN
+    RETURN (
+        SELECT string_agg(DISTINCT kind, ' ' ORDER BY kind)
+        FROM public.members_tag AS term, unnest(term.related) AS kind, string_to_table(kind, ' = ') AS wording
+        WHERE term.id = ANY (terms) AND kind LIKE '% = %' AND public.name_stems(wording) <@ typed);
 END $$;
 
 -- Bring the coverage up to date after these tags or their names have changed, and then the members that it concerns.
@@ -75,7 +91,8 @@ BEGIN
         AND NOT EXISTS (SELECT FROM public.members_tagname WHERE tag_id = coverage.tag_id);
     WITH written AS (
         INSERT INTO public.members_tagcoverage (tag_id, covers, direct_words, all_words)
-            SELECT tag.id, covers, public.tag_words(named, false), public.tag_words(covers, true)
+            SELECT tag.id, covers, concat_ws(' ', public.tag_words(named, false), public.kind_words(tag, covers)),
+                public.tag_words(covers, true)
             FROM public.members_tag AS tag, public.named_tags(tag) AS named, public.with_broader(named) AS covers
             WHERE tag.id = ANY (affected) AND EXISTS (SELECT FROM public.members_tagname WHERE tag_id = tag.id)
             EXCEPT

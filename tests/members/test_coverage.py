@@ -24,7 +24,7 @@ name_lt = "CNC frezavimas"
 name_en = "CNC milling"
 same = ["frezavimas programinėmis staklėmis"]
 broader = ["frezavimas"]
-related = ["spindle"]
+related = ["spindle", "sparnuotės = impellers", "korpusai = housings"]
 """
 
 
@@ -78,6 +78,15 @@ def test_search_finds_an_offer_by_every_word_of_what_it_covers_also_with_a_typo(
     factories.member("B", offers=["medienos frezavimas"])
     queries = ["milling", "machining", "spindles", "programinės staklės", "machinning", "spindel"]
     assert {query: found(query) for query in queries} == {query: ["A"] for query in queries}
+
+
+def test_the_words_of_a_kind_find_only_the_offers_that_name_that_kind():
+    factories.member("A", offers=["sparnuočių gamyba"])
+    factories.member("B", offers=["gearbox housings"])
+    factories.member("C", offers=["CNC frezavimas"])
+    assert found("impellers") == ["A"]
+    assert found("korpusai") == ["B"]
+    assert sorted(found("milling")) == ["A", "B", "C"]
 
 
 @pytest.mark.parametrize("query", ["machining", "mechaninis apdirbimas"])

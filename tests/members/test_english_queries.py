@@ -28,6 +28,9 @@ OFFERS = {
     "Sigma": ["prekių sandėliavimas"],
     "Tau": ["taikomieji moksliniai tyrimai", "dirbtinio intelekto sprendimai"],
     "Ipsilon": ["kontraktinė gamyba"],
+    "Fi": ["žalvario detalių gamyba", "minkšti baldai"],
+    "Chi": ["gatvių apšvietimas", "siurblių remontas"],
+    "Psi": ["knygų spausdinimas"],
     "Omega": ["nestandartinių įrenginių gamyba", "pramoninių robotų programavimas"],
 }
 
@@ -85,13 +88,21 @@ FOUND = {
     "custom machinery": "Omega",
     "robot integrator": "Omega",
     "automation": "Omega",
+    "mold maker": "Lambda",
+    "brass parts": "Fi",
+    "upholstered furniture": "Fi",
+    "street lighting": "Chi",
+    "pump repair": "Chi",
+    "printing": "Psi",
+    "printed circuit board assembly": "Niu",
     # Somebody offers a term that is close to each of these, but nobody offers the thing itself.
     "CNC turning": "",
     "MIG welding": "",
     "plasma cutting": "",
     "iron casting": "",
     "anodizing": "",
-    "furniture": "",
+    "office furniture": "",
+    "copper": "",
 }
 
 

@@ -72,7 +72,7 @@ GENERAL_WORD = re.compile(
 )
 # Words that say little about what is wanted. They are dropped if nothing has them together with the other words.
 VAGUE_WORD = re.compile(
-    r"(part|product|component|solution|work|system)s?|custom|industrial|precision|manufacturing|production|"
+    r"(part|product|component|solution|work|system)s?|custom|industrial|precision|manufacturing|production|printed|"
     r"gamyb(a|os|ą)|(gamini|darb|sprendim)(ai|ų|u|us)"
 )
 # A complete company code (nine digits, or seven in old ones) or Lithuanian VAT code.
@@ -106,8 +106,10 @@ def query_words(query: str) -> list[str]:
 
     If the query contains company or VAT codes, only those are returned.
     """
+    # A "mould maker" becomes one word, because "mould" alone also finds everybody who does moulding.
+    text = re.sub(r"\b(mou?ld)[ -]maker", r"\1maker", query[:QUERY_LENGTH].lower())
     # "R&D" stays one word, because each of its letters alone would match every word that begins with it.
-    words = re.findall(r"[a-z]&[a-z]\b|[^\W_]+", query[:QUERY_LENGTH].lower())
+    words = re.findall(r"[a-z]&[a-z]\b|[^\W_]+", text)
     # A code identifies an organisation, so the words around it ("įmonės kodas", "PVM") do not matter.
     if codes := [word for word in words if CODE.fullmatch(word)]:
         return codes[:QUERY_WORDS]

@@ -3,9 +3,11 @@
 CREATE FUNCTION name_stems(text) RETURNS text[] LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE
 AS $$
 DECLARE
-    -- These are the endings of Lithuanian nouns and adjectives, and of English plurals.
+    -- These are the endings of Lithuanian nouns and adjectives, and of English plurals. The last line has those of
+    -- definite adjectives, so that „minkštieji baldai“ are „minkšti baldai“.
     ending CONSTANT text := '(?<=\w{3})(i?(uose|omis|ams|ais|oms|ose|oje|ai|as|os|us|ui|a|o|u)'
-        '|[ei]mis|i?ems|ims|[ey]se|[ey]je|i?es|is|ys|ei|[eiys])\M';
+        '|[ei]mis|i?ems|ims|[ey]se|[ey]je|i?es|is|ys|ei|[eiys]'
+        '|ieji|[au]sis|i?(oji|ojo|osios|uju))\M';
     words text := public.bare($1);
 BEGIN
     words := regexp_replace(words, '\m(ir|bei|is|su|and|of|for|the)\M', '', 'g');
@@ -19,6 +21,10 @@ BEGIN
     RETURN ARRAY(SELECT DISTINCT stem COLLATE "C" FROM string_to_table(words, ' ') AS stem WHERE stem <> '' ORDER BY 1);
 END $$;
 
--- The stems of several names, as one text with spaces for each name.
+-- The stems of several names, as one text with spaces for each name. "varis = copper" is two names.
 CREATE FUNCTION stems_of_names(text[]) RETURNS text[] LANGUAGE sql IMMUTABLE PARALLEL SAFE
-AS $$ SELECT ARRAY(SELECT array_to_string(public.name_stems(name), ' ') FROM unnest($1) AS name) $$;
+AS $$
+    SELECT ARRAY(
+        SELECT array_to_string(public.name_stems(name), ' ')
+        FROM unnest($1) AS entry, string_to_table(entry, ' = ') AS name)
+$$;
