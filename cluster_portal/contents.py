@@ -24,6 +24,7 @@ import applications.retention
 import applications.tasks
 import cluster_portal.desk.notes
 import cluster_portal.identity.admin
+import cluster_portal.identity.forms
 import cluster_portal.identity.start_page
 import cluster_portal.mail.admin
 import cluster_portal.mail.mail_kinds
@@ -34,6 +35,7 @@ import cluster_portal.operations.mail_kinds
 import cluster_portal.operations.retention_page
 import cluster_portal.operations.start_page
 import cluster_portal.pages.context
+import cluster_portal.pages.key_figures
 import cluster_portal.reports.access
 import cluster_portal.reports.admin
 import cluster_portal.reports.pages
@@ -389,6 +391,7 @@ def register_public_pages() -> None:
     """Register the data that apps add to public pages, and the scheduled changes that invalidate the page cache."""
     current.READ_ALONG["events_are_for_members"] = cluster_portal.pages.context.events_are_for_members
     current.READ_ALONG["linked_pages"] = news.pages.links.linked_pages
+    cluster_portal.identity.forms.TOTALS_OF_YEAR += [cluster_portal.pages.key_figures.names_of_totals]
     members.directory.member_page.FACTS |= {
         "decision": lambda member, reader: applications.member_facts.decision(member),
         "posts": Post.objects.newest_about,

@@ -124,7 +124,7 @@ class PostForm(EditForm):
         self.kinds = [kind for kind in registered_kinds() if kind.flag in self.fields]
         if self.only_kind and self.kinds:
             self.fix_flag(self.only_kind.flag)
-            for name, hint in self.only_kind.help_texts.items():
+            for name, hint in self.only_kind.help_texts(self.instance).items():
                 self.fields[name].help_text = hint
         self.fields["slug"].required = False
         for name in ("body_lt", "body_en"):

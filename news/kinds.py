@@ -63,8 +63,11 @@ class PostKind:
     later_form_fields: ClassVar[tuple[str, ...]] = ()
     # Further fields, which belong to the form's English section.
     english_form_fields: ClassVar[tuple[str, ...]] = ()
-    # The hints that the kind's own form shows instead of the usual ones, by field name.
-    help_texts: ClassVar["Mapping[str, StrOrPromise]"] = {}
+
+    @classmethod
+    def help_texts(cls, post: "Post") -> dict[str, str]:
+        """Return the hints that the kind's own form for `post` shows instead of the usual ones, as HTML by field."""
+        return {}
 
     @classmethod
     def form_rows(cls) -> Sequence[str | tuple[str, str]]:

@@ -31,6 +31,8 @@ SHOWN_PICTURE = re.compile(
 # The width of the text column, as the `sizes` attribute of a picture. It is rounded up on a computer, where the small
 # copy would show its compression.
 TEXT_WIDTHS = "(min-width: 48rem) 46rem, calc(100vw - 2rem)"
+# In pixels, so that a portrait fits a laptop's screen. In CSS, this limit would distort it or shift the layout.
+PICTURE_HEIGHT_MAX = 560
 TABLE = re.compile(r"<table>.*?</table>", re.DOTALL)
 MAIN_HEADING = re.compile(r"(</?)h1>")
 # The start of a picture in Markdown. The groups are its description and the first two characters of its URL.
@@ -99,7 +101,7 @@ def responsive_attributes(match: re.Match[str]) -> str:
     # A picture with which the text begins is on the first screen.
     is_at_top = match.start() == len("<p><img ")
     loading = "eager" if is_at_top else "lazy"
-    return f'{source_attributes(match[1], TEXT_WIDTHS)} loading="{loading}"'
+    return f'{source_attributes(match[1], TEXT_WIDTHS, PICTURE_HEIGHT_MAX)} loading="{loading}"'
 
 
 def pictures_in(texts: Iterable[str]) -> set[str]:

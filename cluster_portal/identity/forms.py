@@ -1,5 +1,6 @@
 """The desk's forms for editing the cluster's identity and for setting up a new portal."""
 
+from collections.abc import Callable
 from typing import Any, cast
 
 from django import forms
@@ -26,6 +27,8 @@ from cluster_portal.identity.picture import PictureField, PictureInput
 COLOUR_INPUT = forms.TextInput(attrs={"type": "color"})
 # The home page may show the totals of this many years, counted back from the current one.
 TOTALS_YEARS = 3
+# Functions that name the totals which the home page can show for a year (see `contents.py`).
+TOTALS_OF_YEAR: list[Callable[[int], list[str]]] = []
 # These bilingual fields are edited in text areas.
 TEXTAREA_FIELDS = (
     "headline",
@@ -97,7 +100,9 @@ class IdentityForm(EditForm):
             "mark": _("Any picture. It stands at the head of every page and document."),
             "introduction_lt": _("One sentence below the heading of the home page. Only the first sentence is shown."),
             "picture": _("Optional: a wide photograph beside the heading. Without one, a drawing is shown."),
-            "picture_alt_lt": _("For people who cannot see it."),
+            "picture_alt_lt": _(
+                "For people who cannot see it. If you replace the picture, rewrite this in both languages."
+            ),
             "totals_year": _(
                 "Rounded sums of the private yearly figures, each from at least four members. Choose a year once the"
                 " members have answered."
@@ -116,8 +121,8 @@ class IdentityForm(EditForm):
         years = {this_year - back for back in range(TOTALS_YEARS)}
         if self.instance.totals_year:
             years.add(self.instance.totals_year)
-        label = gettext("Show the totals for %(year)s")
-        return [("", gettext("Do not show")), *((year, label % {"year": year}) for year in sorted(years, reverse=True))]
+        choices = [(year, _totals_label(year)) for year in sorted(years, reverse=True)]
+        return [("", gettext("Do not show")), *choices]
 
     def clean(self) -> dict[str, Any]:
         """Ask for a description of the home page's picture, and let its small copy and description follow it."""
@@ -138,6 +143,14 @@ class IdentityForm(EditForm):
             self.instance.small_picture = field.files.small or ""
             field.files.large.seek(0)
             self.instance.unsaved_picture_url = field.widget.preview(field.files.large.read())
+
+
+def _totals_label(year: int) -> str:
+    """Return the text of a year's choice, which says what the home page would show for it."""
+    names = [name for names_for in TOTALS_OF_YEAR for name in names_for(year)]
+    if not names:
+        return gettext("%(year)s: too few answers, no totals") % {"year": year}
+    return gettext("%(year)s: %(totals)s") % {"year": year, "totals": ", ".join(names)}
 
 
 def non_empty_lines(text: str) -> list[str]:

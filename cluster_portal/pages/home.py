@@ -63,11 +63,13 @@ def home(request: HttpRequest) -> HttpResponse:
     names = {*chips, *(name for member in foremost for name in member.offers)}
     tags = {tag.value: tag for tag in shown_tags(names)}
     first_sentence = SENTENCE_END.split(cluster.introduction)[0]
+    groups = _groups(len(members))
     context = {
         "lead": Truncator(first_sentence).words(LEAD_WORDS, truncate="…"),
         "offers": [_capitalised(tags[name]) for name in chips],
         "figures": key_figures(cluster, members),
-        "groups": _groups(len(members)),
+        "groups": _largest(groups),
+        "has_more_groups": len(groups) > GROUPS_SHOWN,
         "members": _on_the_wall(foremost),
         "member_count": len(members),
         "member_tiles": _tiles(foremost, tags),
@@ -113,7 +115,7 @@ def _capitalised(tag: ShownTag) -> ShownTag:
 
 
 def _groups(member_count: int) -> list[TagGroup]:
-    """Return the groups with the most members, in the vocabulary's order.
+    """Return the groups that have members, in the vocabulary's order.
 
     Return none if the members are few, or if their offers do not fill a row of groups. Their own tiles then say more.
     """
@@ -122,6 +124,11 @@ def _groups(member_count: int) -> list[TagGroup]:
     groups = list(TagGroup.objects.with_members())
     if len(groups) < GROUPS_IN_A_ROW:
         return []
+    return groups
+
+
+def _largest(groups: list[TagGroup]) -> list[TagGroup]:
+    """Return the groups with the most members, in the given order."""
     largest = sorted(groups, key=lambda group: -group.member_count)[:GROUPS_SHOWN]
     return [group for group in groups if group in largest]
 

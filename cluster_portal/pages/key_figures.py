@@ -63,6 +63,19 @@ def key_figures(cluster: Identity, members: Sequence[CountedMember]) -> list[Pub
     return figures[:FIGURES_MAX]
 
 
+def names_of_totals(year: int) -> list[str]:
+    """Return the names of the private figures that have enough answers for the home page to show the year's total."""
+    totals = {total.name: total for total in publishable_totals(year)}
+    names = []
+    if _private_employees(totals.get("employees"), year, counted_members()):
+        names.append(pgettext("total", "employees"))
+    if "turnover" in totals:
+        names.append(pgettext("total", "turnover"))
+    if "exports" in totals:
+        names.append(pgettext("total", "exports"))
+    return names
+
+
 def _public_employees(members: Sequence[CountedMember]) -> PublicFigure | None:
     """Return the sum of the employees that the members' own pages state, if at least half of them do."""
     stated = [member.employees for member in members if member.employees is not None]

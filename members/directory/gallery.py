@@ -9,6 +9,8 @@ from members.models import MemberPhoto
 
 # Each shape with the lowest ratio of width to height that it has. `member-page.css` has a frame for each.
 SHAPES = (("panorama", 2.1), ("landscape", 1.15), ("square", 0.87), ("portrait", 0))
+# The shapes of three photographs that make a mosaic.
+MOSAICS = (["landscape", "landscape", "landscape"], ["portrait", "landscape", "landscape"])
 
 
 class PhotoFrame(NamedTuple):
@@ -65,14 +67,34 @@ def _shape_of(photo: MemberPhoto) -> str:
 
 
 def _rows(frames: list[PhotoFrame]) -> list[PhotoRow]:
-    """Divide the frames into rows of three and two, so that no photograph is left over alone."""
-    rows: list[PhotoRow] = []
-    while frames:
-        length = 3
-        if len(frames) == 4:
-            length = 2
-        in_row = frames[:length]
-        frames = frames[length:]
-        is_mosaic = not rows and [frame.shape for frame in in_row] == ["landscape"] * 3
-        rows.append(PhotoRow(in_row, is_mosaic))
+    """Divide the frames into a first row, which gives the first photograph room, and rows of three and two."""
+    if not frames:
+        return []
+    rows = [_first_row(frames)]
+    rest = frames[len(rows[0].frames) :]
+    while rest:
+        length = _row_length(len(rest))
+        rows.append(PhotoRow(rest[:length]))
+        rest = rest[length:]
     return rows
+
+
+def _first_row(frames: list[PhotoFrame]) -> PhotoRow:
+    """Return the row with which the frames begin."""
+    length = _row_length(len(frames))
+    shapes = [frame.shape for frame in frames[:length]]
+    if shapes in MOSAICS:
+        return PhotoRow(frames[:length], is_mosaic=True)
+    if shapes[0] == "landscape":
+        return PhotoRow(frames[:length])
+    # A narrow photograph would be tiny beside two others. Of three, it is the one that stands alone.
+    if len(frames) == 3:
+        return PhotoRow(frames[:1])
+    return PhotoRow(frames[:2])
+
+
+def _row_length(frames_left: int) -> int:
+    """Return the most frames that the next row takes, so that none is left over alone."""
+    if frames_left == 4:
+        return 2
+    return 3

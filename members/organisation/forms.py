@@ -48,12 +48,11 @@ class PhrasesField(forms.Field):
         """Split the text into phrases, and drop duplicates that differ only in case."""
         if not isinstance(value, str):
             value = join_tags(value or [])
-        tags = split_tags(value)
-        # A repeated tag keeps the spelling of its first occurrence and the position of its last.
+        # A repeated phrase keeps the spelling and the position of its first occurrence.
         unique: dict[str, str] = {}
-        for tag in reversed(tags):
-            unique[tag.lower()] = tag
-        return list(reversed(unique.values()))
+        for phrase in split_tags(value):
+            unique.setdefault(phrase.lower(), phrase)
+        return list(unique.values())
 
     def validate(self, value: list[str]) -> None:
         """Raise ValidationError if there are too many phrases, if one is too long, or if a required list is empty."""

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from django.conf import settings
+from django.utils.html import escape
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -14,6 +15,8 @@ from news.pages.logos import mark_logos
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
+
+    from news.models import Post
 
 
 class PageKind(PostKind):
@@ -28,13 +31,17 @@ class PageKind(PostKind):
     change_title = _("Edit the page")
     form_fields = ("is_page", "linked_from", "position", "short_title_lt")
     english_form_fields = ("short_title_en",)
-    help_texts = {
-        "summary_lt": _("Optional. Shown below the title and in search results."),
-        "members_only": _("Only members’ representatives see the page and the link to it, after logging in."),
-        "picture_alt_lt": _("Needed with a picture. If it has the word “logo”, the picture is shown small."),
-        "position": _("Lower numbers come first."),
-        "short_title_lt": _("For the menu or the footer, if the title is long."),
-    }
+
+    @classmethod
+    def help_texts(cls, post: "Post") -> dict[str, str]:
+        """Return the hints of a page's form."""
+        return {
+            "summary_lt": gettext("Optional. Shown below the title and in search results."),
+            "members_only": gettext("Only members’ representatives see the page and the link to it, after logging in."),
+            "picture_alt_lt": gettext("Needed with a picture. If it has the word “logo”, the picture is shown small."),
+            "position": _position_hint(post),
+            "short_title_lt": gettext("For the menu or the footer, if the title is long."),
+        }
 
     @classmethod
     def form_rows(cls) -> Sequence[str | tuple[str, str]]:
@@ -50,10 +57,14 @@ class PageKind(PostKind):
     def details(self) -> "list[tuple[StrOrPromise, object]]":
         """Return who reads the page, and where and how the site links to it."""
         post = self.post
+        # The overview leaves out empty values, and would take the number 0 for one.
+        position = ""
+        if post.position is not None:
+            position = str(post.position)
         return [
             (_("Readers"), self.readers()),
             (_("link to the page"), post.get_linked_from_display()),
-            (_("position"), post.position),
+            (_("position"), position),
             (_("short title (Lithuanian)"), post.short_title_lt),
             (_("short title (English)"), post.short_title_en),
         ]
@@ -106,3 +117,16 @@ class PageKind(PostKind):
             "publisher": schema_org.cluster(),
         }
         return [web_page, schema_org.breadcrumbs((post.title, ""))]
+
+
+def _position_hint(post: "Post") -> str:
+    """Return the HTML that explains the position, and lists the numbers of the other pages in the menu and footer."""
+    sentences = [gettext("Lower numbers come first, starting from 0. With equal numbers, the older page is first.")]
+    others = type(post).objects.pages().exclude(pk=post.pk).exclude(position=None)
+    for place in (post.LinkedFrom.MENU, post.LinkedFrom.FOOTER):
+        taken = [
+            f"{page.position} – {page.short_title_lt or page.title_lt}" for page in others.filter(linked_from=place)
+        ]
+        if taken:
+            sentences.append(f"{place.label}: {', '.join(taken)}.")
+    return escape(" ".join(sentences))

@@ -90,6 +90,7 @@ def test_twelve_members_are_shown_by_group_and_by_logo_once_their_offers_fill_a_
     logos = page.partition('<ul class="logos">')[2].partition("</ul>")[0]
     assert logos.count("<li>") == 6
     assert "Su logotipu" in logos
+    assert "Visos grupės" not in page
 
 
 def test_events_with_a_call_and_news_have_a_row_each_and_no_post_is_shown_twice(client):
@@ -157,3 +158,4 @@ def test_the_page_has_under_300_words_and_at_most_nine_queries_with_6_and_with_3
     factories.call()
     assert_within_limits(client)
     assert {"Ką gamina mūsų nariai", "Naujienos", "Nariai"} < set(sections(client))
+    assert 'href="/nariai/">Visos grupės' in markup(client.get("/"))

@@ -349,3 +349,10 @@ def test_whoever_saves_it_sees_it_within_the_same_request():
         record.name_lt = "Upės klasteris"
         record.save()
         assert identity().name_lt == "Upės klasteris"
+
+
+def test_the_obligations_are_left_out_until_they_or_the_statutes_are_given(client):
+    Identity.objects.update(duties_lt="", duties_en="", statutes_url="")
+    assert 'id="duties"' not in client.get("/en/how-to-join/").text
+    Identity.objects.update(statutes_url="https://example.org/istatai.pdf")
+    assert 'id="duties"' in client.get("/en/how-to-join/").text

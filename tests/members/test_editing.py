@@ -84,7 +84,7 @@ def test_the_coordinators_staff_are_told_what_was_changed_each_in_their_language
 
 
 def test_certificates_are_a_list_without_repeats_that_makes_no_tags_and_has_a_history(client, member, people):
-    client.post(PAGE, opened(client, people[0]) | {"certifications": " ISO 9001 ,iso 9001\nEN 1090-2;"})
+    client.post(PAGE, opened(client, people[0]) | {"certifications": " ISO 9001 ,EN 1090-2\niso 9001;"})
     assert Member.objects.get().certifications == ["ISO 9001", "EN 1090-2"]
     assert not Tag.objects.filter(name_lt__in=["ISO 9001", "EN 1090-2"]).exists()
     assert "Sertifikatai: – → ISO 9001, EN 1090-2" in markup(client.get(f"{PAGE}istorija/"))

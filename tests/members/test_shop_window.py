@@ -62,6 +62,11 @@ def is_stored(photo: MemberPhoto) -> bool:
         ("LLLL", ["12", "34"]),
         ("LLLLL", ["123 mosaic", "45"]),
         ("LLLLLL", ["123 mosaic", "456"]),
+        ("PLLLL", ["123 mosaic", "45"]),
+        ("PLLL", ["12", "34"]),
+        ("PPL", ["1", "23"]),
+        ("SLLLL", ["12", "345"]),
+        ("PLPLLL", ["12", "34", "56"]),
         ("LWP", ["13", "2"]),
         ("WLP", ["1", "23"]),
     ],
@@ -83,6 +88,12 @@ def test_each_photograph_is_a_named_link_to_its_full_size_and_only_the_first_loa
         (first.url, ' lang="lt"', "Lazeris", "eager"),
         (second.url, "", "Photograph 2", "lazy"),
     ]
+
+
+def test_certificates_come_between_the_photographs_and_the_description(client):
+    add_photos(factories.member("Alfa", certifications=["ISO 9001"], description_lt="Dirbame nuo seno."), 1)
+    body = markup(client.get("/en/members/alfa/")).partition("<main")[2]
+    assert body.index("Photograph 1") < body.index("ISO 9001") < body.index("Dirbame nuo seno.")
 
 
 def test_the_first_photograph_is_shared_and_is_in_the_linked_data(client, settings):

@@ -69,7 +69,7 @@ def test_a_post_shows_its_picture_with_room_for_it_and_the_feed_shows_it_with_a_
     Post.objects.create(slug="a", title_lt="A", body_lt=f"![Nariai](/media/{name})", status="published")
     (shown,) = re.findall('<img [^>]*alt="Nariai"[^>]*>|<img [^>]*Nariai[^>]*>', markup(client.get("/naujienos/a/")))
     assert f'srcset="/media/{small} 720w, /media/{name} 1440w"' in shown
-    assert 'width="1440" height="720" loading="eager"' in shown
+    assert 'width="1120" height="560" loading="eager"' in shown
     answer = client.get(f"/media/{small}")
     assert b"".join(answer.streaming_content).startswith(b"RIFF")
     assert answer["Content-Type"] == "image/webp"

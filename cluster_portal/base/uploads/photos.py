@@ -95,10 +95,11 @@ def size_of(name: str) -> tuple[int, int]:
     return int(match[1]), int(match[2])
 
 
-def source_attributes(url: str, sizes: str) -> SafeString:
+def source_attributes(url: str, sizes: str, height_max: int | None = None) -> SafeString:
     """Return the attributes of an `img` tag that name a photograph's files and reserve its place in the layout.
 
-    `sizes` tells the browser how wide the photograph is shown, so that it can choose a file.
+    `sizes` tells the browser how wide the photograph is shown, so that it can choose a file. A photograph that is
+    higher than `height_max` gets a smaller place of the same shape.
     """
     width, height = size_of(url)
     longer_side = max(width, height)
@@ -106,4 +107,7 @@ def source_attributes(url: str, sizes: str) -> SafeString:
     if longer_side > SMALL_SIDE:
         small_width = width * SMALL_SIDE // longer_side
         srcset = format_html(' srcset="{} {}w, {} {}w" sizes="{}"', small_copy(url), small_width, url, width, sizes)
+    if height_max and height > height_max:
+        width = max(1, round(width * height_max / height))
+        height = height_max
     return format_html('src="{}"{} width="{}" height="{}"', url, srcset, width, height)

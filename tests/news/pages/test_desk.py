@@ -47,3 +47,17 @@ def test_pages_are_listed_by_place_and_order_and_not_among_the_news(desk):
     assert groups == [("Meniu juostoje", [first, second], 2), ("Nei meniu, nei poraštėje", [loose], 1)]
     for query in ("", "?state=published"):
         assert not desk.get(f"/admin/news/post/{query}").context["cl"].result_list
+
+
+def test_the_hint_of_the_position_lists_the_other_linked_pages_as_text(desk):
+    page("komanda", linked_from="menu", position=2, short_title_lt="<b>Mes</b>")
+    page("projektai", linked_from="menu", position=1)
+    page("niekur", position=3)
+    edited = page("paslaugos", linked_from="menu", position=4)
+    form = desk.get(reverse("admin:news_post_change", args=[edited.pk])).text
+    assert "Meniu juostoje: 1 – Projektai, 2 – &lt;b&gt;Mes&lt;/b&gt;." in form
+
+
+def test_the_overview_shows_position_zero(desk):
+    first = page(linked_from="menu", position=0)
+    assert "<dd>0</dd>" in desk.get(reverse("admin:news_post_overview", args=[first.pk])).text
