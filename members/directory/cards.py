@@ -14,7 +14,7 @@ from django.utils.translation import get_language, gettext
 from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import bare, bare_words
 from cluster_portal.base.text.rendering import as_html
-from members.directory.highlight import Marker, former_name
+from members.directory.highlight import WORD, Marker, former_name
 from members.directory.reasons import Reason, SearchedText, in_both_languages, reasons
 from members.directory.tags import shown_tags
 from members.models import Area, Member, Tag
@@ -25,6 +25,9 @@ NEAREST_SHOWN = 6
 NOT_ON_CARDS = ("search_vector", "phone", "contact_phone")
 # The place between letters and digits, where a search may or may not have a space: "ISO 9001" and "ISO9001".
 BEFORE_DIGITS = re.compile(r"(?<=[^\W\d])[ -]?(?=\d)")
+
+# The names of tags, each with the words of the search that find it.
+_WordsByTag = dict[str, set[str]]
 
 
 class Card(NamedTuple):
@@ -39,7 +42,7 @@ class Card(NamedTuple):
     offers: SafeString
     more_offers: int  # The number of offers for which the card has no room.
     seeks: SafeString
-    certificates: SafeString
+    certificates: list[SafeString]
     reasons: list[Reason]
 
 
@@ -104,15 +107,18 @@ class _CardMaker:
         if marker.words or get_language() != settings.LANGUAGE_CODE:
             self.known = Tag.meant_by(names)
         self.shown = {tag.value: tag for tag in shown_tags(names, self.known)}
-        by_vocabulary = Tag.found_by(marker.words, names)
-        # For each tag, these are the words of the search that find it.
-        self.found_by = {
-            name: marker.words_in(self.shown[name].name) | by_vocabulary.get(name, set()) for name in names
-        }
+        self.findings = Tag.found_by(marker.words, names)
+        # For each tag, these are the words of the search that find it as a need, which only its own names do.
+        self.need_words = {name: marker.words_in(self.shown[name].name) for name in names}
         # Two letters also find the beginning of an offer in the other language, which the vocabulary does not tell.
         begun = Marker(word for word in marker.words if len(word) == 2)
         for name, tag in self.known.items():
-            self.found_by[name] |= begun.words_in(f"{name} {tag.name_en}")
+            self.need_words[name] |= begun.words_in(f"{name} {tag.name_en}")
+        # As an offer, it is also found by the words of all that it covers.
+        self.offer_words = {name: set(words) for name, words in self.need_words.items()}
+        for name, findings in self.findings.items():
+            self.need_words[name] |= {finding.word for finding in findings if finding.is_own_name}
+            self.offer_words[name] |= {finding.word for finding in findings}
 
     def card(self, member: Member, *, with_reasons: bool) -> Card:
         """Return the member's card. `with_reasons` adds excerpts for the words that the card would not show."""
@@ -129,7 +135,7 @@ class _CardMaker:
         excerpts = []
         if with_reasons:
             shown = self._words_outside_tags(member) | self.marker.words_in(f"{former} {place}")
-            shown.update(*(self.found_by[name] for name in (*found_offers, *found_needs)))
+            shown.update(*found_offers.values(), *found_needs.values())
             excerpts = reasons(self.marker, shown, _hidden_texts(member))
         return Card(
             member=member,
@@ -138,18 +144,18 @@ class _CardMaker:
             summary=mark(member.summary),
             place=mark(place),
             is_unmarked_example=member.is_example and self.example not in member.name,
-            offers=_listed(self._tag_html(name, is_found=name in found_offers) for name in offers),
+            offers=_listed(self._tag_html(name, found_offers.get(name)) for name in offers),
             more_offers=len(member.offers) - len(offers),
-            seeks=_listed(self._tag_html(name, is_found=name in found_needs) for name in needs),
-            certificates=_listed(
+            seeks=_listed(self._tag_html(name, found_needs.get(name)) for name in needs),
+            certificates=[
                 self._mark_compound(name, self._words_for_certificate(name)) for name in member.certifications
-            ),
+            ],
             reasons=excerpts,
         )
 
     def words_of_supplier(self, member: Member) -> set[str]:
         """Return those words of the search that the member's name, offers, certificates or summary have."""
-        return self._words_outside_tags(member).union(*(self.found_by[name] for name in member.offers))
+        return self._words_outside_tags(member).union(*(self.offer_words[name] for name in member.offers))
 
     def _words_outside_tags(self, member: Member) -> set[str]:
         """Return those words of the search that the member's name, certificates or summary have."""
@@ -177,40 +183,55 @@ class _CardMaker:
             return format_html("<mark>{}</mark>", text)
         return self.marker.mark(text)
 
-    def _found_tags(self, member: Member) -> tuple[list[str], list[str]]:
+    def _found_tags(self, member: Member) -> tuple[_WordsByTag, _WordsByTag]:
         """Return the offers and the needs by which the search found the member.
 
         An offer and a need that share words compete: the one with more of them counts, and in a tie the offer does.
         """
-        words = self.found_by
-        offers = self._best(member.offers)
-        needs = [need for need in self._best(member.seeks) if not any(words[need] <= words[offer] for offer in offers)]
-        offers = [offer for offer in offers if not any(words[offer] < words[need] for need in needs)]
+        offers = _best({name: self.offer_words[name] for name in member.offers})
+        needs = _best({name: self.need_words[name] for name in member.seeks})
+        needs = {name: words for name, words in needs.items() if not any(words <= other for other in offers.values())}
+        offers = {name: words for name, words in offers.items() if not any(words < other for other in needs.values())}
         return offers, needs
 
-    def _best(self, names: list[str]) -> list[str]:
-        """Return the tags that the most words of the search find, and any that add a word which those lack."""
-        most = max((len(self.found_by[name]) for name in names), default=0)
-        if not most:
-            return []
-        best = [name for name in names if len(self.found_by[name]) == most]
-        explained = set().union(*(self.found_by[name] for name in best))
-        return best + [name for name in names if self.found_by[name] - explained]
+    def _tag_html(self, name: str, words: set[str] | None) -> SafeString:
+        """Return a tag's name in the page's language, marked if any `words` of the search found it.
 
-    def _tag_html(self, name: str, *, is_found: bool) -> SafeString:
-        """Return a tag's name in the page's language, marked if the search found it.
-
-        If the search found it by its name in the other language, that name follows in brackets.
+        If the name lacks some of them, brackets tell what has them: its name in the other language, or terms.
         """
         tag = self.shown[name]
-        if not is_found:
+        if not words:
             return tag.html
-        html = tag._replace(name=self._mark_compound(tag.name, self.found_by[name])).html
+        html = tag._replace(name=self._mark_compound(tag.name, words)).html
+        lacking = words - self.marker.words_in(tag.name)
         _own_field, other_field = field_order("name")
         other_name = getattr(self.known.get(name), other_field, "")
-        if self.marker.words_in(other_name) - self.marker.words_in(tag.name):
+        if self.marker.words_in(other_name) & lacking:
             return format_html('{} (<span lang="{}">{}</span>)', html, other_field.removeprefix("name_"), other_name)
+        if terms := self._unseen_terms(name, lacking):
+            return format_html("{} ({})", html, ", ".join(terms))
         return html
+
+    def _unseen_terms(self, name: str, words: set[str]) -> list[str]:
+        """Return the names of the terms through which these words found a tag, unless the tag's name shows them."""
+        terms = []
+        for finding in self.findings.get(name, []):
+            if finding.word not in words or finding.is_own_name or not finding.term:
+                continue
+            parts = WORD.findall(finding.term)
+            if Marker(parts).words_in(self.shown[name].name) != set(parts):
+                terms.append(finding.term)
+        return list(dict.fromkeys(terms))
+
+
+def _best(tags: _WordsByTag) -> _WordsByTag:
+    """Return the tags that the most words of the search find, and any that add a word which those lack."""
+    most = max(map(len, tags.values()), default=0)
+    if not most:
+        return {}
+    best = {name: words for name, words in tags.items() if len(words) == most}
+    explained = set().union(*best.values())
+    return best | {name: words for name, words in tags.items() if words - explained}
 
 
 def _listed(items: Iterable[SafeString]) -> SafeString:

@@ -1,5 +1,6 @@
 """The directory's search, filter and sort parameters. The page and the API share them."""
 
+import re
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
@@ -20,6 +21,12 @@ from members.models.organisation import TAG_LENGTH
 
 PAGE_SIZE = 24
 VALUES_MAX = 20  # The most values of one parameter that are used. Further ones are ignored.
+# A standard, such as "LST EN ISO 9001:2015". Only its number tells it from others: many share a prefix or a year.
+STANDARD = re.compile(
+    r"\b(?:(?:aisi|ansi|api|aqap|as|asme|astm|bs|din|en|fssc|gost|iatf|iec|ipc|iso|lst|ohsas|sa|ts|ul|vda)[ /-]*)+"
+    r"(?P<number>\d+)(?::\d{4})?",
+    re.IGNORECASE,
+)
 # The label of each parameter.
 TITLES = {
     "group": gettext_lazy("What members make"),
@@ -195,7 +202,8 @@ class DirectoryQuery:
         `words` are the typed words that say something. `members` pass the filters and may have a word with the root of
         one of them. Those with the most roots come first.
         """
-        words = [word for word in without_vague(self.typed_words) if len(word) > 1]
+        typed = query_words(STANDARD.sub(r"\g<number>", self.q))
+        words = [word for word in without_vague(typed) if len(word) > 1]
         members = Member.objects.public().nearest([shared_root(word) for word in words])
         return words, members.filter(*self.conditions.values())
 

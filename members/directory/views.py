@@ -77,8 +77,13 @@ def directory(request: HttpRequest) -> HttpResponse:
         chosen = Chosen(offers=wanted.offers or wanted.offers_in_groups, seeks=wanted.seeks)
         shown_cards = cards(cast(list[Member], list(page)), wanted.words, chosen)
 
+    corrected = ""
+    if count and wanted.words != wanted.typed_words:
+        corrected = " ".join(wanted.words)
+
     context = {
         "wanted": wanted,
+        "corrected": corrected,
         "is_large": is_large,
         "filters": [],
         "sorts": [],

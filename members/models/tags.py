@@ -6,7 +6,7 @@ their broader terms. `members/sql/vocabulary.sql` holds that rule.
 
 import re
 from collections.abc import Iterable
-from typing import Self
+from typing import NamedTuple, Self
 
 import pghistory
 from django.contrib.postgres.fields import ArrayField
@@ -17,19 +17,21 @@ from django.db.models import F, Func, OuterRef, Value
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import count_of, lock_table
-from cluster_portal.base.text.bilingual import Bilingual
+from cluster_portal.base.text.bilingual import Bilingual, field_order
 from cluster_portal.base.text.cleaning import LineField, clean_line
 from cluster_portal.country.lt.sorting import sort_key_field
 from members.models.member import Member, OffersInGroups
 from members.models.organisation import TAG_LENGTH
 
+# A decimal comma, as in „2,5 m“, separates nothing. More than two digits after it are another item: "ISO 9001,14001".
+SEPARATOR = r"(?:[;\n|]|(?<!\d),|,(?!\d{1,2}(?!\d)))"
 # One tag in a typed list. It is either plain, or in double quotes if it contains a separator.
-LISTED = re.compile(r'\s*(?:"((?:[^"]|"")*)"\s*(?=[,;\n|]|\Z)|([^,;\n|]*))(?:[,;\n|]|\Z)')
-NEEDS_QUOTES = re.compile(r'"|.*[,;\n|]')
+LISTED = re.compile(rf'\s*(?:"((?:[^"]|"")*)"\s*|(.*?))(?:{SEPARATOR}|\Z)')
+NEEDS_QUOTES = re.compile(rf'"|.*{SEPARATOR}')
 
 
 def split_tags(text: str) -> list[str]:
-    """Split a text into tags at commas, semicolons, line breaks and vertical bars.
+    """Split a text into tags at semicolons, line breaks, vertical bars and commas other than decimal ones.
 
     A tag in double quotes may contain these separators.
     """
@@ -52,6 +54,14 @@ def join_tags(tags: Iterable[str], mark: str = ", ") -> str:
 def tag_key(name: str) -> Func:
     """Return a database expression that normalises a tag name for comparison: lower case, without diacritics."""
     return Func(Value(name), function="tag_key", output_field=models.TextField())
+
+
+class Finding(NamedTuple):
+    """How one word of a search finds an offer."""
+
+    word: str
+    is_own_name: bool  # True if one of the tag's own names has the word.
+    term: str | None  # The name, in the active language, of the covered term that has the word, if there is one.
 
 
 class TagGroupQuerySet(models.QuerySet["TagGroup"]):
@@ -178,22 +188,36 @@ class Tag(models.Model):
         return {name: set() for name in names} | found
 
     @staticmethod
-    def found_by(words: list[str], offers: Iterable[str]) -> dict[str, set[str]]:
-        """Return a dictionary from each of the `offers` to those of the search's `words` that find it, in one query.
+    def found_by(words: list[str], offers: Iterable[str]) -> dict[str, list[Finding]]:
+        """Return a dictionary from each of the `offers` to how the search's `words` find it, in one query.
 
         Offers that no word finds are left out.
         """
         offers = list(offers)
         if not words or not offers:
             return {}
+        own_field, _other_field = field_order("name")
+        # The best term has the whole search in its names, or else the word. Among equals the broadest is the source.
         query = """
-            SELECT tag.name_lt, array_agg(word) FROM unnest(%s::text[]) AS word, member_word_query(word) AS query,
+            SELECT tag.name_lt, word, words_of(tag_words(ARRAY[tag.id], false)) @@ query, (
+                SELECT CASE %(field)s WHEN 'name_en' THEN term.name_en ELSE term.name_lt END
+                FROM members_tag AS term
+                    JOIN members_tagcoverage AS its ON its.tag_id = term.id,
+                    ts_filter(its.search_vector, '{b}') AS names
+                WHERE term.id = ANY (coverage.covers) AND term.group_id IS NOT NULL AND its.search_vector @@ query
+                ORDER BY names @@ whole DESC, names @@ query DESC, cardinality(its.covers), term.id LIMIT 1
+            )
+            FROM unnest(%(words)s::text[]) WITH ORDINALITY AS typed (word, position),
+                member_word_query(word) AS query, member_query(%(words)s::text[]) AS whole,
                 members_tag AS tag JOIN members_tagcoverage AS coverage ON coverage.tag_id = tag.id
-            WHERE tag.name_lt = ANY (%s) AND coverage.search_vector @@ query GROUP BY tag.name_lt
+            WHERE tag.name_lt = ANY (%(offers)s) AND coverage.search_vector @@ query ORDER BY typed.position
         """
+        findings: dict[str, list[Finding]] = {}
         with connection.cursor() as cursor:
-            cursor.execute(query, [words, offers])
-            return {offer: set(found) for offer, found in cursor.fetchall()}
+            cursor.execute(query, {"words": words, "offers": offers, "field": own_field})
+            for offer, word, is_own_name, term in cursor.fetchall():
+                findings.setdefault(offer, []).append(Finding(word, is_own_name, term))
+        return findings
 
     @classmethod
     def introduce(cls, names: dict[str, str]) -> None:

@@ -50,6 +50,9 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
   });
 }
 
+// As in `split_tags`, a decimal comma ("2,5 m") separates nothing.
+const TAG_SEPARATOR = /[;\n]|(?<!\d),|,(?!\d{1,2}(?!\d))/;
+
 // Suggest tags below the field. Pressing one replaces the tag that is being typed.
 for (const area of document.querySelectorAll("textarea[data-tags]")) {
   const choices = document.createElement("p");
@@ -57,7 +60,7 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
   area.after(choices);
   let waiting,
     asked = 0;
-  const last = () => area.value.slice(Math.max(...[",", ";", "\n"].map((mark) => area.value.lastIndexOf(mark))) + 1);
+  const last = () => area.value.split(TAG_SEPARATOR).at(-1);
   const suggest = async () => {
     const turn = ++asked;
     const query = new URLSearchParams({ q: last().trim(), side: area.name });
@@ -65,7 +68,7 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
     if (turn !== asked) return;
     const present = area.value
       .toLowerCase()
-      .split(/[,;\n]/)
+      .split(TAG_SEPARATOR)
       .map((tag) => tag.trim());
     choices.replaceChildren(
       ...names
@@ -77,7 +80,7 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
           button.textContent = `+ ${name}`;
           button.addEventListener("click", () => {
             const before = area.value.slice(0, area.value.length - last().length).trimEnd();
-            const quoted = /[,;|"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name;
+            const quoted = TAG_SEPARATOR.test(name) || /[|"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name;
             area.value = before ? `${before} ${quoted}, ` : `${quoted}, `;
             area.focus();
             area.dispatchEvent(new Event("input", { bubbles: true }));

@@ -538,10 +538,17 @@ def test_tags_read_back_unchanged_whatever_marks_they_have(tmp_path, client, app
     assert (member.offers, member.summary_lt) == (kept, "y")
 
 
-@given(st.lists(st.text(st.sampled_from('ab ,|;"\n'), min_size=1, max_size=6)), st.sampled_from([", ", "|"]))
+@given(st.lists(st.text(st.sampled_from('a12 ,|;"\n'), min_size=1, max_size=6)), st.sampled_from([", ", "|"]))
 def test_a_list_of_tags_is_read_back(tags, mark):
     clean = [tag for tag in map(clean_line, tags) if tag]
     assert split_tags(join_tags(clean, mark)) == clean
+
+
+def test_a_decimal_comma_does_not_split_a_tag():
+    tags = ["lenkimas iki 2,5 m", "0,05 mm"]
+    assert join_tags(tags) == "lenkimas iki 2,5 m, 0,05 mm"
+    assert split_tags("lenkimas iki 2,5 m,0,05 mm") == tags
+    assert split_tags("ISO 9001,14001, 5 ašys,3D") == ["ISO 9001", "14001", "5 ašys", "3D"]
 
 
 def test_what_is_exported_is_what_is_imported():

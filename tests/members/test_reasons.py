@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from members.models import Area, Member
+from members.models import Area, Member, Tag
 from news.models import Post
 from tests import factories
 from tests.benchmarks.directory import TYPOS
@@ -61,14 +61,57 @@ def test_the_site_search_shows_where_the_text_of_a_member_or_a_post_has_the_word
 
 def test_the_offer_that_covers_the_search_comes_first_and_is_marked(client, vocabulary):
     factories.member("Alfa", offers=["a", "b", "c", "d", "e", "CNC frezavimas"])
+    untranslated = ", ".join(f'<span lang="lt">{name}</span>' for name in "abc")
     for path, offers in (
-        ("/nariai/?q=machining", "<mark>CNC frezavimas</mark>, a, b, c"),
+        ("/nariai/?q=machining", "<mark>CNC frezavimas</mark> (mechaninis apdirbimas), a, b, c"),
+        ("/en/members/?q=machining", "<mark>CNC milling</mark> (machining), " + untranslated),
         ("/nariai/?q=milling", '<mark>CNC frezavimas</mark> (<span lang="en">CNC milling</span>), a, b, c'),
         ("/nariai/?q=frezavimo+paslaugos", "CNC <mark>frezavimas</mark>, a, b, c"),
         ("/nariai/?group=metalo-apdirbimas", "CNC frezavimas, a, b, c"),
     ):
         [card] = client.get(path).context["cards"]
         assert (card.offers, card.more_offers, card.reasons) == (offers, 2, [])
+
+
+def test_an_offer_names_the_term_that_found_it_unless_it_shows_that_name(client, vocabulary):
+    factories.member("Alfa", offers=["Aliuminio detalių anodavimas"])
+    marked = "<mark>Aliuminio detalių anodavimas</mark>"
+    for path, offers in (
+        ("/en/members/?q=anodizing", f'<span lang="lt">{marked}</span> (anodising)'),
+        ("/nariai/?q=anodizing", marked),
+    ):
+        [card] = client.get(path).context["cards"]
+        assert card.offers == offers
+
+
+def test_a_need_is_shown_only_if_one_of_its_own_names_was_searched_for(client, vocabulary):
+    factories.member("Alfa", summary_en="Oak stairs.", seeks=["metalo konstrukcijos", "anodavimas"])
+    assert Tag.found_by(["stairs"], ["metalo konstrukcijos"])
+    for query, needs in (("oak stairs", ""), ("anodizing", "<mark>anodising</mark>")):
+        [card] = client.get("/en/members/", {"q": query}).context["cards"]
+        assert card.seeks == needs
+
+
+def test_a_near_match_does_not_rest_on_the_prefix_or_the_year_of_a_standard(client):
+    factories.member("Auditas", certifications=["ISO 9001:2015", "LST EN 15085", "IATF 1"], offers=["energetika"])
+    factories.member("Rėmai", summary_en="Welding.")
+    for query in ("ISO 45001", "iso 9002", "EN 1090", "IATF 16949", "LST EN ISO 14001:2015"):
+        assert names(client, query) == [], query
+    assert names(client, "welding ISO 45001") == ["Rėmai"]
+    assert names(client, "ISO 9001:2008") == ["Auditas"]
+
+
+def test_each_certificate_is_one_piece_of_the_line(client):
+    factories.member("Alfa", certifications=["ISO 9001", "FSC"])
+    pieces = re.findall('<span class="certificate-name">(.*?)</span>', markup(client.get("/nariai/")))
+    assert pieces == ["ISO 9001,", "FSC"]
+
+
+def test_the_link_to_the_news_has_the_corrected_word(client):
+    factories.member("Alfa", summary_en="Castings.")
+    page = markup(client.get("/en/members/?q=castnigs"))
+    assert '/en/search/?q=castings"' in page
+    assert "Search the news for “castings”" in page
 
 
 def test_a_member_that_only_seeks_the_thing_says_so_and_comes_after_the_suppliers(client):
@@ -85,7 +128,7 @@ def test_a_member_that_only_seeks_the_thing_says_so_and_comes_after_the_supplier
 def test_a_short_word_is_not_taken_for_another(client):
     factories.member("Kartonas", summary_lt="Dėžės iš kartono.", summary_en="It is cardboard, or insulation.")
     factories.member("Auditas", certifications=["ISO 14001"], summary_en="For a car.", summary_lt="Švarus oras.")
-    for query in ("ISO", "ISO 9001", "car", "oro"):
+    for query in ("ISO", "car", "oro"):
         assert names(client, query) == ["Auditas"], query
 
 
