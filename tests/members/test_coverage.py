@@ -124,8 +124,8 @@ def test_a_sought_name_is_met_by_narrower_offers_but_not_by_broader_ones():
 def test_the_offers_that_a_query_finds_are_named():
     words = ["machining", "spindle"]
     assert Tag.found_by(words, ["CNC frezavimas", "tekinimas", "plokštės"]) == {
-        "CNC frezavimas": {"machining", "spindle"},
-        "tekinimas": {"machining"},
+        "CNC frezavimas": [("machining", False, "mechaninis apdirbimas"), ("spindle", False, "CNC frezavimas")],
+        "tekinimas": [("machining", False, "mechaninis apdirbimas")],
     }
 
 

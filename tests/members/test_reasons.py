@@ -86,6 +86,7 @@ def test_an_offer_names_the_term_that_found_it_unless_it_shows_that_name(client,
 
 def test_a_need_is_shown_only_if_one_of_its_own_names_was_searched_for(client, vocabulary):
     factories.member("Alfa", summary_en="Oak stairs.", seeks=["metalo konstrukcijos", "anodavimas"])
+    Tag.objects.filter(name_lt="metalo konstrukcijos").update(related=["metal stairs"])
     assert Tag.found_by(["stairs"], ["metalo konstrukcijos"])
     for query, needs in (("oak stairs", ""), ("anodizing", "<mark>anodising</mark>")):
         [card] = client.get("/en/members/", {"q": query}).context["cards"]
