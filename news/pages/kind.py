@@ -124,9 +124,9 @@ def _position_hint(post: "Post") -> str:
     sentences = [gettext("Lower numbers come first, starting from 0. With equal numbers, the older page is first.")]
     others = type(post).objects.pages().exclude(pk=post.pk).exclude(position=None)
     for place in (post.LinkedFrom.MENU, post.LinkedFrom.FOOTER):
-        taken = [
+        numbered = [
             f"{page.position} – {page.short_title_lt or page.title_lt}" for page in others.filter(linked_from=place)
         ]
-        if taken:
-            sentences.append(f"{place.label}: {', '.join(taken)}.")
+        if numbered:
+            sentences.append(f"{place.label}: {', '.join(numbered)}.")
     return escape(" ".join(sentences))
