@@ -172,18 +172,25 @@ class Tag(models.Model):
         if not names and not offers:
             return {}
         # A tag can mean a covered one only if it has all the stems of one of its names. `covering` then decides.
+        # The steps are materialised, because one join of them all takes minutes if the tables' statistics are stale.
         query = """
-            SELECT sought, array_agg(offer) FROM covering(%s::text[] || ARRAY(
-                SELECT DISTINCT need.name_lt::text FROM members_tag AS offer
-                    JOIN members_tagcoverage AS coverage ON coverage.tag_id = offer.id
-                    JOIN members_tagname AS covered ON covered.tag_id = ANY (coverage.covers)
-                    JOIN members_tagname AS alike ON alike.stems @> covered.stems
-                    JOIN members_tag AS need ON need.id = alike.tag_id
-                WHERE offer.name_lt = ANY (%s::text[]) AND (need.group_id IS NULL OR need.id = covered.tag_id)
+            WITH covered AS MATERIALIZED (
+                SELECT tag_id, stems FROM members_tagname WHERE tag_id = ANY (ARRAY(
+                    SELECT unnest(covers) FROM members_tagcoverage
+                    WHERE tag_id = ANY (ARRAY(SELECT id FROM members_tag WHERE name_lt = ANY (%(offers)s::text[])))))
+            ), outside_vocabulary AS MATERIALIZED (
+                SELECT tag_id, stems FROM members_tagname
+                WHERE tag_id = ANY (ARRAY(SELECT id FROM members_tag WHERE group_id IS NULL))
+            )
+            SELECT sought, array_agg(offer) FROM covering(%(names)s::text[] || ARRAY(
+                SELECT name_lt::text FROM members_tag WHERE id = ANY (ARRAY(
+                    SELECT tag_id FROM covered
+                    UNION
+                    SELECT alike.tag_id FROM covered JOIN outside_vocabulary AS alike ON alike.stems @> covered.stems))
             )) GROUP BY sought
         """
         with connection.cursor() as cursor:
-            cursor.execute(query, [names, offers])
+            cursor.execute(query, {"names": names, "offers": offers})
             found = {sought: set(covering) for sought, covering in cursor.fetchall()}
         return {name: set() for name in names} | found
 

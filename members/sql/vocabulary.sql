@@ -148,6 +148,9 @@ CREATE TRIGGER tags_changed AFTER UPDATE ON members_tag
 -- Each of these sought names with each offer that covers it. A name that is no term also means the tags with the same
 -- stems, with or without a word such as „paslaugos“.
 CREATE FUNCTION covering(names text[]) RETURNS TABLE (sought text, offer varchar) LANGUAGE sql STABLE
+-- With stale statistics, as after loading the vocabulary, nested loops would repeat whole joins for every tag.
+SET enable_nestloop = off
+SET jit = off
 AS $$
     WITH known AS (
         SELECT sought, tag.id, tag.group_id FROM unnest(names) AS sought
@@ -174,10 +177,10 @@ AS $$ SELECT ARRAY(SELECT DISTINCT offer FROM public.covering(names)) $$;
 CREATE FUNCTION offers_in_groups(slugs text[]) RETURNS varchar[] LANGUAGE sql STABLE
 AS $$
     SELECT ARRAY(
-        SELECT tag.name_lt FROM public.members_tag AS tag JOIN public.members_tagcoverage ON tag_id = tag.id
-        WHERE covers && ARRAY(
-            SELECT term.id FROM public.members_tag AS term
-                JOIN public.members_taggroup AS heading ON heading.id = term.group_id WHERE heading.slug = ANY (slugs)))
+        SELECT name_lt FROM public.members_tag WHERE id = ANY (ARRAY(
+            SELECT tag_id FROM public.members_tagcoverage WHERE covers && ARRAY(
+                SELECT id FROM public.members_tag
+                WHERE group_id = ANY (ARRAY(SELECT id FROM public.members_taggroup WHERE slug = ANY (slugs)))))))
 $$;
 
 CREATE AGGREGATE joined_vectors(tsvector) (SFUNC = tsvector_concat, STYPE = tsvector, INITCOND = '');

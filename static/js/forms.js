@@ -50,8 +50,8 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
   });
 }
 
-// As in `split_tags`, a decimal comma ("2,5 m") separates nothing.
-const TAG_SEPARATOR = /[;\n]|(?<!\d),|,(?!\d{1,2}(?!\d))/;
+// This matches one tag of a list. As in `split_tags`, a decimal comma ("2,5 m") separates nothing.
+const TAG = /(?:\d,(?=\d{1,2}(?!\d))|[^,;\n])+/g;
 
 // Suggest tags below the field. Pressing one replaces the tag that is being typed.
 for (const area of document.querySelectorAll("textarea[data-tags]")) {
@@ -60,16 +60,14 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
   area.after(choices);
   let waiting,
     asked = 0;
-  const last = () => area.value.split(TAG_SEPARATOR).at(-1);
+  const typed = () => area.value.match(TAG) ?? [];
+  const last = () => (/[,;\n]$/.test(area.value) ? "" : (typed().at(-1) ?? ""));
   const suggest = async () => {
     const turn = ++asked;
     const query = new URLSearchParams({ q: last().trim(), side: area.name });
     const { names } = await (await fetch(`${area.dataset.tags}?${query}`)).json();
     if (turn !== asked) return;
-    const present = area.value
-      .toLowerCase()
-      .split(TAG_SEPARATOR)
-      .map((tag) => tag.trim());
+    const present = typed().map((tag) => tag.trim().toLowerCase());
     choices.replaceChildren(
       ...names
         .filter((name) => !present.includes(name.toLowerCase()))
@@ -80,7 +78,7 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
           button.textContent = `+ ${name}`;
           button.addEventListener("click", () => {
             const before = area.value.slice(0, area.value.length - last().length).trimEnd();
-            const quoted = TAG_SEPARATOR.test(name) || /[|"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name;
+            const quoted = name.match(TAG)[0] !== name || /[|"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name;
             area.value = before ? `${before} ${quoted}, ` : `${quoted}, `;
             area.focus();
             area.dispatchEvent(new Event("input", { bubbles: true }));
