@@ -12,9 +12,7 @@ from cluster_portal.identity.models import Identity
 from members.figures.totals import FEWEST_ANSWERS, Total, publishable_totals
 from members.models import Member
 
-FIGURES_MAX = 4
-# With fewer figures than this, facts about the cluster's beginning fill the row.
-FIGURES_USUAL = 3
+FIGURES_SHOWN = 3
 MILLION = 1_000_000
 
 
@@ -49,18 +47,15 @@ def key_figures(cluster: Identity, members: Sequence[CountedMember]) -> list[Pub
     totals = {}
     if cluster.totals_year:
         totals = {total.name: total for total in publishable_totals(cluster.totals_year)}
-    year = {"year": cluster.totals_year}
     candidates = [
         PublicFigure(write_amount(len(members)), npgettext("key figure", "member", "members", len(members))),
         _private_employees(totals.get("employees"), cluster.totals_year, members) or _public_employees(members),
-        _money(totals.get("turnover"), _("turnover in %(year)s") % year),
-        _money(totals.get("exports"), _("exports in %(year)s") % year),
+        _money(totals.get("turnover"), _("turnover in %(year)s") % {"year": cluster.totals_year}),
         _municipalities(members),
     ]
     figures = [figure for figure in candidates if figure]
-    if len(figures) < FIGURES_USUAL:
-        return [*figures, *_beginning(cluster, members)][:FIGURES_USUAL]
-    return figures[:FIGURES_MAX]
+    # If too few are known, facts about the cluster's beginning fill the row.
+    return [*figures, *_beginning(cluster, members)][:FIGURES_SHOWN]
 
 
 def names_of_totals(year: int) -> list[str]:
@@ -71,8 +66,6 @@ def names_of_totals(year: int) -> list[str]:
         names.append(pgettext("total", "employees"))
     if "turnover" in totals:
         names.append(pgettext("total", "turnover"))
-    if "exports" in totals:
-        names.append(pgettext("total", "exports"))
     return names
 
 

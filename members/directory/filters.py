@@ -71,7 +71,7 @@ def checkbox(name: str, choice: ShownTag, is_checked: bool, count: int) -> SafeS
         '<div class="form-check">'
         '<input class="form-check-input" type="checkbox" name="{name}" id="{id}" value="{value}"{checked}>'
         '<label class="form-check-label d-flex justify-content-between align-items-baseline gap-2" for="{id}">'
-        '<span{lang}>{label}</span> <span class="meta">{count}</span></label>'
+        '<span{lang}>{label}</span> <span class="meta text-nowrap">{count}</span></label>'
         "</div>\n",
         name=name,
         id=f"{name}-{quote(choice.value, safe='')}",

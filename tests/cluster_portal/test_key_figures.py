@@ -39,8 +39,9 @@ def test_a_sum_that_leaves_members_out_says_how_many_it_counts():
 
 def test_private_totals_are_shown_rounded_for_the_chosen_year_if_four_members_contribute():
     for _ in range(3):
-        answer(employees=31, turnover=2_412_345, exports=500)
-    answer(employees=31, turnover=2_412_345, exports=0)
+        answer(employees=31, turnover=2_412_345)
+    assert shown(totals_year=YEAR) == [("3", "members", None)]
+    answer(employees=31, turnover=2_412_345)
     assert shown() == shown(totals_year=YEAR - 1) == [("4", "members", None)]
     assert shown(totals_year=YEAR)[1:] == [("120", f"employees in {YEAR}", 4), ("€9.6m", f"turnover in {YEAR}", 4)]
 
@@ -58,6 +59,6 @@ def test_the_private_total_of_employees_is_withheld_if_public_numbers_could_be_s
 )
 def test_money_is_written_briefly(each, english, lithuanian):
     for _ in range(4):
-        answer(exports=each)
+        answer(turnover=each)
     assert shown(totals_year=YEAR)[1][0] == english
     assert shown("lt", totals_year=YEAR)[1][0].split() == lithuanian.split()
