@@ -56,7 +56,7 @@ def tag_key(name: str) -> Func:
     return Func(Value(name), function="tag_key", output_field=models.TextField())
 
 
-class Finding(NamedTuple):
+class TagFinding(NamedTuple):
     """How one word of a search finds an offer."""
 
     word: str
@@ -195,7 +195,7 @@ class Tag(models.Model):
         return {name: set() for name in names} | found
 
     @staticmethod
-    def found_by(words: list[str], offers: Iterable[str]) -> dict[str, list[Finding]]:
+    def found_by(words: list[str], offers: Iterable[str]) -> dict[str, list[TagFinding]]:
         """Return a dictionary from each of the `offers` to how the search's `words` find it, in one query.
 
         Offers that no word finds are left out.
@@ -219,11 +219,11 @@ class Tag(models.Model):
                 members_tag AS tag JOIN members_tagcoverage AS coverage ON coverage.tag_id = tag.id
             WHERE tag.name_lt = ANY (%(offers)s) AND coverage.search_vector @@ query ORDER BY typed.position
         """
-        findings: dict[str, list[Finding]] = {}
+        findings: dict[str, list[TagFinding]] = {}
         with connection.cursor() as cursor:
             cursor.execute(query, {"words": words, "offers": offers, "field": own_field})
             for offer, word, is_own_name, term in cursor.fetchall():
-                findings.setdefault(offer, []).append(Finding(word, is_own_name, term))
+                findings.setdefault(offer, []).append(TagFinding(word, is_own_name, term))
         return findings
 
     @classmethod

@@ -106,7 +106,7 @@ class GalleryForm(Prompts, forms.Form):
 
     new_photos = PhotosField(label=_("Add photographs"), required=False)
     # The primary key of the photograph to put first. It is empty to keep the order, whoever has changed it meanwhile.
-    first = forms.CharField(required=False)
+    first = forms.CharField(label=_("Show first"), required=False)
 
     def __init__(
         self, data: QueryDict | None, files: MultiValueDict[str, UploadedFile] | None, *, member: Member

@@ -3,15 +3,16 @@
 
 -- The tags that a tag names: itself and, unless it is a term, the terms with a name or a related wording whose
 -- stems it contains. One that is part of a longer one does not count: „medienos frezavimas“ is no milling of metal.
-CREATE FUNCTION named_tags(tag members_tag) RETURNS bigint[] LANGUAGE plpgsql STABLE
+-- No function takes a whole row: a restore would then create the table before the functions that its columns need.
+CREATE FUNCTION named_tags(own_id bigint, own_name text, is_term boolean) RETURNS bigint[] LANGUAGE plpgsql STABLE
 AS $$
 DECLARE
-    typed text[] := public.name_stems(tag.name_lt);
+    typed text[] := public.name_stems(own_name);
 BEGIN
-    IF tag.group_id IS NOT NULL THEN
-        RETURN ARRAY[tag.id];
+    IF is_term THEN
+        RETURN ARRAY[own_id];
     END IF;
-    RETURN tag.id || ARRAY(
+    RETURN own_id || ARRAY(
         WITH contained AS (
             SELECT name.tag_id, name.stems FROM public.members_tagname AS name
                 JOIN public.members_tag AS term ON term.id = name.tag_id AND term.group_id IS NOT NULL
@@ -61,10 +62,10 @@ END $$;
 
 -- The kinds of these terms that a tag names, as one text. A kind is a related entry with several wordings, such as
 -- "varis = copper". Its words find only the tags that contain one of them, because copper is not brass.
-CREATE FUNCTION kind_words(tag members_tag, terms bigint[]) RETURNS text LANGUAGE plpgsql STABLE
+CREATE FUNCTION kind_words(own_name text, terms bigint[]) RETURNS text LANGUAGE plpgsql STABLE
 AS $$
 DECLARE
-    typed text[] := public.name_stems(tag.name_lt);
+    typed text[] := public.name_stems(own_name);
 BEGIN
     RETURN (
         SELECT string_agg(DISTINCT kind, ' ' ORDER BY kind)
@@ -91,9 +92,11 @@ BEGIN
         AND NOT EXISTS (SELECT FROM public.members_tagname WHERE tag_id = coverage.tag_id);
     WITH written AS (
         INSERT INTO public.members_tagcoverage (tag_id, covers, direct_words, all_words)
-            SELECT tag.id, covers, concat_ws(' ', public.tag_words(named, false), public.kind_words(tag, covers)),
+            SELECT tag.id, covers,
+                concat_ws(' ', public.tag_words(named, false), public.kind_words(tag.name_lt, covers)),
                 public.tag_words(covers, true)
-            FROM public.members_tag AS tag, public.named_tags(tag) AS named, public.with_broader(named) AS covers
+            FROM public.members_tag AS tag, public.named_tags(tag.id, tag.name_lt, tag.group_id IS NOT NULL) AS named,
+                public.with_broader(named) AS covers
             WHERE tag.id = ANY (affected) AND EXISTS (SELECT FROM public.members_tagname WHERE tag_id = tag.id)
             EXCEPT
             SELECT tag_id, covers, direct_words, all_words FROM public.members_tagcoverage WHERE tag_id = ANY (affected)

@@ -35,7 +35,8 @@ def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, super
     assert len(asked) >= 15
     allowed = {lookup for lookup in asked if desk_list.lookup_allowed(lookup, "a", request)}
     # The desk's own links use these lookups: for emails by what they concern, tags without an English name, members
-    # that left in a year, and texts in English. Saved filters use a person's language.
+    # that left in a year, and texts in English. Saved filters use a person's language. The filter of tags by group is
+    # offered only once there are groups.
     assert allowed - offered <= {
         "topic",
         "occasion",
@@ -43,6 +44,7 @@ def test_a_list_takes_its_own_filters_and_no_other_field(model, desk_list, super
         "about",
         "language__exact",
         "name_en__exact",
+        "group__id__exact",
         "steps__kind",
         "summary_en__gt",
         "title_en__gt",

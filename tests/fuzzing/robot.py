@@ -46,7 +46,9 @@ class Page(HTMLParser):
         given = {name: value or "" for name, value in attrs}
         name = given.get("name", "")
         value = given.get("value", "")
-        for one in given.values():
+        # A picture's `srcset` is a list of URLs, each followed by a width.
+        sources = given.pop("srcset", "").replace(",", " ").split()
+        for one in (*given.values(), *sources):
             if one.startswith(("/", "?", settings.SITE_URL)):
                 self.links.append(urljoin(self.address, one.removeprefix(settings.SITE_URL)))
         if tag == "form":

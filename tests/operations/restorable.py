@@ -21,6 +21,7 @@ from cluster_portal.local_services.postgres import RUNTIME_ROLE
 from cluster_portal.local_services.processes import server_program
 from cluster_portal.operations import seals
 from cluster_portal.operations.backup.files import named_files, uploads
+from members.vocabulary.loading import load_vocabulary
 from tests import factories
 from tests.applications.guarded import create_records
 from tests.conftest import storages_in
@@ -71,9 +72,10 @@ class Portal:
 
 
 def fill(portal: Portal) -> None:
-    """Create an open ballot, minutes, seals, a logo, an attachment and a paid fee, and then make a backup."""
+    """Create an open ballot, minutes, seals, the vocabulary, a logo, an attachment and a paid fee, and back them up."""
+    load_vocabulary()
     application = create_records().application
-    factories.member("Su ženklu").logo.save("logo.png", ContentFile(b"logo" * 1000))
+    factories.member("Su ženklu", offers=["varpų tekinimas"]).logo.save("logo.png", ContentFile(b"logo" * 1000))
     Attachment(application=application, name="a.pdf", size=1).file.save("a.pdf", ContentFile(b"pdf" * 1000))
     fees.fee_settings()
     fee = fees.fee()

@@ -354,7 +354,20 @@ def test_the_public_pages_are_these_and_no_others():
         for name, pattern, _path in addresses(get_resolver())
         if hasattr(pattern.callback, "public_parameters") and not name.startswith("api-")
     }
-    filters = {"q", "sort", "view", "page", "area", "kind", "role", "county", "municipality", "offers", "seeks"}
+    filters = {
+        "q",
+        "sort",
+        "view",
+        "page",
+        "group",
+        "area",
+        "kind",
+        "role",
+        "county",
+        "municipality",
+        "offers",
+        "seeks",
+    }
     assert named == {
         "home": set(),
         "about": set(),
