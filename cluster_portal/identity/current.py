@@ -15,13 +15,14 @@ from django.db.models.signals import post_save
 from django.dispatch import receiver
 
 from cluster_portal.identity.models import Identity
+from cluster_portal.page_cache.parts import cached_part
 
 # The cache of the current request or task. It is None outside `read_once`, and an empty list until the first read.
 _cached: ContextVar[list[Identity] | None] = ContextVar("identity shown", default=None)
 # The identity that this process read last, as a list of at most one item. Error pages use it.
 _last: list[Identity] = []
 # Subqueries for other values that the base template needs, by attribute name. They are annotated onto the identity's
-# query, which saves every page a separate query. `contents.py` registers them.
+# query, which is a cached part and so may read only public content. `contents.py` registers them.
 READ_ALONG: dict[str, Callable[[], Subquery]] = {}
 
 
@@ -42,6 +43,7 @@ def identity() -> Identity:
     return cluster
 
 
+@cached_part
 def _read() -> Identity:
     """Query the cluster's `Identity` row, or return a placeholder if the portal has not been set up.
 

@@ -31,7 +31,7 @@ logger = logging.getLogger(__name__)
 
 
 class Generation:
-    """The generation that this process read last, together with the pages cached for it.
+    """The generation that this process read last, together with the pages and parts cached for it.
 
     The lock is held only briefly, and never during a database query.
     """
@@ -53,25 +53,45 @@ class Generation:
         Nothing is cached inside a transaction, because it may see uncommitted data. While the database is unreachable,
         the last known generation is returned, so that anonymous visitors still get the cached pages.
         """
-        if not settings.PAGE_CACHE or connection.in_atomic_block:
+        if not _may_cache():
             return None
-        now = monotonic()
-        if now < self.valid_until:
+        if monotonic() < self.valid_until:
             return self.value
         try:
-            value = read()
+            return self._refresh()
         except (OperationalError, InterfaceError) as error:
             logger.warning("the database is away, and what was kept stays: %s", error)
             return self.value
+
+    def confirmed(self) -> Value:
+        """Return the generation like `current`, but always ask the database, and return None if it is unreachable.
+
+        The result reflects every change that was committed before the call, by any process.
+        """
+        if not _may_cache():
+            return None
+        try:
+            return self._refresh()
+        except (OperationalError, InterfaceError):
+            # The request's own queries report the outage.
+            return None
+
+    def _refresh(self) -> Value:
+        """Read the generation, and empty the cache if it has changed. Raise an error if the database is unreachable."""
+        started_at = monotonic()
+        try:
+            value = read()
+        except OperationalError:
+            raise
         except DatabaseError as error:
             # The page itself may still work, so it is rendered without the cache.
             logger.warning("nothing is kept, for the generation of the content cannot be read: %s", error)
             value = None
         with self.lock:
             # If two threads read at once, the one that started later has the newer value.
-            if now >= self.read_started_at:
-                self.read_started_at = now
-                self.valid_until = now + REFRESH_SECONDS
+            if started_at >= self.read_started_at:
+                self.read_started_at = started_at
+                self.valid_until = started_at + REFRESH_SECONDS
                 if value != self.value:
                     self.reset(value)
         return value
@@ -84,10 +104,10 @@ class Generation:
         self.entries: dict[tuple, Any] = {}
 
     def store(self, key: tuple, entry: object, size: int) -> None:
-        """Cache a page of `size` bytes, unless the public content has changed since the page was rendered.
+        """Cache a page or a part of `size` bytes, unless the public content has changed since it was made.
 
-        `key[0]` is the version (generation) of the content that the page shows. If the cache is full, all other entries
-        are dropped.
+        `key[0]` is the version (generation) of the content that the entry shows. If the cache is full, all other
+        entries are dropped.
         """
         with self.lock:
             if self.value is None or key[0] != self.value:
@@ -105,6 +125,11 @@ class Generation:
         with self.lock:
             self.read_started_at = monotonic()
             self.valid_until = 0.0
+
+
+def _may_cache() -> bool:
+    """Return whether the page cache is turned on and the connection sees only committed data."""
+    return settings.PAGE_CACHE and not connection.in_atomic_block
 
 
 def read() -> Value:

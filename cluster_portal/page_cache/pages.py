@@ -22,6 +22,7 @@ from django.utils.translation import get_language_from_request
 
 from cluster_portal.base.requests import messages
 from cluster_portal.page_cache import generation
+from cluster_portal.page_cache.parts import parts_of
 
 View = TypeVar("View", bound=Callable)
 # Larger pages are not cached.
@@ -73,15 +74,20 @@ class PageCacheMiddleware:
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         """Serve a public page from the in-memory cache, or let the view render it and then compress and cache it.
 
-        Requests with a session, CSRF, language or message cookie bypass the cache.
+        Requests with a session, CSRF, language or message cookie get only cached parts (see `parts.py`).
         """
         # Static files and redirects to HTTPS must not cause a database query.
         if request.path.startswith(self.static_url) or (settings.SECURE_SSL_REDIRECT and not request.is_secure()):
             return self.get_response(request)
-        if not self.personal_cookies.isdisjoint(request.COOKIES):
-            # This visitor may be changing something, and may look at the public page right afterwards.
+        if request.method not in ("GET", "HEAD"):
+            response = self.get_response(request)
+            # This request may have changed something, which the next anonymous visitor should see.
             generation.latest.expire()
-            return self.get_response(request)
+            return response
+        if not self.personal_cookies.isdisjoint(request.COOKIES):
+            # This visitor may have just changed something through another process, and must see the change at once.
+            with parts_of(generation.latest.confirmed()):
+                return self.get_response(request)
         if not is_cacheable_request(request):
             return self.get_response(request)
 
@@ -97,7 +103,8 @@ class PageCacheMiddleware:
             request.resolver_match, headers, body = entry
             return conditional_response(request, HttpResponse(body, headers=headers))
 
-        response = self.get_response(request)
+        with parts_of(current):
+            response = self.get_response(request)
         if not isinstance(response, HttpResponse) or not is_cacheable_response(request, response):
             return response
         vars(request)["page_cache_hit"] = False
@@ -109,10 +116,9 @@ class PageCacheMiddleware:
 
 
 def is_cacheable_request(request: HttpRequest) -> bool:
-    """Return whether this is a GET or HEAD request for a short URL on an allowed host, without credentials."""
+    """Return whether this is a request for a short URL on an allowed host, without credentials."""
     return (
-        request.method in ("GET", "HEAD")
-        and len(request.path) + len(request.META.get("QUERY_STRING", "")) <= URL_LENGTH_MAX
+        len(request.path) + len(request.META.get("QUERY_STRING", "")) <= URL_LENGTH_MAX
         and "HTTP_AUTHORIZATION" not in request.META
         and is_allowed_host(request.META.get("HTTP_HOST", request.META["SERVER_NAME"]), *settings.ALLOWED_HOSTS)
     )

@@ -104,8 +104,8 @@ def wait_for_it() -> None:
 
 
 def kept() -> int:
-    """Return the number of pages in this process's cache."""
-    return len(generation.latest.entries)
+    """Return the number of whole pages in this process's cache."""
+    return sum(key[1] in ("GET", "HEAD") for key in generation.latest.entries)
 
 
 def test_a_kept_page_is_the_page_as_it_would_be_made_now(alfa, settings):
@@ -313,7 +313,6 @@ def test_a_cookie_of_ours_keeps_the_visitor_out(cookie, alfa):
     client.cookies[cookie] = "x"
     assert "ETag" not in client.get("/nariai/")
     assert kept() == 1
-    assert not is_kept("/nariai/", client)
 
 
 def test_a_foreign_cookie_changes_nothing(alfa):
