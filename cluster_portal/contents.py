@@ -127,7 +127,7 @@ from cluster_portal.page_cache import generation
 from cluster_portal.reports import building, tables
 from members.models import Area, FeeClass, Mailing, Member, Tag, User
 from members.models.mailings import MEMBERS_OF_EVENT
-from members.permissions import Roles
+from members.permissions import roles_of
 from news.models import Post
 
 
@@ -408,7 +408,7 @@ def register_account_hooks() -> None:
     members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
         "admin:index": is_coordinator,
         "ballots:list": lambda user: bool(applications.ballot.waiting.waiting_for_vote_of(user)),
-        "for-members": lambda user: Roles(user).has_start_page,
+        "for-members": lambda user: roles_of(user).has_start_page,
     }
     members.people.addresses.MOVED_ALONG += [
         Subscription.objects.move,

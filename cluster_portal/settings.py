@@ -124,6 +124,7 @@ MIDDLEWARE = [
     "django.middleware.common.CommonMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
+    "cluster_portal.base.requests.memo.memo_middleware",
     "cluster_portal.base.requests.sessions.SessionEndMiddleware",
     "cluster_portal.desk.middleware.AdminLanguageMiddleware",
     "cluster_portal.identity.middleware.IdentityMiddleware",

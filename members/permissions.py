@@ -4,18 +4,22 @@ from collections.abc import Callable
 from datetime import datetime
 from functools import cached_property, wraps
 from http import HTTPStatus
+from typing import NamedTuple
 
 from django.contrib.auth.models import AnonymousUser
 from django.core.exceptions import PermissionDenied
-from django.db.models import Exists, QuerySet
+from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import render
 
 from cluster_portal.base.database import lock_for_share
+from cluster_portal.base.requests.memo import once_per_page
 from cluster_portal.desk.entrance import asks_staff
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
 from members.models import Member, Representative, User
-from members.people.represented import former_members_of, naming, represented_by, suspended_members_of, with_role_of
+from members.people.represented import former_members_of, members_of
+
+_EDITING_ROLES = (Representative.Role.OWNER, Representative.Role.EDITOR)
 
 
 def signed_in(request: HttpRequest) -> User:
@@ -30,12 +34,12 @@ def signed_in(request: HttpRequest) -> User:
 
 def has_member_access(user: User | AnonymousUser) -> bool:
     """Return whether the user has access to the pages for members on behalf of at least one active member."""
-    return user.is_authenticated and represented_by(user.email).exists()
+    return roles_of(user).has_member_access
 
 
 def may_read_for_members(user: User | AnonymousUser) -> bool:
     """Return whether the user may read what is for members only: the people of active members and the desk's staff."""
-    return is_coordinator(user) or has_member_access(user)
+    return roles_of(user).may_read_for_members
 
 
 def members_only_refusal(request: HttpRequest) -> HttpResponse:
@@ -96,7 +100,7 @@ def acting_for(user: User) -> QuerySet[Member]:
 
 def editing(user: User) -> QuerySet[Representative]:
     """Return the user's `Representative` rows whose role allows editing a member: main representative or editor."""
-    return Representative.objects.filter(user=user, role__in=[Representative.Role.OWNER, Representative.Role.EDITOR])
+    return Representative.objects.filter(user=user, role__in=_EDITING_ROLES)
 
 
 def keeps_organisation(user: User, member: Member) -> bool:
@@ -140,8 +144,19 @@ def keeps_vote(user: User, founder: Member) -> bool:
     )
 
 
+class _HeldRole(NamedTuple):
+    """One of a user's roles, with what matters about its member."""
+
+    role: str
+    member_status: str
+    is_founder: bool
+
+
 class Roles:
-    """The user's roles, as the site's menus need them. They are queried lazily and at most once per request."""
+    """What a user's roles allow, as pages and menus need it. Get an instance from `roles_of`.
+
+    The roles are queried on first use and never again, so a check after a lock must not use an earlier instance.
+    """
 
     def __init__(self, user: User | AnonymousUser) -> None:
         """Store the user whose roles are looked up on first use."""
@@ -155,17 +170,23 @@ class Roles:
     @property
     def is_voter(self) -> bool:
         """Return whether the user votes for an active founder."""
-        return "voter" in self._held
+        return _HeldRole(Representative.Role.VOTER, Member.Status.ACTIVE, is_founder=True) in self._held
 
     @property
     def is_representative(self) -> bool:
         """Return whether the user may edit the page of at least one member."""
-        return "representative" in self._held
+        gone = (Member.Status.FORMER, Member.Status.MISTAKE)
+        return any(held.role in _EDITING_ROLES and held.member_status not in gone for held in self._held)
 
     @cached_property
     def has_member_access(self) -> bool:
         """Return whether the user has access to the pages for members on behalf of an active member."""
-        return "active" in self._held or ("named" in self._held and has_member_access(self.user))
+        if not self.user.is_authenticated:
+            return False
+        # Most people have a role, which saves the search for members that list their email address.
+        if any(held.member_status == Member.Status.ACTIVE for held in self._held):
+            return True
+        return bool(members_of(self.user.email).active)
 
     @property
     def may_read_for_members(self) -> bool:
@@ -180,26 +201,18 @@ class Roles:
         """
         if not self.user.is_authenticated:
             return False
-        if self.has_member_access or "suspended" in self._held:
-            return True
-        return "named" in self._held and suspended_members_of(self.user.email).exists()
+        return self.has_member_access or bool(members_of(self.user.email).suspended)
 
     @cached_property
-    def _held(self) -> set[str]:
-        """Return the names of the user's roles at members. Every page needs them all, so one query reads them.
-
-        "named" means that a member has the user's address as its contact or public address. Whether that gives access
-        takes a slow query, which is left to the few users who need it.
-        """
+    def _held(self) -> list[_HeldRole]:
+        """Return all of the user's roles. A closed account has none."""
         if not self.user.is_authenticated:
-            return set()
-        with_role = Member.objects.filter(with_role_of(self.user.email))
-        conditions = {
-            "voter": Exists(_founders_of(self.user)),
-            "representative": Exists(organisations_of(self.user)),
-            "active": Exists(with_role.public()),
-            "suspended": Exists(with_role.filter(status=Member.Status.SUSPENDED)),
-            "named": Exists(Member.objects.filter(naming(self.user.email))),
-        }
-        answers = User.objects.filter(pk=self.user.pk).values(**conditions).first() or {}
-        return {name for name, is_held in answers.items() if is_held}
+            return []
+        roles = Representative.objects.filter(user=self.user.pk, user__is_active=True)
+        return [_HeldRole(*row) for row in roles.values_list("role", "member__status", "member__is_founder")]
+
+
+@once_per_page
+def roles_of(user: User | AnonymousUser) -> Roles:
+    """Return the user's roles. A page's view, querysets and menus share them, so that they are queried once."""
+    return Roles(user)

@@ -16,14 +16,14 @@ from cluster_portal.base.addresses import address
 from cluster_portal.identity.current import cached_identity
 from members.directory.picture import SIZE
 from members.models import User
-from members.permissions import Roles
+from members.permissions import Roles, roles_of
 from news.models import Post
 from news.pages.links import PageLinks, links_from
 
 
 def portal(request: HttpRequest) -> dict:
     """Return the variables that every template may use, such as the cluster's identity and the user's roles."""
-    roles = SimpleLazyObject(lambda: Roles(_user_of(request)))
+    roles = cast(Roles, SimpleLazyObject(lambda: roles_of(_user_of(request))))
     return {
         "cluster": cached_identity(),
         "demo": settings.DEMO,
@@ -33,10 +33,10 @@ def portal(request: HttpRequest) -> dict:
         "language_links": _language_links(request),
         # This is the (path, width, height) of the picture for link previews. A view may override it.
         "shared_picture": (address("picture"), *SIZE),
-        "has_events": SimpleLazyObject(lambda: _has_events(request)),
+        "has_events": SimpleLazyObject(lambda: _has_events(roles)),
         "has_applications": SimpleLazyObject(lambda: Application.objects.shown_to(request.user).exists()),
         "roles": roles,
-        "page_links": SimpleLazyObject(lambda: _page_links(cast(Roles, roles))),
+        "page_links": SimpleLazyObject(lambda: _page_links(roles)),
     }
 
 
@@ -73,13 +73,10 @@ def events_are_for_members() -> Subquery:
     return Subquery(posts.order_by("members_only").values("members_only")[:1])
 
 
-def _has_events(request: HttpRequest) -> bool:
+def _has_events(roles: Roles) -> bool:
     """Return whether the user can see any event or call, which decides whether the menu links to the events."""
     # The identity's query annotates this value (see READ_ALONG in identity/current.py).
     members_only = getattr(cached_identity(), "events_are_for_members", None)
     if members_only is None:
         return False
-    if not members_only:
-        return True
-    user = _user_of(request)
-    return user.is_authenticated and Post.objects.visible_to(user).events_and_calls().exists()
+    return not members_only or roles.may_read_for_members

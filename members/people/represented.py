@@ -9,13 +9,51 @@ Two kinds of email address are never listed:
 - A public email address that a representative entered. Nobody approves it, so it could be a private address.
 """
 
+from functools import cache
+from typing import NamedTuple
+
 from django.apps import apps
 from django.conf import settings
 from django.db.models import Case, Exists, OuterRef, Q, QuerySet, TextField, Value, When
 from django.db.models.functions import Lower
 
 from cluster_portal.base.addresses import address_in
+from cluster_portal.base.requests.memo import once_per_page
 from members.models import Member, Representative, User
+
+
+class Represented(NamedTuple):
+    """The members that an email address acts for, in directory order."""
+
+    active: list[Member]
+    # The address would have access through these members if they were active.
+    suspended: list[Member]
+    # The primary keys of those in which the address has a role. The others only list it.
+    with_role: set[int]
+
+
+@once_per_page
+def members_of(address: str) -> Represented:
+    """Load the active and the suspended members for which the email address is a representative's or the listed one.
+
+    Pages use this, because it is read once for the whole page. To lock the members, use `represented_by`.
+    """
+    if not address:
+        return Represented([], [], set())
+    by_role = _with_role_of(address)
+    current = Member.objects.filter(status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
+    candidates = list(current.annotate(has_role=by_role).filter(Q(has_role=True) | _naming(address)))
+    with_role = {member.pk for member in candidates if member.has_role}
+    only_named = [member.pk for member in candidates if not member.has_role]
+    with_access = set(with_role)
+    if only_named:
+        with_access.update(_listing(current.filter(pk__in=only_named), address).values_list("pk", flat=True))
+    members = [member for member in candidates if member.pk in with_access]
+    return Represented(
+        active=[member for member in members if member.status == Member.Status.ACTIVE],
+        suspended=[member for member in members if member.status == Member.Status.SUSPENDED],
+        with_role=with_role,
+    )
 
 
 def represented_by(address: str) -> QuerySet[Member]:
@@ -37,12 +75,12 @@ def former_members_of(address: str) -> QuerySet[Member]:
     return _represented_among(Member.objects.filter(status=Member.Status.FORMER), address)
 
 
-def with_role_of(address: str) -> Q:
+def _with_role_of(address: str) -> Q:
     """Return a query condition: the email address is the primary address of an active representative of the member."""
     return Q(pk__in=_open_roles().filter(user__email__iexact=address).values("member"))
 
 
-def naming(address: str) -> Q:
+def _naming(address: str) -> Q:
     """Return a query condition: this is the member's contact or public email address, so it may be the listed one."""
     return Q(contact_email__iexact=address) | Q(email__iexact=address)
 
@@ -51,13 +89,17 @@ def _represented_among(members: QuerySet[Member], address: str) -> QuerySet[Memb
     """Return those of the members for which the email address is a representative's or the listed one."""
     if not address:
         return Member.objects.none()
-    by_role = with_role_of(address)
-    candidates = members.filter(naming(address)).exclude(by_role)
+    by_role = _with_role_of(address)
+    candidates = members.filter(_naming(address)).exclude(by_role)
     # Most people have access through a role. Skip the query for listed addresses then, as it is slow to build.
     if not candidates.exists():
         return members.filter(by_role)
-    listing = candidates.alias(listed=_listed_address()).filter(listed__iexact=address)
-    return members.filter(by_role | Q(pk__in=listing.values("pk")))
+    return members.filter(by_role | Q(pk__in=_listing(candidates, address).values("pk")))
+
+
+def _listing(members: QuerySet[Member], address: str) -> QuerySet[Member]:
+    """Return those of the members whose listed address is this one."""
+    return members.alias(listed=_listed_address()).filter(listed__iexact=address)
 
 
 def members_addresses() -> set[str]:
@@ -119,6 +161,7 @@ def _open_roles() -> QuerySet[Representative]:
     return Representative.objects.filter(user__is_active=True)
 
 
+@cache
 def _listed_address() -> Case:
     """Return a query expression for the one email address of a member that may use members-only pages.
 
@@ -126,6 +169,8 @@ def _listed_address() -> Case:
     or belongs to a removed representative or a closed account. Otherwise it is the public address, if that passes the
     same check, was not entered by a representative, and the member has no active representative. Otherwise it is an
     empty string.
+
+    The expression is cached because building its subqueries takes longer than running them. It contains no data.
     """
     return Case(
         When(~Q(contact_email="") & ~is_out("contact_email"), then="contact_email"),

@@ -25,9 +25,10 @@ from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField, LongTextField, bare_words
 from cluster_portal.base.uploads.files import RowFileField
 from cluster_portal.country.lt.search import SearchQuerySet
-from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
+from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import Member, User
 from members.people.represented import represented_by
+from members.permissions import may_read_for_members
 from news import text
 from news.kinds import PostKind, flag_fields, kind_of, registered_kinds
 from news.models.call import CallDetails
@@ -66,11 +67,9 @@ class PostQuerySet(SearchQuerySet):
         Everybody may read the public posts. The coordinator's staff and the people of active members may also read
         members-only posts.
         """
-        if not user.is_authenticated:
-            return self.published()
-        if is_coordinator(user):
+        if may_read_for_members(user):
             return self.live()
-        return self.live().filter(models.Q(members_only=False) | Exists(represented_by(user.email)))
+        return self.published()
 
     def with_files_for(self, user: User | AnonymousUser) -> "PostQuerySet":
         """Return the posts whose pictures and files the user may open.

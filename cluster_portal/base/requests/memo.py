@@ -1,0 +1,54 @@
+"""Remembering a function's results until the end of a request that only reads.
+
+A page asks the same question, such as who the user acts for, from its view, its querysets and its menus. Nothing is
+remembered during a POST, in a task or in a command, because those change data and must check again after a lock.
+"""
+
+from collections.abc import Callable, Hashable
+from contextvars import ContextVar
+from functools import wraps
+from typing import TypeVar, cast
+
+from django.http import HttpRequest
+from django.http.response import HttpResponseBase
+
+Argument = TypeVar("Argument", bound=Hashable)
+Result = TypeVar("Result")
+
+# The results by function and argument. It is None outside a GET or HEAD request.
+_results: ContextVar[dict[Hashable, object] | None] = ContextVar("results of this request", default=None)
+
+
+def memo_middleware(get_response: Callable[[HttpRequest], HttpResponseBase]) -> Callable:
+    """Return middleware that gives each GET or HEAD request an empty memo for `once_per_page`."""
+
+    def middleware(request: HttpRequest) -> HttpResponseBase:
+        """Handle the request, and forget whatever was remembered for it."""
+        if request.method not in ("GET", "HEAD"):
+            return get_response(request)
+        token = _results.set({})
+        try:
+            return get_response(request)
+        finally:
+            _results.reset(token)
+
+    return middleware
+
+
+def once_per_page(function: Callable[[Argument], Result]) -> Callable[[Argument], Result]:
+    """Decorate a function of one argument so that a GET or HEAD request calls it only once for each value.
+
+    The result is shared, so callers must not modify it.
+    """
+
+    @wraps(function)
+    def remembering(argument: Argument) -> Result:
+        results = _results.get()
+        if results is None:
+            return function(argument)
+        key = (function, argument)
+        if key not in results:
+            results[key] = function(argument)
+        return cast(Result, results[key])
+
+    return remembering
