@@ -1,4 +1,4 @@
-"""PostgreSQL helpers that the ORM lacks: switching roles, locks, counting subqueries and constraints' names."""
+"""PostgreSQL helpers that the ORM lacks: switching roles, locks, keys, counting subqueries and constraints' names."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -63,6 +63,16 @@ def lock_for_share(rows: models.QuerySet[Any]) -> bool:
     with connection.cursor() as cursor:
         cursor.execute(f"{statement} FOR KEY SHARE", values)
         return cursor.fetchone() is not None
+
+
+def reserve_keys(model: type[models.Model], count: int) -> list[int]:
+    """Return `count` primary keys for new rows of the model, so that other rows can refer to them before they exist."""
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "SELECT nextval(pg_get_serial_sequence(%s, 'id')) FROM generate_series(1, %s)",
+            [model._meta.db_table, count],
+        )
+        return [key for (key,) in cursor.fetchall()]
 
 
 def violated_constraint(error: IntegrityError) -> str:

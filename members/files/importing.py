@@ -10,17 +10,15 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.country.lt.codes import clean_code
 from cluster_portal.country.lt.days import months_come_first
 from cluster_portal.country.lt.names import short_and_legal
 from cluster_portal.country.lt.search import key_words
+from members.adding import BATCH_SIZE, NewMember, add_members
 from members.files.rows import Cells, Line, split_member_rows
-from members.models import Area, Member, MemberAddress
+from members.models import Area, Member
 from members.organisation.forms import refuse_joining_too_late
 from members.people.shutting_out import contact_replaced
-
-BATCH_SIZE = 200
 
 
 @dataclass(frozen=True)
@@ -31,6 +29,12 @@ class RowEffect:
     member: Member
     is_new: bool
     changes: dict[str, tuple[Any, Any]]
+
+    @property
+    def new_areas(self) -> list[Area]:
+        """Return the areas that the row gives its member, or an empty list if it does not change them."""
+        _old_areas, new_areas = self.changes.get("areas", ([], []))
+        return new_areas
 
 
 class Importer:
@@ -254,23 +258,15 @@ class Importer:
             contact_replaced(effect.member, old_values.get("contact_email", ""), old_name)
 
     def _create_members(self) -> None:
-        """Give each new member a number and a slug, and insert them all."""
-        added = self.added
-        slugs = set(MemberAddress.objects.values_list("slug", flat=True))
-        for number, member in enumerate(added, number_after_the_last(Member)):
-            member.number = number
-            member.slug = Member.free_slug(member.name, slugs)
-        Member.objects.bulk_create(added, batch_size=BATCH_SIZE)
+        """Save the new members with their areas."""
+        add_members([NewMember(effect.member, effect.new_areas) for effect in self.effects if effect.is_new])
 
     def _replace_areas(self) -> None:
-        """Rewrite the many-to-many rows of the members whose areas of activity change."""
+        """Rewrite the many-to-many rows of the existing members whose areas of activity change."""
         through = Member.areas.through
-        effects = [effect for effect in self.effects if "areas" in effect.changes]
+        effects = [effect for effect in self.effects if "areas" in effect.changes and not effect.is_new]
         through.objects.filter(member__in=[effect.member.pk for effect in effects]).delete()
-        links = []
-        for effect in effects:
-            _old_areas, new_areas = effect.changes["areas"]
-            links += [through(member_id=effect.member.pk, area=area) for area in new_areas]
+        links = [through(member_id=effect.member.pk, area=area) for effect in effects for area in effect.new_areas]
         through.objects.bulk_create(links, batch_size=BATCH_SIZE)
 
     def _update_members(self) -> None:

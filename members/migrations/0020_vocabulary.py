@@ -19,6 +19,7 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
+        migrations.RunSQL((ROOT / "cluster_portal/country/lt/sql/planned_once.sql").read_text(), migrations.RunSQL.noop),
         migrations.RunSQL((ROOT / "cluster_portal/country/lt/sql/stems.sql").read_text(), migrations.RunSQL.noop),
         migrations.CreateModel(
             name='TagCoverage',

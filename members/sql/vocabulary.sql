@@ -186,12 +186,33 @@ AS $$
                 WHERE group_id = ANY (ARRAY(SELECT id FROM public.members_taggroup WHERE slug = ANY (slugs)))))))
 $$;
 
+-- Keep the words of a text (bare, of 4 letters and more) as what a typo may have been meant to be.
+-- Writers with new words wait for each other, so that two of them can never wait for one another's words.
+-- It replaces the function in `search.sql`, whose join reads all the known words for every text.
+CREATE OR REPLACE FUNCTION remember_words(text) RETURNS void LANGUAGE plpgsql
+AS $$
+DECLARE
+    typed text[] := ARRAY(
+        SELECT word FROM string_to_table(public.bare($1), ' ') AS word WHERE length(word) BETWEEN 4 AND 60);
+    fresh text[] := ARRAY(SELECT unnest(typed) EXCEPT SELECT word FROM public.members_searchword WHERE word = ANY (typed));
+BEGIN
+    IF fresh <> '{}' THEN
+        PERFORM pg_advisory_xact_lock(hashtext('members_searchword'));
+        INSERT INTO public.members_searchword (word) SELECT unnest(fresh) ON CONFLICT DO NOTHING;
+    END IF;
+END $$;
+
 CREATE AGGREGATE joined_vectors(tsvector) (SFUNC = tsvector_concat, STYPE = tsvector, INITCOND = '');
 
 -- Names and codes (A); offers, the terms that they name, certificates and summaries (B); broader terms, related words,
 -- place, areas and website (C); needs, by their own names only, and descriptions (D). The name is also glued together
 -- ("alfaled" for "Alfa LED") and shortened to its first letters, and the beginnings of its words are marked.
 CREATE OR REPLACE FUNCTION member_lay_out() RETURNS trigger LANGUAGE plpgsql
+-- Planning again for each member takes longer than the work. An import makes the tables grow under the plans that are
+-- kept, so these must use the indexes even while the tables are small.
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET jit = off
 AS $$
 DECLARE
     place text;

@@ -9,9 +9,9 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
 from django.utils.text import slugify
 
-from cluster_portal.base.numbering import next_number
 from cluster_portal.country.lt.codes import check_digit
-from members.models import Area, Kind, Member, MemberAddress, Municipality
+from members.adding import NewMember, add_members
+from members.models import Area, Kind, Member, Municipality
 from members.vocabulary.loading import extend_default
 from members.vocabulary.reading import DEFAULT_FILE, TermEntry, read_vocabulary
 
@@ -64,7 +64,6 @@ TRADES = {
 }
 LEGAL_FORMS = {Kind.COMPANY: "UAB", Kind.INSTITUTION: "VšĮ", Kind.OTHER: "Asociacija"}
 NAMES_WITHOUT_NUMBER = 500  # Later names get their index appended, because the word lists run out of combinations.
-BATCH_SIZE = 1000
 
 
 class Command(BaseCommand):
@@ -90,18 +89,11 @@ class Command(BaseCommand):
         existing_codes = set(Member.objects.values_list("company_code", flat=True))
         members = [member for member in members if member.company_code not in existing_codes]
 
-        slugs = set(MemberAddress.objects.values_list("slug", flat=True))
-        for number, member in enumerate(members, next_number(Member)):
-            member.number = number
-            member.slug = Member.free_slug(member.name, slugs)
-        Member.objects.bulk_create(members, batch_size=BATCH_SIZE)
-
-        through = Member.areas.through
-        links = []
+        new_members = []
         for member in members:
             area_count = min(len(areas), random.randint(1, 3))
-            links += [through(member=member, area=area) for area in random.sample(areas, area_count)]
-        through.objects.bulk_create(links, batch_size=BATCH_SIZE)
+            new_members.append(NewMember(member, random.sample(areas, area_count)))
+        add_members(new_members)
         self.stdout.write(f"{len(members)} made, {count - len(members)} were there already.")
 
 
