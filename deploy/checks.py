@@ -13,8 +13,11 @@ from functools import partial
 from pathlib import Path
 from urllib.parse import quote, urlsplit
 
+from cluster_portal.base import environment
+from cluster_portal.mail.causes import cause_of
+from cluster_portal.mail.connection import MailConnection, SslMailConnection
+from cluster_portal.mail.oauth import LOOPBACK, OAuthClient, TokenError
 from deploy.environment_file import read_environment
-from deploy.mail_server import Connection, SslConnection
 from deploy.server import ENVIRONMENT_FILE, SITE, Refusal, has_systemd, say
 
 DEBIANS = ("12", "13")
@@ -25,6 +28,8 @@ HOST_NAME = re.compile(r"(?=.{4,253}$)([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)+[a-z0-9-
 EMAIL_ADDRESS = re.compile(r"[^\s@]+@[^\s@]+\.[^\s@]+")
 TCP_LISTEN = "0A"  # This is the state of a listening socket in /proc/net/tcp.
 IMPLICIT_TLS_PORT = 465
+# The file with the SMTP details names the variables for a token without this prefix.
+OAUTH_PREFIX = "EMAIL_OAUTH_"
 
 
 def check_system(without_systemd: bool) -> None:
@@ -139,7 +144,7 @@ def check_cluster(file: Path) -> None:
 
 
 def mail_settings(file: Path) -> dict[str, str]:
-    """Read the SMTP details from `file`, and return the variables EMAIL_URL and DEFAULT_FROM_EMAIL as a dict.
+    """Read the SMTP details from `file`, and return the portal's environment variables for them.
 
     Log in to the mail server to test the details. Raise Refusal if they are incomplete or do not work.
     """
@@ -156,52 +161,91 @@ def mail_settings(file: Path) -> dict[str, str]:
         raise Refusal(
             f"{file} needs HOST=, PORT= (a number) and USER= and PASSWORD=, and FROM= unless USER is an address."
         )
-    scheme = log_in(host, int(port), user, password, file)
+    oauth = oauth_settings(given, file)
+    credentials: str | OAuthClient = password
     account = ""
-    if user:
+    if oauth:
+        credentials = OAuthClient(
+            given.get("TENANT", ""), given["CLIENT_ID"], given["CLIENT_SECRET"], given.get("TOKEN_URL", "")
+        )
+        account = f"{quote(user, safe='')}@"
+    elif user:
         account = f"{quote(user, safe='')}:{quote(password, safe='')}@"
-    return {"EMAIL_URL": f"{scheme}://{account}{host}:{port}", "DEFAULT_FROM_EMAIL": sender}
+    scheme = log_in(host, int(port), user, credentials, file)
+    return {"EMAIL_URL": f"{scheme}://{account}{host}:{port}", "DEFAULT_FROM_EMAIL": sender, **oauth}
 
 
-def log_in(host: str, port: int, user: str, password: str, file: Path) -> str:
+def oauth_settings(given: dict[str, str], file: Path) -> dict[str, str]:
+    """Return the portal's variables for a log-in with a token, or none if the SMTP details `given` have none.
+
+    Raise Refusal if they are incomplete or malformed.
+    """
+    variables = {name: value for name in environment.OAUTH if (value := given.get(name.removeprefix(OAUTH_PREFIX)))}
+    missing = [name.removeprefix(OAUTH_PREFIX) for name in environment.missing_for_oauth(variables)]
+    if variables and not given.get("USER"):
+        missing.append("USER")
+    if missing:
+        raise Refusal(f"For Microsoft 365, {file} also needs {', '.join(missing)}.")
+    for name, description in environment.wrong(variables).items():
+        raise Refusal(f"{name.removeprefix(OAUTH_PREFIX)} in {file} must be {description}.")
+    return variables
+
+
+def log_in(host: str, port: int, user: str, credentials: str | OAuthClient, file: Path) -> str:
     """Test logging in to the mail server, and return the scheme for EMAIL_URL: "smtp", "smtp+tls" or "smtp+ssl".
 
-    Raise Refusal if that fails, or if the password would travel unencrypted to another machine. `file` is where the
-    SMTP details came from. It is only named in error messages.
+    `credentials` are a password, or the application that gets a token. Raise Refusal if the log-in fails, or if they
+    would travel unencrypted to another machine. `file` is only named in error messages.
     """
     context = ssl.create_default_context()
     is_tls = port == IMPLICIT_TLS_PORT
-    connect: Callable[..., Connection]
+    connect: Callable[..., MailConnection]
     if is_tls:
         scheme = "smtp+ssl"
-        connect = partial(SslConnection, context=context)
+        connect = partial(SslMailConnection, context=context)
     else:
         scheme = "smtp"
-        connect = Connection
+        connect = MailConnection
     try:
         with connect(host, port, timeout=20) as server:
             server.ehlo()
             if not is_tls and server.has_extn("starttls"):
                 scheme = "smtp+tls"
                 server.starttls(context=context)
-            elif not is_tls and user and host not in ("localhost", "127.0.0.1"):
-                raise Refusal(f"{host}:{port} would send the password for everybody to read: try PORT=465 in {file}.")
-            if user:
-                server.login(user, password)
+            elif not is_tls and user and host not in LOOPBACK:
+                raise Refusal(f"{host}:{port} would send the log-in for everybody to read: try PORT=465 in {file}.")
+            if isinstance(credentials, OAuthClient):
+                server.login_with_token(user, credentials.fetch_token().value)
+            elif user:
+                server.login(user, credentials)
     except UnicodeError:
         raise Refusal(
             f"Letters such as “ą” cannot be sent to a mail server: change USER or PASSWORD in {file}."
         ) from None
+    except TokenError as error:
+        raise Refusal(explained(str(error), file)) from None
     except smtplib.SMTPAuthenticationError as error:
         answer = error.smtp_error
         if isinstance(answer, bytes):
             answer = answer.decode(errors="replace")
+        reply = f"{error.smtp_code} {answer}"
         raise Refusal(
-            f"{host} refuses the log-in of {user}, saying “{error.smtp_code} {answer}”. Correct USER and PASSWORD in "
-            f"{file}, or ask the provider to allow this mailbox to log in by SMTP with a password."
+            explained(reply, file)
+            or f"{host} refuses the log-in of {user}, saying “{reply}”. Correct USER and PASSWORD in {file}, or ask "
+            "the provider to allow this mailbox to log in by SMTP with a password."
         ) from None
     except (OSError, smtplib.SMTPException) as error:
         raise Refusal(
             f"The mail server {host}:{port} cannot be used ({error}): correct HOST and PORT in {file}."
         ) from None
     return scheme
+
+
+def explained(error: str, file: Path) -> str:
+    """Return the cause of an error at Microsoft 365 and what to do about it, or "" if the cause is not a known one."""
+    cause = cause_of(error)
+    if cause is None:
+        return ""
+    return (
+        f"The details in {file} do not work, because {cause.found}: “{error}”. To mend it, {cause.advice(prefix='')}."
+    )

@@ -7,6 +7,7 @@
 # 2. Set the portal's DNS name:
 #      echo PORTAL_HOST=klasteris.example.org >> .env
 # 3. Add EMAIL_URL, DEFAULT_FROM_EMAIL and any other variables that you need to .env. ../.env.example explains them.
+#    For Microsoft 365, these include the three EMAIL_OAUTH_ variables of ../docs/email.md.
 # 4. Start the containers:
 #      docker compose up --build --detach
 # 5. Print a one-time log-in link for the coordinator. Replace EMAIL with their email address:

@@ -41,6 +41,7 @@ def pytest_configure(config: pytest.Config) -> None:
         "DEFAULT_FROM_EMAIL",
     ):
         os.environ.pop(name, None)
+    os.environ.update({f"EMAIL_OAUTH_{name}": "" for name in ("TENANT", "CLIENT_ID", "CLIENT_SECRET", "TOKEN_URL")})
     os.environ.update(
         DEBUG="0",
         DEMO="1",

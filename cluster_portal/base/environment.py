@@ -1,4 +1,7 @@
-"""Validation of the environment variables in `.env.example`. An invalid value stops the portal from starting."""
+"""Validation of the environment variables in `.env.example`. An invalid value stops the portal from starting.
+
+The installer uses this module too, so it must import nothing but the standard library.
+"""
 
 import re
 from collections.abc import Mapping
@@ -19,6 +22,22 @@ HOST = r"([^:@/?#\s]+|\[[0-9a-fA-F:.]+\])(:\d+)?"
 POSTGRES = (
     rf"(postgres(ql)?|pgsql|psql)://({PERSON})?({HOST})?/[^/?#\s]+(\?\S*)?",
     "postgres://ROLE:PASSWORD@HOST:5432/DATABASE, the password percent-encoded",
+)
+LOOPBACK_HOST = r"(localhost|127\.0\.0\.1)(:\d+)?"
+# The variables for logging in to the mail server with a token.
+OAUTH = {
+    "EMAIL_OAUTH_TENANT": (r"[A-Za-z0-9][A-Za-z0-9.-]*", "the directory (tenant) ID"),
+    "EMAIL_OAUTH_CLIENT_ID": (r"[A-Za-z0-9._-]+", "the application (client) ID"),
+    "EMAIL_OAUTH_CLIENT_SECRET": (r"(?!\$)[!-~]+", "the value of a client secret, without blanks or a leading $"),
+    "EMAIL_OAUTH_TOKEN_URL": (
+        rf"(https://([A-Za-z0-9.-]+)(:\d+)?|http://{LOOPBACK_HOST})(/[^?#\s]*)?",
+        "an https:// URL without a query",
+    ),
+}
+# With a token, EMAIL_URL must name the mailbox, and must ask for encryption unless the server is on this machine.
+OAUTH_EMAIL_URL = (
+    rf"smtp(s|\+tls|\+ssl)://[^:@]{PERSON}{HOST}/?|smtp://[^:@]{PERSON}{LOOPBACK_HOST}/?",
+    "smtp+tls://MAILBOX@HOST:587, the mailbox percent-encoded, if EMAIL_OAUTH_CLIENT_ID is set",
 )
 # The required format of each variable.
 WANTED = {
@@ -50,6 +69,7 @@ WANTED = {
         rf"smtp(s|\+tls|\+ssl)?://({PERSON})?{HOST}/?",
         "smtp+tls://NAME:PASSWORD@HOST:587, name and password percent-encoded",
     ),
+    **OAUTH,
     "DEFAULT_FROM_EMAIL": (r"[^<>@\s]+@[^<>@\s]+|[^<>@]*<[^<>@\s]+@[^<>@\s]+>", "an email address"),
     "EMAIL_TIMEOUT": POSITIVE,
     "MAIL_RATE": NUMBER,
@@ -85,6 +105,17 @@ def missing(environ: Mapping[str, str]) -> list[str]:
         required = ["DATABASE_URL", "REDIS_URL"]
     else:
         required = ["SECRET_KEY", "DATABASE_URL", "REDIS_URL", "ALLOWED_HOSTS"]
+    return [name for name in required if not environ.get(name)] + missing_for_oauth(environ)
+
+
+def missing_for_oauth(environ: Mapping[str, str]) -> list[str]:
+    """Return the names of the variables that a log-in with a token lacks, if any of its variables is set."""
+    if not any(environ.get(name) for name in OAUTH):
+        return []
+    required = ["EMAIL_OAUTH_CLIENT_ID", "EMAIL_OAUTH_CLIENT_SECRET"]
+    # The tenant is only a part of the default URL.
+    if not environ.get("EMAIL_OAUTH_TOKEN_URL"):
+        required.insert(0, "EMAIL_OAUTH_TENANT")
     return [name for name in required if not environ.get(name)]
 
 
@@ -93,9 +124,12 @@ def wrong(environ: Mapping[str, str]) -> dict[str, str]:
 
     The value itself is left out, because it may contain a password.
     """
+    wanted = dict(WANTED)
+    if environ.get("EMAIL_OAUTH_CLIENT_ID"):
+        wanted["EMAIL_URL"] = OAUTH_EMAIL_URL
     return {
         name: description
-        for name, (pattern, description) in WANTED.items()
+        for name, (pattern, description) in wanted.items()
         if environ.get(name) and not re.fullmatch(pattern, environ[name])
     }
 
@@ -114,4 +148,4 @@ def usable(environ: Mapping[str, str]) -> dict[str, str]:
     """Return the environment without empty and invalid values, and with placeholders for missing required ones."""
     invalid = wrong(environ)
     valid = {name: value for name, value in environ.items() if value and name not in invalid}
-    return valid | {name: NOWHERE[name] for name in missing(valid)}
+    return valid | {name: NOWHERE[name] for name in missing(valid) if name in NOWHERE}

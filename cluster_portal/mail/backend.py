@@ -1,63 +1,103 @@
-"""An SMTP backend that reports the server's own reason for a failed log-in.
-
-smtplib tries one authentication method after another and reports only the last failure, but many servers explain their
-refusal once and then disconnect. `deploy/mail_server.py` does the same for the installer, which runs without Django.
-"""
+"""The SMTP backend, which logs in with the password in EMAIL_URL or, for Microsoft 365, with a token."""
 
 import smtplib
-from base64 import b64encode
+import time
+from dataclasses import dataclass
+from functools import cache
+from typing import cast
 
+from django.conf import settings
 from django.core.mail.backends import smtp
 
+from cluster_portal.mail.connection import MailConnection, SslMailConnection
+from cluster_portal.mail.oauth import AccessToken, OAuthClient, TokenError, TokenRefused
 
-class _Connection(smtplib.SMTP):
-    """An SMTP connection whose `login` raises the server's first error reply instead of its last."""
-
-    _refusal: tuple[int, bytes] | None = None
-
-    def getreply(self) -> tuple[int, bytes]:
-        """Return the SMTP server's next reply, and remember the first error reply so that `login` can report it."""
-        code, answer = super().getreply()
-        if code >= 400 and self._refusal is None:
-            self._refusal = (code, answer)
-        return code, answer
-
-    def login(self, user: str, password: str, *, initial_response_ok: bool = True) -> tuple[int, bytes]:
-        """Log in to the SMTP server. On failure, raise SMTPAuthenticationError with the server's first error reply.
-
-        smtplib would report only the last one, which often lacks the reason. The password is masked in the reply.
-        """
-        self.ehlo_or_helo_if_needed()
-        self._refusal = None
-        try:
-            return super().login(user, password, initial_response_ok=initial_response_ok)
-        except OSError:
-            if self._refusal is None:
-                raise
-            code, answer = self._refusal
-            raise smtplib.SMTPAuthenticationError(code, _without_password(answer, user, password)) from None
+# Every new email starts a delivery run, even during an outage. To spare the token server, a process does not ask it
+# again for this long after a failure. The shortest pause of an outage is longer (see `stoppage.py`).
+REST_SECONDS = 10.0
 
 
-class _SslConnection(_Connection, smtplib.SMTP_SSL):
-    """A `_Connection` over implicit TLS."""
+@dataclass
+class TokenCache:
+    """A process's latest token and its latest failure to log in. A token is never stored anywhere else."""
+
+    token: AccessToken | None = None
+    failure: str = ""
+    rests_until: float = 0.0
 
 
-def _without_password(answer: bytes, user: str, password: str) -> bytes:
-    """Return the server's reply on one line with the password masked.
+@cache
+def token_cache(client: OAuthClient) -> TokenCache:
+    """Return this process's cache for the client's token."""
+    return TokenCache()
 
-    Some servers quote the credentials that they were sent, in plain text or in Base64.
-    """
-    for secret in (b64encode(f"\0{user}\0{password}".encode()), b64encode(password.encode()), password.encode()):
-        answer = answer.replace(secret, b"***")
-    return b" ".join(answer.split())
+
+def oauth_client() -> OAuthClient | None:
+    """Return the application that the settings describe, or None if the portal logs in with a password."""
+    if not settings.EMAIL_OAUTH_CLIENT_ID:
+        return None
+    return OAuthClient(
+        tenant=settings.EMAIL_OAUTH_TENANT,
+        client_id=settings.EMAIL_OAUTH_CLIENT_ID,
+        secret=settings.EMAIL_OAUTH_CLIENT_SECRET,
+        url=settings.EMAIL_OAUTH_TOKEN_URL,
+    )
 
 
 class EmailBackend(smtp.EmailBackend):
-    """Django's SMTP backend, with connections that report the server's own reason for a failed log-in."""
+    """Django's SMTP backend, with XOAUTH2 and with the server's own reason for a failed log-in."""
 
     @property
     def connection_class(self) -> type[smtplib.SMTP]:
-        """Return the SMTP connection class, plain or TLS, that reports the server's reason for a failed log-in."""
+        """Return the class for a connection that starts with or without TLS."""
         if self.use_ssl:
-            return _SslConnection
-        return _Connection
+            return SslMailConnection
+        return MailConnection
+
+    def open(self) -> bool | None:
+        """Connect and log in unless the connection is open, and return whether it was opened."""
+        client = oauth_client()
+        if client is None or self.connection:
+            return super().open()
+        # Django would log in with a password that was left in EMAIL_URL.
+        self.password = ""
+        try:
+            self._open_as(client)
+        except OSError:
+            if not self.fail_silently:
+                raise
+            return None
+        return True
+
+    def _open_as(self, client: OAuthClient) -> None:
+        """Log in with the cached token, or with a new one if that is about to expire or the server refuses it."""
+        cached = token_cache(client)
+        if time.monotonic() < cached.rests_until:
+            raise TokenError(cached.failure)
+        if cached.token and time.monotonic() < cached.token.usable_until:
+            try:
+                self._open_with(cached.token)
+                return
+            except TokenRefused as refusal:
+                # The token may have been revoked, or issued before the application got its permission.
+                if refusal.code != 535:
+                    raise
+        try:
+            cached.token = client.fetch_token()
+            self._open_with(cached.token)
+        except TokenError as error:
+            cached.failure = str(error)
+            cached.rests_until = time.monotonic() + REST_SECONDS
+            raise
+
+    def _open_with(self, token: AccessToken) -> None:
+        """Connect and log in with the token. On failure, leave no connection open."""
+        if not super().open():
+            raise smtplib.SMTPServerDisconnected("not connected")
+        connection = cast(MailConnection, self.connection)
+        try:
+            connection.login_with_token(self.username, token.value)
+        except OSError:
+            connection.close()
+            self.connection = None
+            raise

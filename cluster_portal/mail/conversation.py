@@ -15,6 +15,7 @@ from django.core.mail.message import sanitize_address
 
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity
+from cluster_portal.mail.causes import cause_of
 from cluster_portal.mail.limits import is_sending_limit, normalise_reply
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.wire import message_bytes
@@ -197,7 +198,7 @@ def classify_refusal(about: About, code: int, answer: bytes) -> About:
     if code in SESSION_CODES or enhanced_code in ("1.7", "1.8"):
         return About.SESSION
     reply = format_reply(code, answer)
-    if is_sending_limit(reply, to_recipient=about is About.ADDRESS):
+    if cause_of(reply) or is_sending_limit(reply, to_recipient=about is About.ADDRESS):
         return About.SESSION
     if about is not About.ADDRESS or enhanced_code.startswith(("1.", "2.")):
         return about

@@ -18,6 +18,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.erased import is_erased
 from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.base.uploads.kept import KeptFile
+from cluster_portal.mail.causes import Cause, cause_of
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.limits import is_sending_limit
 
@@ -431,4 +432,9 @@ class Stoppage(models.Model):
     @property
     def is_sending_limit(self) -> bool:
         """Whether the outage is caused by the provider's limit on how many emails we may send."""
-        return is_sending_limit(self.answer)
+        return self.cause is None and is_sending_limit(self.answer)
+
+    @property
+    def cause(self) -> Cause | None:
+        """What is wrong with the set-up of Microsoft 365, if the answer reveals that."""
+        return cause_of(self.answer)

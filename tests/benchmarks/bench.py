@@ -135,6 +135,7 @@ class Bench:
                 (
                     "DATABASE_OWNER_URL",
                     "EMAIL_URL",
+                    *(f"EMAIL_OAUTH_{name}" for name in ("TENANT", "CLIENT_ID", "CLIENT_SECRET", "TOKEN_URL")),
                     "SENTRY_DSN",
                     "STORAGE_URL",
                     "CSRF_TRUSTED_ORIGINS",

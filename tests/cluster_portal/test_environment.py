@@ -39,6 +39,9 @@ def test_every_variable_of_the_example_is_known_and_its_example_right():
         ("DEBUG", ["maybe", '"0"', " 1"]),
         ("DEMO", ["never"]),
         ("EMAIL_URL", ["mail.example.org", "smtp://name:pass#word@host:587", "imap://host", "smtp://host:smtp"]),
+        ("EMAIL_OAUTH_TENANT", ["a/b", "..", "a b"]),
+        ("EMAIL_OAUTH_CLIENT_SECRET", ["$ecret", "a b"]),
+        ("EMAIL_OAUTH_TOKEN_URL", ["http://a.example/t", "http://localhost.example/t", "http://localhost@a.example"]),
         ("DEFAULT_FROM_EMAIL", ["portal", "Portal <portal>", "a b@example.org"]),
         ("EMAIL_TIMEOUT", ["0", "-5"]),
         ("MAIL_RATE", ["-5", "ten"]),
@@ -70,6 +73,15 @@ def test_a_value_that_nobody_can_have_meant_is_named(name, values):
 )
 def test_what_is_meant_is_taken(name, value):
     assert environment.wrong({name: value}) == {}
+
+
+def test_a_log_in_with_a_token_needs_all_its_variables_a_mailbox_and_encryption():
+    some = {**environment.NOWHERE, "EMAIL_OAUTH_CLIENT_ID": "1"}
+    assert environment.missing(some) == ["EMAIL_OAUTH_TENANT", "EMAIL_OAUTH_CLIENT_SECRET"]
+    assert environment.usable(some) == some
+    right = ["smtp+tls://a%40b.example@mail.example:587", "smtps://a:old@mail.example", "smtp://a@127.0.0.1:25"]
+    wrong = ["smtp://a@mail.example:587", "smtp+tls://mail.example:587", "smtp+tls://:a@mail.example"]
+    assert [url for url in right + wrong if environment.wrong({**some, "EMAIL_URL": url})] == wrong
 
 
 def test_the_doctor_goes_on_without_what_is_wrong_or_missing():

@@ -51,3 +51,5 @@ def test_the_servers_own_reason_is_shown(settings, tmp_path, answer, hangs_up, s
     for said in (str(installer.value), str(doctor), Stoppage.objects.get().answer):
         assert shown in said
         assert PASSWORD not in said
+    for said in (str(installer.value), str(doctor)):
+        assert ("docs/email.md" in said) == ("5.7.30" in answer)

@@ -15,6 +15,7 @@ from redis.exceptions import RedisError
 
 from cluster_portal.base.uploads.files import NoStorage
 from cluster_portal.mail.backend import EmailBackend
+from cluster_portal.mail.causes import cause_of
 from cluster_portal.mail.conversation import close, reason
 from cluster_portal.mail.delivery import can_send
 from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
@@ -41,6 +42,9 @@ def redis() -> Finding:
 
 def mail_server() -> Finding:
     """Check that the portal can connect and log in to the SMTP server."""
+    # An invalid variable counts as not set, so the secret could go to the default token server by mistake.
+    if "EMAIL_OAUTH_" in settings.ENVIRONMENT_FAULTS:
+        return fault("was not tried, because the variables for the log-in are wrong", "see “environment”")
     if not can_send():
         return fault("no email leaves: EMAIL_URL is not set", "set EMAIL_URL and restart")
     if not settings.EMAIL_URL:
@@ -50,24 +54,31 @@ def mail_server() -> Finding:
     server = EmailBackend()
     try:
         server.open()
-    except smtplib.SMTPAuthenticationError as error:
+    except (OSError, smtplib.SMTPException) as error:
+        return _failed_log_in(place, error)
+    finally:
+        close(server)
+    return fine(f"{place} lets the portal in")
+
+
+def _failed_log_in(place: str, error: Exception) -> Finding:
+    """Return the finding for an error in connecting or logging in to the mail server at `place`."""
+    if cause := cause_of(reason(error)):
+        return fault(f"{cause.found}: {reason(error)}", f"{cause.advice()}; restart if you changed a variable")
+    if isinstance(error, smtplib.SMTPAuthenticationError):
         found = f"{place} refuses the name or the password in EMAIL_URL: {reason(error)}"
         remedy = (
             "correct EMAIL_URL (name and password percent-encoded) and restart, "
             "or ask the provider to allow this mailbox to log in by SMTP with a password"
         )
         return fault(found, remedy)
-    except (OSError, smtplib.SMTPException) as error:
-        # smtplib reports a timeout as a disconnection, with the TimeoutError as its context.
-        if isinstance(error.__context__ or error, TimeoutError):
-            found = f"{place} has not answered within {settings.EMAIL_TIMEOUT} s: the emails wait"
-            remedy = "see that no firewall is between; a server that is slow wants a longer EMAIL_TIMEOUT"
-            return warning(found, remedy)
-        remedy = "see that EMAIL_URL has its name, port and encryption, and that no firewall is between"
-        return fault(f"{place} cannot be spoken to: {reason(error)}", remedy)
-    finally:
-        close(server)
-    return fine(f"{place} lets the portal in")
+    # smtplib reports a timeout as a disconnection, with the TimeoutError as its context.
+    if isinstance(error.__context__ or error, TimeoutError):
+        found = f"{place} has not answered within {settings.EMAIL_TIMEOUT} s: the emails wait"
+        remedy = "see that no firewall is between; a server that is slow wants a longer EMAIL_TIMEOUT"
+        return warning(found, remedy)
+    remedy = "see that EMAIL_URL has its name, port and encryption, and that no firewall is between"
+    return fault(f"{place} cannot be spoken to: {reason(error)}", remedy)
 
 
 def bucket() -> Finding:

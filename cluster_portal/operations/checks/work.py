@@ -88,6 +88,9 @@ def mail() -> Finding:
         found = f"the provider's sending limit has held the emails for {format_age(age)}: {stoppage.answer}"
         remedy = "they go by themselves once it is lifted; if this recurs, lower MAIL_RATE or ask for a higher limit"
         return Finding(max(state, State.WARNING), found, remedy)
+    if stoppage and (cause := stoppage.cause):
+        found = f"the emails have waited for {format_age(age)}, because {cause.found}: {stoppage.answer}"
+        return Finding(max(state, State.WARNING), found, f"{cause.advice()}; the emails then go by themselves")
     if stoppage:
         found = f"the mail server has taken nothing for {format_age(age)}: {stoppage.answer}"
         return Finding(max(state, State.WARNING), found, "see “mail_server”; the emails wait and go by themselves")
