@@ -99,7 +99,6 @@ INSTALLED_APPS = [
     "crispy_bootstrap5",
     "django_htmx",
     "django_prose_editor",
-    "lucide",
     "pghistory",
     "pgtrigger",
     "phonenumber_field",

@@ -11,14 +11,12 @@ from django.utils import translation
 from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
-from applications.models import Application
 from cluster_portal.base.addresses import address
 from cluster_portal.identity.current import cached_identity
 from members.directory.picture import SIZE
 from members.models import User
 from members.permissions import Roles, roles_of
 from news.models import Post
-from news.pages.links import PageLinks, links_from
 
 
 def portal(request: HttpRequest) -> dict:
@@ -33,23 +31,14 @@ def portal(request: HttpRequest) -> dict:
         "language_links": _language_links(request),
         # This is the (path, width, height) of the picture for link previews. A view may override it.
         "shared_picture": (address("picture"), *SIZE),
-        "has_events": SimpleLazyObject(lambda: _has_events(roles)),
-        "has_applications": SimpleLazyObject(lambda: Application.objects.shown_to(request.user).exists()),
+        "has_events": SimpleLazyObject(lambda: has_events(roles)),
         "roles": roles,
-        "page_links": SimpleLazyObject(lambda: _page_links(roles)),
     }
 
 
 def _user_of(request: HttpRequest) -> User | AnonymousUser:
     """Return the request's user. A request that was rejected before the authentication middleware has none."""
     return getattr(request, "user", AnonymousUser())
-
-
-def _page_links(roles: Roles) -> PageLinks:
-    """Return the menu's and the footer's links to the pages that a user with these roles may read."""
-    # The identity's query annotates this value (see READ_ALONG in identity/current.py).
-    rows = getattr(cached_identity(), "linked_pages", [])
-    return links_from(rows, is_for_member=roles.may_read_for_members)
 
 
 def _language_links(request: HttpRequest) -> list[tuple[str, str, str, bool]]:
@@ -73,7 +62,7 @@ def events_are_for_members() -> Subquery:
     return Subquery(posts.order_by("members_only").values("members_only")[:1])
 
 
-def _has_events(roles: Roles) -> bool:
+def has_events(roles: Roles) -> bool:
     """Return whether the user can see any event or call, which decides whether the menu links to the events."""
     # The identity's query annotates this value (see READ_ALONG in identity/current.py).
     members_only = getattr(cached_identity(), "events_are_for_members", None)

@@ -3,15 +3,15 @@
 Every page of the portal shows them, so they are read along with the cluster's identity, without a query of their own.
 """
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from django.contrib.postgres.expressions import ArraySubquery
 from django.db.models.functions import JSONObject
-from django.urls import reverse
 from django.utils.text import Truncator
 from django.utils.translation import get_language
 
+from cluster_portal.base.addresses import address
 from news.models import Post
 from news.pages.kind import PageKind
 
@@ -33,14 +33,15 @@ class PageLink:
     title: str
     language: str
     url: str
+    is_current: bool
 
 
 @dataclass(frozen=True)
 class PageLinks:
     """The links that one reader gets, in the coordinator's order."""
 
-    menu: Sequence[PageLink]
-    footer: Sequence[PageLink]
+    menu: tuple[PageLink, ...]
+    footer: tuple[PageLink, ...]
 
     @property
     def fit_in_bar(self) -> bool:
@@ -55,21 +56,23 @@ def linked_pages() -> ArraySubquery:
     return ArraySubquery(pages.values(row=JSONObject(**{name: name for name in names})))
 
 
-def links_from(rows: Iterable[Mapping[str, object]], *, is_for_member: bool) -> PageLinks:
+def links_from(rows: Iterable[Mapping[str, object]], current_path: str, *, is_for_member: bool) -> PageLinks:
     """Turn the result of `linked_pages` into links. Those to pages for members only need `is_for_member`."""
     readable = [row for row in rows if is_for_member or not row["members_only"]]
     return PageLinks(
-        menu=[_link(row) for row in readable if row["linked_from"] == Post.LinkedFrom.MENU],
-        footer=[_link(row) for row in readable if row["linked_from"] == Post.LinkedFrom.FOOTER],
+        menu=tuple(_link(row, current_path) for row in readable if row["linked_from"] == Post.LinkedFrom.MENU),
+        footer=tuple(_link(row, current_path) for row in readable if row["linked_from"] == Post.LinkedFrom.FOOTER),
     )
 
 
-def _link(row: Mapping[str, object]) -> PageLink:
+def _link(row: Mapping[str, object], current_path: str) -> PageLink:
     """Return the link to one page, in the current language as far as the page is translated."""
     fields = TITLE_FIELDS.get(get_language(), TITLE_FIELDS["lt"])
     field = next((name for name in fields if row[name]), "title_lt")
+    url = address(PageKind.url_name, row["slug"])
     return PageLink(
         title=Truncator(str(row[field])).chars(TITLE_LENGTH_MAX),
         language=field.rpartition("_")[2],
-        url=reverse(PageKind.url_name, args=[row["slug"]]),
+        url=url,
+        is_current=url == current_path,
     )

@@ -12,8 +12,8 @@ from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
-from lucide.templatetags.lucide import lucide
 
+from cluster_portal.base.templatetags.lucide import lucide
 from cluster_portal.desk.navigation import Link, way_back
 
 register = template.Library()

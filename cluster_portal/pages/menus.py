@@ -1,0 +1,84 @@
+"""The site's menus: the main one, the account's and the footer's.
+
+They take longer to render than the rest of a page's frame, and few things change them. Their templates therefore get
+only the fields of `MenuState`, and no request or user, so that the result can be cached for everybody in that state.
+"""
+
+from typing import NamedTuple
+
+from django.http import HttpRequest
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString, mark_safe
+
+from applications.models import Application
+from cluster_portal.identity.current import cached_identity
+from cluster_portal.page_cache.parts import cached_part
+from cluster_portal.pages.context import has_events
+from members.permissions import Roles
+from news.pages.links import PageLinks, links_from
+
+
+class MenuState(NamedTuple):
+    """Everything that the menus depend on, besides the language."""
+
+    # The URL name and the namespace of the current page, and the URL name of the list that its post belongs to.
+    here: str
+    space: str
+    post_list: str
+    page_links: PageLinks
+    has_events: bool
+    is_logged_in: bool
+    has_start_page: bool
+    may_read_for_members: bool
+    is_representative: bool
+    is_voter: bool
+    is_coordinator: bool
+    links_applications: bool
+
+
+class Menus(NamedTuple):
+    """The HTML of each menu's links."""
+
+    main: SafeString
+    account: SafeString
+    footer: SafeString
+
+
+def menus_for(request: HttpRequest, roles: Roles, post_list: str) -> Menus:
+    """Return the menus of the requested page. `post_list` names the list of the post that it shows, if any."""
+    here = ""
+    space = ""
+    if request.resolver_match:
+        here = request.resolver_match.view_name
+        space = request.resolver_match.namespace
+    # The identity's query annotates this value (see READ_ALONG in identity/current.py).
+    pages = getattr(cached_identity(), "linked_pages", [])
+    state = MenuState(
+        here=here,
+        space=space,
+        post_list=post_list,
+        page_links=links_from(pages, request.path, is_for_member=roles.may_read_for_members),
+        has_events=has_events(roles),
+        is_logged_in=roles.user.is_authenticated,
+        has_start_page=roles.has_start_page,
+        may_read_for_members=roles.may_read_for_members,
+        is_representative=roles.is_representative,
+        is_voter=roles.is_voter,
+        is_coordinator=roles.is_coordinator,
+        links_applications=not roles.has_start_page or Application.objects.shown_to(roles.user).exists(),
+    )
+    return _render(state)
+
+
+@cached_part
+def _render(state: MenuState) -> Menus:
+    """Render the menus. A visitor who is not logged in has no account menu."""
+    context = state._asdict()
+    account = mark_safe("")
+    if state.is_logged_in:
+        account = render_to_string("includes/account_links.html", context)
+    return Menus(
+        main=render_to_string("includes/nav_links.html", context),
+        account=account,
+        footer=render_to_string("includes/footer_links.html", context),
+    )
