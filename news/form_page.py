@@ -3,7 +3,6 @@
 from typing import Any
 
 from django.contrib import messages
-from django.contrib.auth.models import AnonymousUser
 from django.forms.widgets import Script
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
@@ -18,7 +17,7 @@ from news.kinds import PostKind, flag_fields, kind_named, registered_kinds
 from news.models import Post
 from news.permissions import may_choose_member
 from news.picture_upload import upload_picture
-from news.views import post_context
+from news.views import preview_context
 
 
 def kind_in_form(request: HttpRequest, post: Post | None) -> type[PostKind] | None:
@@ -156,5 +155,5 @@ class FormPage(DeskAdmin):
         if language != "en":
             language = "lt"
         with translation.override(language):
-            context = {**post_context(post, AnonymousUser()), "is_preview": True, "is_saved": is_saved}
+            context = {**preview_context(post), "is_preview": True, "is_saved": is_saved}
             return render(request, "news/preview.html", context)

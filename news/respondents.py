@@ -12,7 +12,7 @@ from django.core import signing
 from django.urls import reverse
 
 from members.models import Member, User
-from members.people.represented import represented_by
+from members.people.represented import members_of
 from news.models import Post
 
 SALT = "news.events"
@@ -36,18 +36,17 @@ class Respondent(NamedTuple):
 
         A member that they represent is preferred to one that only lists their email address.
         """
-        members = represented_by(self.email)
-        return members.filter(representatives__user__email__iexact=self.email).first() or members.first()
+        members = members_of(self.email)
+        with_role = [member for member in members.active if member.pk in members.with_role]
+        return next(iter(with_role or members.active), None)
 
     def known_name(self) -> str:
         """Return this person's name from their account, or else from a member that lists them as its contact, or ""."""
         account = self.account()
         if account and account.get_full_name():
             return account.get_full_name()
-        member = Member.objects.public().filter(contact_email__iexact=self.email).first()
-        if member is None:
-            return ""
-        return member.contact_name
+        as_contact = Member.objects.public().filter(contact_email__iexact=self.email)
+        return as_contact.values_list("contact_name", flat=True).first() or ""
 
     def may_come(self, post: Post) -> bool:
         """Return whether this person may register: the event admits guests, or they act for a member."""

@@ -28,7 +28,7 @@ def portal(request: HttpRequest) -> dict:
         "mail_leaves": bool(settings.EMAIL_URL),
         "site_url": settings.SITE_URL,
         "canonical_url": settings.SITE_URL + escape_uri_path(request.path),
-        "language_links": _language_links(request),
+        "language_links": SimpleLazyObject(lambda: _language_links(request)),
         # This is the (path, width, height) of the picture for link previews. A view may override it.
         "shared_picture": (address("picture"), *SIZE),
         "has_events": SimpleLazyObject(lambda: has_events(roles)),

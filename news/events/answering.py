@@ -7,6 +7,7 @@ from django import forms
 from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
 from django.core.exceptions import ValidationError
+from django.db.models import Q
 from django.http import HttpRequest, HttpResponseBase, QueryDict
 from django.shortcuts import redirect, render
 from django.utils import timezone
@@ -19,7 +20,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.rate_limits import DAY, HOUR, client, count_and_allow
 from cluster_portal.base.text.cleaning import clean_line, mailbox
 from cluster_portal.desk.admin import parse_pk
-from members.people.represented import represented_by
+from members.people.represented import members_of
 from news.confirmations import allow_confirmation_request, confirmation_mails
 from news.events import emails, registering
 from news.events.namesakes import is_same_name
@@ -105,26 +106,29 @@ def panel(post: Post, person: Respondent | None, data: QueryDict | None = None) 
     if person is None:
         return {"free": free, "obstacle": registering.why_closed(post), "form": AskForLinkForm(data)}
 
-    mine = list(post.registrations.listed().filter(email=person.email))
+    members = members_of(person.email).active
+    rows = list(post.registrations.filter(Q(email=person.email) | Q(member__in=members)))
+    listed = [row for row in rows if row.status != Registration.State.CANCELLED]
+    mine = [row for row in listed if row.email == person.email]
     if mine and person.email in addresses_of_outsiders(post):
         mine = []
-    of_organisation = post.registrations.listed().filter(member__in=represented_by(person.email))
-    colleagues = list(of_organisation.exclude(email=person.email).exclude(name=""))
-    cancelled = post.registrations.filter(email=person.email, status=Registration.State.CANCELLED).last()
+    colleagues = [row for row in listed if row.email != person.email and row.name]
+    cancelled = [row for row in rows if row.email == person.email and row.status == Registration.State.CANCELLED]
+    known_name = person.known_name()
 
     # A guest's link carries the name that they typed, so a second link suggests a second name.
     name = person.name
     if not name and not mine:
-        name = person.known_name()
+        name = known_name
         if not name and cancelled:
-            name = cancelled.name
+            name = cancelled[-1].name
     initial = {"names": name, "organisation": ""}
     if any(is_same_name(name, row.name) for row in mine):
         initial["names"] = ""
     if mine:
         initial["organisation"] = mine[-1].comes_from
     form = RegistrationForm(data, initial=initial)
-    if person.member():
+    if members:
         del form.fields["organisation"]
     return {
         "free": free,
@@ -133,7 +137,7 @@ def panel(post: Post, person: Respondent | None, data: QueryDict | None = None) 
         "person": person,
         "mine": mine,
         "colleagues": colleagues,
-        "is_listed_by_other": any(is_same_name(person.known_name(), row.name) for row in colleagues),
+        "is_listed_by_other": any(is_same_name(known_name, row.name) for row in colleagues),
         "has_cancelled": bool(cancelled) and not mine,
         "may_join": not post.cancelled_at and any(row.has_place for row in mine),
     }

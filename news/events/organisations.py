@@ -18,4 +18,6 @@ def organisations_coming(post: Post, user: User | AnonymousUser) -> list[Member]
     if post.is_over or post.cancelled_at or not may_read_for_members(user):
         return []
     with_place = post.registrations.coming().exclude(is_cut_off_from_member())
-    return list(Member.objects.public().filter(pk__in=with_place.values("member")))
+    # As a subquery, this large condition would be copied and relabelled, which costs more than a second query.
+    keys = set(with_place.values_list("member", flat=True))
+    return list(Member.objects.public().filter(pk__in=keys).only("slug", "name"))

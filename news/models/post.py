@@ -67,7 +67,11 @@ class PostQuerySet(SearchQuerySet):
         Everybody may read the public posts. The coordinator's staff and the people of active members may also read
         members-only posts.
         """
-        if may_read_for_members(user):
+        return self.for_reader(is_for_member=may_read_for_members(user))
+
+    def for_reader(self, *, is_for_member: bool) -> "PostQuerySet":
+        """Return `visible_to` for a cached part, which takes the user's `may_read_for_members` instead of the user."""
+        if is_for_member:
             return self.live()
         return self.published()
 
