@@ -25,7 +25,6 @@ from news.kinds import registered_kinds
 from news.list_filter import StateFilter, asks_for_any_kind
 from news.models import Post
 from news.overview import OverviewPage
-from news.pages.desk import PageMessages
 from news.pictures import remove_unshown
 from news.proposals.desk import ProposalPages
 from news.proposals.editing_first import EditingFirst
@@ -39,7 +38,6 @@ class PostAdmin(
     PublishingPages,
     InvitingPages,
     EventPages,
-    PageMessages,
     OverviewPage,
     KindLists,
     ProposalPages,

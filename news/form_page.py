@@ -133,6 +133,23 @@ class FormPage(DeskAdmin):
             form_url = form_url or f"?kind={kind.name}"
         return super().render_change_form(request, context, add, change, form_url, obj)
 
+    def response_add(self, request: HttpRequest, obj: Post, post_url_continue: str | None = None) -> HttpResponse:
+        """Report a new post that was saved as a draft, and show its overview."""
+        if "_save" in request.POST:
+            return self._report_saved(request, obj)
+        return super().response_add(request, obj, post_url_continue)
+
+    def response_change(self, request: HttpRequest, obj: Post) -> HttpResponse:
+        """Report an edited post, and show its overview."""
+        if "_save" in request.POST:
+            return self._report_saved(request, obj)
+        return super().response_change(request, obj)
+
+    def _report_saved(self, request: HttpRequest, post: Post) -> HttpResponse:
+        """Say that the post was saved in the words of its kind. Django's message would call every kind a post."""
+        messages.success(request, post.kind.saved_message)
+        return self.response_post_save_change(request, post)
+
     def preview(self, request: HttpRequest, record: Post) -> HttpResponse:
         """Render a preview of the post's public page from the edit form's unsaved values, without new uploads.
 

@@ -57,6 +57,7 @@ class PostKind:
 
     add_title: ClassVar["StrOrPromise"] = _("New post")
     change_title: ClassVar["StrOrPromise"] = _("Edit the news post")
+    saved_message: ClassVar["StrOrPromise"] = _("The news post was saved.")
     # The kind's own fields in the form, beginning with its flag.
     form_fields: ClassVar[tuple[str, ...]] = ()
     # Further fields, which are shown only once the post has appeared.

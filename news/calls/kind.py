@@ -42,6 +42,7 @@ class CallKind(PostKind):
 
     add_title = _("New call")
     change_title = _("Edit the call")
+    saved_message = _("The partner search was saved.")
     form_fields = ("is_call", "answer_by", "offers", "shares_answers")
     later_form_fields = ("is_closed_early", "outcome")
 

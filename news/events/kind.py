@@ -39,6 +39,7 @@ class EventKind(PostKind):
 
     add_title = _("New event")
     change_title = _("Edit the event")
+    saved_message = _("The event was saved.")
     form_fields = ("is_event", "starts_at", "ends_at", "venue", "online_url", "places", "last_day", "admits_guests")
 
     @classmethod

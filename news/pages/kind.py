@@ -29,6 +29,7 @@ class PageKind(PostKind):
 
     add_title = _("New page")
     change_title = _("Edit the page")
+    saved_message = _("The page was saved.")
     form_fields = ("is_page", "linked_from", "position", "short_title_lt")
     english_form_fields = ("short_title_en",)
 
