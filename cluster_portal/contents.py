@@ -393,7 +393,7 @@ def register_public_pages() -> None:
     current.READ_ALONG["linked_pages"] = news.pages.links.linked_pages
     cluster_portal.identity.forms.TOTALS_OF_YEAR += [cluster_portal.pages.key_figures.names_of_totals]
     members.directory.member_page.FACTS |= {
-        "decision": lambda member, reader: applications.member_facts.decision(member),
+        "decision": lambda member, is_for_member: applications.member_facts.decision(member),
         "posts": Post.objects.newest_about,
     }
     generation.SCHEDULED_CHANGES += news.scheduled_changes.SUBQUERIES

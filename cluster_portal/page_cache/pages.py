@@ -118,10 +118,27 @@ class PageCacheMiddleware:
 def is_cacheable_request(request: HttpRequest) -> bool:
     """Return whether this is a request for a short URL on an allowed host, without credentials."""
     return (
-        len(request.path) + len(request.META.get("QUERY_STRING", "")) <= URL_LENGTH_MAX
+        _has_short_url(request)
         and "HTTP_AUTHORIZATION" not in request.META
         and is_allowed_host(request.META.get("HTTP_HOST", request.META["SERVER_NAME"]), *settings.ALLOWED_HOSTS)
     )
+
+
+def _has_short_url(request: HttpRequest) -> bool:
+    """Return whether the request's path and query string are short enough for a cache key."""
+    return len(request.path) + len(request.META.get("QUERY_STRING", "")) <= URL_LENGTH_MAX
+
+
+def has_cacheable_url(request: HttpRequest) -> bool:
+    """Return whether the URL is a short one of a `@public_page` view, with only the parameters that the view declares.
+
+    Search queries hardly ever repeat, so they would only fill the cache and are excluded.
+    """
+    view = getattr(request.resolver_match, "func", None)
+    parameters = getattr(view, "public_parameters", None)
+    if parameters is None or request.GET.get("q"):
+        return False
+    return parameters.issuperset(request.GET) and _has_short_url(request)
 
 
 @lru_cache(maxsize=256)
@@ -156,17 +173,11 @@ def accepted_encoding(header: str) -> str:
 def is_cacheable_response(request: HttpRequest, response: HttpResponse) -> bool:
     """Return whether the page cache may store this response and serve it to other visitors.
 
-    It must be a non-streaming 200 response of a `@public_page` view, to a request with only the query parameters that
-    the view declares and no search query. It must have no cookie, CSRF token or CSP nonce, and its Cache-Control must
-    allow sharing.
+    It must be a non-streaming 200 response to a cacheable URL. It must have no cookie, CSRF token or CSP nonce, and its
+    Cache-Control must allow sharing.
     """
-    view = getattr(request.resolver_match, "func", None)
-    parameters = getattr(view, "public_parameters", None)
     return (
-        parameters is not None
-        and parameters.issuperset(request.GET)
-        # Search queries hardly ever repeat, so they would only fill the cache.
-        and not request.GET.get("q")
+        has_cacheable_url(request)
         and response.status_code == 200
         and not response.streaming
         and not response.cookies

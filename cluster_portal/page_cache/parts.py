@@ -43,7 +43,7 @@ def cached_part(make: Callable[Parameters, Result]) -> Callable[Parameters, Resu
             return make(*args, **kwargs)
         key = (current, make, get_language(), timezone.localdate(), args, tuple(kwargs.items()))
         if pickled := generation.latest.entries.get(key):
-            return pickle.loads(pickled)  # noqa: S301  This process pickled it, and it never left its memory.
+            return pickle.loads(pickled)  # noqa: S301 (this process pickled it, and it never left its memory)
         result = make(*args, **kwargs)
         pickled = pickle.dumps(result)
         generation.latest.store(key, pickled, size=len(pickled) + KEY_BYTES)

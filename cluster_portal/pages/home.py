@@ -7,17 +7,21 @@ from django.contrib.auth.decorators import login_not_required
 from django.db.models import F, Q
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString
 from django.utils.text import Truncator, capfirst
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.text.cleaning import lines
 from cluster_portal.identity.current import identity
-from cluster_portal.identity.templatetags.cluster import lines
 from cluster_portal.page_cache.pages import public_page
+from cluster_portal.page_cache.parts import cached_part
 from cluster_portal.pages.key_figures import counted_members, key_figures
 from members.directory.exchange import commonest
 from members.directory.tags import ShownTag, shown_tags
 from members.models import Member
 from members.models.tags import TagGroup
+from members.permissions import may_read_for_members
 from news.models import Post
 
 LEAD_WORDS = 25
@@ -52,10 +56,27 @@ class PostRow(NamedTuple):
     has_news: bool = False
 
 
+class HomeParts(NamedTuple):
+    """The HTML of the home page, without the visitor's messages and the invitation to join."""
+
+    hero: SafeString
+    sections: SafeString
+
+
 @login_not_required
 @public_page()
 def home(request: HttpRequest) -> HttpResponse:
     """Show the home page: key figures, what members make, the latest posts, and an invitation to join."""
+    context = {
+        "parts": _parts(is_for_member=may_read_for_members(request.user)),
+        "benefits": lines(identity().benefits)[:BENEFITS_SHOWN],
+    }
+    return render(request, "pages/home.html", context)
+
+
+@cached_part
+def _parts(*, is_for_member: bool) -> HomeParts:
+    """Render the home page's shared parts. They show members-only posts too if the page `is_for_member`."""
     cluster = identity()
     members = counted_members()
     chips = commonest([member.offers for member in members], [member.seeks for member in members])[:CHIPS_SHOWN]
@@ -65,6 +86,7 @@ def home(request: HttpRequest) -> HttpResponse:
     first_sentence = SENTENCE_END.split(cluster.introduction)[0]
     groups = _groups(len(members))
     context = {
+        "cluster": cluster,
         "lead": Truncator(first_sentence).words(LEAD_WORDS, truncate="…"),
         "offers": [_capitalised(tags[name]) for name in chips],
         "figures": key_figures(cluster, members),
@@ -74,10 +96,12 @@ def home(request: HttpRequest) -> HttpResponse:
         "member_count": len(members),
         "member_tiles": _tiles(foremost, tags),
         "tiles_show_offers": 2 * sum(bool(member.offers) for member in foremost) > len(foremost),
-        "rows": _rows(*_posts(request)),
-        "benefits": lines(cluster.benefits)[:BENEFITS_SHOWN],
+        "rows": _rows(*_posts(is_for_member=is_for_member)),
     }
-    return render(request, "pages/home.html", context)
+    return HomeParts(
+        hero=render_to_string("pages/home/hero.html", context),
+        sections=render_to_string("pages/home/sections.html", context),
+    )
 
 
 def _foremost() -> list[Member]:
@@ -133,9 +157,9 @@ def _largest(groups: list[TagGroup]) -> list[TagGroup]:
     return [group for group in groups if group in largest]
 
 
-def _posts(request: HttpRequest) -> tuple[list[Post], list[Post], list[Post]]:
-    """Return the next events, one open call and the latest plain news that the user may read, from one query."""
-    visible = Post.objects.visible_to(request.user)
+def _posts(*, is_for_member: bool) -> tuple[list[Post], list[Post], list[Post]]:
+    """Return the next events, one open call and the latest plain news that the reader may see, from one query."""
+    visible = Post.objects.for_reader(is_for_member=is_for_member)
     plain_news = visible.in_news().filter(is_event=False, is_call=False)
     is_shown = (
         Q(pk__in=visible.upcoming()[:POSTS_IN_A_ROW])

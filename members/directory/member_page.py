@@ -5,22 +5,24 @@ from typing import Any, NamedTuple
 
 from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
-from django.contrib.auth.models import AnonymousUser
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.addresses import address
 from cluster_portal.page_cache.pages import public_page
+from cluster_portal.page_cache.parts import cached_part
 from members.contacts.listing import listed_people_of
 from members.directory import schema_org
 from members.directory.gallery import gallery
 from members.directory.partners import Partner, partners_of
 from members.directory.picture import SIZE
 from members.directory.tags import ShownTag
-from members.models import Member, MemberPhoto, User
-from members.permissions import has_member_access, organisations_of
+from members.models import Member, MemberPhoto
+from members.permissions import may_read_for_members, roles_of
 
 PARTNERS_SHOWN = 12
 
@@ -33,9 +35,24 @@ class ExchangeSection(NamedTuple):
     partners: list[Partner]
 
 
-# Data that higher apps add to the page: for each context variable, a function of the member and the reader.
-# `contents.py` fills this.
-FACTS: dict[str, Callable[[Member, User | AnonymousUser], Any]] = {}
+class Profile(NamedTuple):
+    """A member, with everything on its page that does not depend on who the reader is.
+
+    `head`, `details` and `related` are HTML. `related` shows the member's partners and posts, and may be blank.
+    """
+
+    member: Member
+    description: str
+    linked_data: list[dict]
+    shared_picture: tuple[str, int, int]
+    head: SafeString
+    details: SafeString
+    related: SafeString
+
+
+# Data that higher apps add to the cached `Profile`: for each context variable, a function of the member and of whether
+# the reader may read what is for members only. `contents.py` fills this.
+FACTS: dict[str, Callable[[Member, bool], Any]] = {}
 
 
 @login_not_required
@@ -46,8 +63,15 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
 
     A former slug redirects to the current one. If the member is not active, a short notice is shown with status 410.
     """
-    if found := Member.objects.public().select_related("municipality").filter(slug=slug).order_by():
-        return page(request, found[0])
+    try:
+        profile = _public_profile(slug, is_for_member=may_read_for_members(request.user))
+    except Member.DoesNotExist:
+        return _moved_or_gone(request, slug)
+    return _page(request, profile, "members/detail.html")
+
+
+def _moved_or_gone(request: HttpRequest, slug: str) -> HttpResponse:
+    """Answer a request for a slug that no active member has at present."""
     # The lookup by `addresses` matches every slug that a member has ever had.
     member = Member.objects.filter(addresses=slug).first()
     if member is None:
@@ -62,36 +86,63 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
 
 def preview(request: HttpRequest, slug: str, template: str = "members/preview.html") -> HttpResponse:
     """Render a member's page without the page cache, so that it shows the caller's uncommitted changes."""
-    return page(request, Member.objects.get(slug=slug), template)
+    profile = _profile(Member.objects.get(slug=slug), is_for_member=may_read_for_members(request.user))
+    return _page(request, profile, template)
 
 
-def page(request: HttpRequest, member: Member, template: str = "members/detail.html") -> HttpResponse:
+def _page(request: HttpRequest, profile: Profile, template: str) -> HttpResponse:
     """Render the member's page. Users who may edit the member also get a link to do so.
 
     Users with access on behalf of any member also see this member's listed people.
     """
-    is_own = request.user.is_authenticated and organisations_of(request.user).filter(pk=member.pk).exists()
+    member = profile.member
+    roles = roles_of(request.user)
+    is_own = roles.may_edit(member)
+    context = {
+        "member": member,
+        "profile": profile,
+        "is_own": is_own,
+        "can_write": member.takes_messages and not is_own,
+        "website_name": _website_name(member.website),
+        "shared_picture": profile.shared_picture,
+    }
+    # The page cache neither stores nor serves the page of a logged-in user, so strangers never get these.
+    # Being staff is not enough, because this public page does not ask for their second factor.
+    if roles.has_member_access:
+        context["listed_people"] = listed_people_of(member)
+    return render(request, template, context)
+
+
+@cached_part
+def _public_profile(slug: str, *, is_for_member: bool) -> Profile:
+    """Return the profile of the active member with this slug, or raise `Member.DoesNotExist`."""
+    member = Member.objects.public().select_related("municipality").get(slug=slug)
+    return _profile(member, is_for_member=is_for_member)
+
+
+def _profile(member: Member, *, is_for_member: bool) -> Profile:
+    """Read and render the member's profile. It lists members-only posts too if it `is_for_member`."""
     offers, needs = sides(member)
     photos = list(member.photos.all())
     context = {
         "member": member,
-        "is_own": is_own,
-        "can_write": member.takes_messages and not is_own,
-        "website_name": _website_name(member.website),
+        "directory": address("members:list"),
         "areas": member.areas.all(),
         "offers": offers,
         "needs": needs,
         "sides": [offers, needs],
         "gallery": gallery(photos),
-        **{name: get_fact(member, request.user) for name, get_fact in FACTS.items()},
-        "linked_data": linked_data(member, photos),
-        "shared_picture": _shared_picture(member, photos),
+        **{name: get_fact(member, is_for_member) for name, get_fact in FACTS.items()},
     }
-    # The page cache neither stores nor serves the page of a logged-in user, so strangers never get these.
-    # Being staff is not enough, because this public page does not ask for their second factor.
-    if has_member_access(request.user):
-        context["listed_people"] = listed_people_of(member)
-    return render(request, template, context)
+    return Profile(
+        member=member,
+        description=member.summary or member.beginning or member.name,
+        linked_data=linked_data(member, photos),
+        shared_picture=_shared_picture(member, photos),
+        head=render_to_string("members/page/head.html", context),
+        details=render_to_string("members/page/details.html", context),
+        related=render_to_string("members/page/related.html", context),
+    )
 
 
 def _website_name(url: str) -> str:

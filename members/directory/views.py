@@ -7,8 +7,9 @@ from typing import Any, NamedTuple, cast
 from django.contrib.auth.decorators import login_not_required
 from django.core.paginator import Paginator
 from django.db.models import QuerySet
-from django.http import FileResponse, HttpRequest, HttpResponse
+from django.http import FileResponse, HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import render
+from django.template.loader import render_to_string
 from django.utils.html import escape
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
@@ -18,7 +19,8 @@ from django.views.decorators.http import require_safe
 from cluster_portal.base.addresses import address
 from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
 from cluster_portal.country.lt import outlines
-from cluster_portal.page_cache.pages import public_page
+from cluster_portal.page_cache.pages import has_cacheable_url, public_page
+from cluster_portal.page_cache.parts import cached_part
 from members.directory.api import json_file
 from members.directory.cards import Chosen, cards, for_cards, nearest_cards
 from members.directory.exchange import OFFERS_SHOWN, Match, commonest, has_needs_met, matches
@@ -42,6 +44,14 @@ class ChoiceLink(NamedTuple):
     is_current: bool
 
 
+class Exchange(NamedTuple):
+    """The offers and the needs of each active member, and whether enough of them meet for the table to be linked."""
+
+    offered: list[list[str]]
+    sought: list[list[str]]
+    has_matches: bool
+
+
 @login_not_required
 @require_safe
 @public_page("q", "sort", "view", "page", *DirectoryQuery.LISTS)
@@ -50,20 +60,40 @@ def directory(request: HttpRequest) -> HttpResponse:
 
     The search, the filters, the view and the page number are all query parameters.
     """
-    public = Member.objects.public()
-    tag_lists = list(public.order_by().values_list("offers", "seeks"))
+    if has_cacheable_url(request):
+        listing = _cached_listing(request.GET.urlencode())
+    else:
+        listing = _listing(request.GET)
+    return render(request, "members/list.html", {"listing": listing})
+
+
+@cached_part
+def _cached_listing(query_string: str) -> SafeString:
+    """Return `_listing` for a query string without a search text."""
+    return _listing(QueryDict(query_string))
+
+
+@cached_part
+def _exchange() -> Exchange:
+    """Return what all active members offer and seek, which does not depend on the search or the filters."""
+    tag_lists = list(Member.objects.public().order_by().values_list("offers", "seeks"))
     offered = [offers for offers, _seeks in tag_lists]
     sought = [seeks for _offers, seeks in tag_lists]
-    is_large = len(tag_lists) > FEW
-    has_matches = has_needs_met(set(chain(*offered)), set(chain(*sought)), MATCHES_NEEDED)
+    return Exchange(offered, sought, has_needs_met(set(chain(*offered)), set(chain(*sought)), MATCHES_NEEDED))
 
-    wanted = DirectoryQuery.read(request.GET)
+
+def _listing(parameters: QueryDict) -> SafeString:
+    """Render the directory's search form, filters and results, which are the same for every visitor."""
+    offered, sought, has_matches = _exchange()
+    is_large = len(offered) > FEW
+
+    wanted = DirectoryQuery.read(parameters)
     rows: list[Match] | QuerySet[Member]
     if wanted.view == "matches":
         rows = matches(wanted)
     else:
         rows = for_cards(wanted.members, is_search=bool(wanted.q))
-    page = Paginator(rows, PAGE_SIZE).get_page(request.GET.get("page"))
+    page = Paginator(rows, PAGE_SIZE).get_page(parameters.get("page"))
     count = page.paginator.count
 
     shown_cards = []
@@ -72,7 +102,7 @@ def directory(request: HttpRequest) -> HttpResponse:
         # Show the nearest members instead, and offer to write to the coordinator.
         words, candidates = wanted.nearest()
         shown_cards = nearest_cards(for_cards(candidates, is_search=False)[:NEAREST_TRIED], words)
-        coordinator = public.filter(is_coordinator=True, takes_messages=True).first()
+        coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
     elif not wanted.view:
         chosen = Chosen(offers=wanted.offers or wanted.offers_in_groups, seeks=wanted.seeks)
         shown_cards = cards(cast(list[Member], list(page)), wanted.words, chosen)
@@ -92,6 +122,7 @@ def directory(request: HttpRequest) -> HttpResponse:
         "views": view_links(wanted, with_map=is_large, with_matches=has_matches),
         "coordinator": coordinator,
         "page_obj": page,
+        "parameters": parameters,
         "cards": shown_cards,
         "count": count,
         "count_in_words": count_in_words(count, wanted.view),
@@ -110,7 +141,7 @@ def directory(request: HttpRequest) -> HttpResponse:
         context["offers"] = offer_links(wanted, commonest(offered, sought))
     if wanted.view == "map":
         context.update(map_context(wanted))
-    return render(request, "members/list.html", context)
+    return render_to_string("members/listing.html", context)
 
 
 def groups_with_members(wanted: DirectoryQuery, offered: list[list[str]]) -> list[tuple[TagGroup, int]]:

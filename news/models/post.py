@@ -101,10 +101,10 @@ class PostQuerySet(SearchQuerySet):
         renamed = self.filter(pk__in=revisions.values("pgh_obj")).exclude(slug=slug)
         return renamed.order_by(Subquery(latest_revision).desc())
 
-    def newest_about(self, member: Member, reader: User | AnonymousUser | None = None) -> "PostQuerySet":
+    def newest_about(self, member: Member, is_for_member: bool = False) -> "PostQuerySet":
         """Return the newest posts from or about the member, with only the fields that the member's page shows.
 
-        Members-only posts are included only if there is a `reader` who may read them.
+        Members-only posts are included only if the page `is_for_member`.
         """
         fields = (
             "slug",
@@ -118,7 +118,7 @@ class PostQuerySet(SearchQuerySet):
             "starts_at",
             "cancelled_at",
         )
-        posts = self.visible_to(reader or AnonymousUser())
+        posts = self.for_reader(is_for_member=is_for_member)
         return posts.in_news().filter(member=member).only(*fields, *flag_fields())[:POSTS_ON_MEMBER_PAGE]
 
     def open_calls(self) -> "PostQuerySet":

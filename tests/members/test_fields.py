@@ -45,7 +45,7 @@ SUMMARIES = {"summary_lt", "summary_en"}
 NO_COLUMN = {"logo", "takes_messages"}
 # The released formats of spreadsheets and of the cluster's file have no place for these. Members enter them themselves.
 NOT_IN_FILES = {"certifications", "public_contact", *NO_COLUMN}
-PAGE = ("detail", "page/head", "page/contact", "page/facts")
+PAGE = ("detail", "page/head", "page/details", "page/contact", "page/facts")
 
 
 def in_both_languages(names) -> list[str]:

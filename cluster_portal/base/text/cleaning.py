@@ -67,6 +67,11 @@ def clean_line(text: str) -> str:
     return text
 
 
+def lines(text: str) -> list[str]:
+    """Split a text into stripped lines, and drop the empty ones."""
+    return [line.strip() for line in text.splitlines() if line.strip()]
+
+
 def without_invisible(text: str) -> str:
     """Return the text in Unicode NFC, without invisible characters."""
     # This shortcut applies to most cells of a large import.

@@ -2,17 +2,13 @@
 
 from django import template
 
+from cluster_portal.base.text.cleaning import lines
 from cluster_portal.identity.contact import contact_url
 from cluster_portal.identity.current import last_known
 from cluster_portal.identity.models import Identity
 
 register = template.Library()
 register.filter("mark", Identity.mark_in_page)
+register.filter(lines)
 register.simple_tag(contact_url)
 register.simple_tag(last_known, name="last_known_cluster")
-
-
-@register.filter
-def lines(text: str) -> list[str]:
-    """Split a text into stripped lines, and drop the empty ones."""
-    return [line.strip() for line in text.splitlines() if line.strip()]
