@@ -148,6 +148,7 @@ class _HeldRole(NamedTuple):
     """One of a user's roles, with what matters about its member."""
 
     role: str
+    member_pk: int
     member_status: str
     is_founder: bool
 
@@ -170,13 +171,21 @@ class Roles:
     @property
     def is_voter(self) -> bool:
         """Return whether the user votes for an active founder."""
-        return _HeldRole(Representative.Role.VOTER, Member.Status.ACTIVE, is_founder=True) in self._held
+        votes = [held for held in self._held if held.role == Representative.Role.VOTER]
+        return any(held.is_founder and held.member_status == Member.Status.ACTIVE for held in votes)
 
     @property
     def is_representative(self) -> bool:
         """Return whether the user may edit the page of at least one member."""
-        gone = (Member.Status.FORMER, Member.Status.MISTAKE)
-        return any(held.role in _EDITING_ROLES and held.member_status not in gone for held in self._held)
+        return any(held.role in _EDITING_ROLES for held in self._held)
+
+    def may_edit(self, member: Member) -> bool:
+        """Return whether the user may edit the member's page, as its main representative or an editor."""
+        return any(held.member_pk == member.pk and held.role in _EDITING_ROLES for held in self._held)
+
+    def owns(self, member: Member) -> bool:
+        """Return whether the user is a main representative of the member."""
+        return any(held.member_pk == member.pk and held.role == Representative.Role.OWNER for held in self._held)
 
     @cached_property
     def has_member_access(self) -> bool:
@@ -205,11 +214,12 @@ class Roles:
 
     @cached_property
     def _held(self) -> list[_HeldRole]:
-        """Return all of the user's roles. A closed account has none."""
+        """Return the user's roles, except those in former members and mistaken records. A closed account has none."""
         if not self.user.is_authenticated:
             return []
         roles = Representative.objects.filter(user=self.user.pk, user__is_active=True)
-        return [_HeldRole(*row) for row in roles.values_list("role", "member__status", "member__is_founder")]
+        rows = [_HeldRole(*row) for row in roles.values_list("role", "member", "member__status", "member__is_founder")]
+        return [held for held in rows if held.member_status not in (Member.Status.FORMER, Member.Status.MISTAKE)]
 
 
 @once_per_page

@@ -70,10 +70,14 @@ class Generation:
         """
         if not _may_cache():
             return None
+        known = self.value
         try:
+            # The marks alone take a quarter of the time. The scheduled changes may wait for the next refresh.
+            if known and monotonic() < self.valid_until and _read_marks() == known[0]:
+                return known
             return self._refresh()
-        except (OperationalError, InterfaceError):
-            # The request's own queries report the outage.
+        except (DatabaseError, InterfaceError):
+            # If the database is down, the request's own queries report it.
             return None
 
     def _refresh(self) -> Value:
@@ -130,6 +134,13 @@ class Generation:
 def _may_cache() -> bool:
     """Return whether the page cache is turned on and the connection sees only committed data."""
     return settings.PAGE_CACHE and not connection.in_atomic_block
+
+
+def _read_marks() -> str:
+    """Query the generation's first item, which changes with every write to a table that public pages read."""
+    with connection.cursor() as cursor:
+        cursor.execute(f"SELECT {ALL_MARKS} FROM public_mark")
+        return cursor.fetchone()[0]
 
 
 def read() -> Value:

@@ -88,8 +88,12 @@ class PostQuerySet(SearchQuerySet):
 
     def for_tiles(self) -> "PostQuerySet":
         """Load the posts with their members and places taken, so that `news/tile.html` needs no further query."""
+        return self.select_related("member").with_places_taken()
+
+    def with_places_taken(self) -> "PostQuerySet":
+        """Count each event's confirmed registrations in the same query, so that `free_places` needs none."""
         used = Registration.objects.coming().filter(post=OuterRef("pk")).values("post").annotate(count=Count("pk"))
-        return self.select_related("member").annotate(places_taken=Coalesce(Subquery(used.values("count")), 0))
+        return self.annotate(places_taken=Coalesce(Subquery(used.values("count")), 0))
 
     def formerly_at(self, slug: str) -> "PostQuerySet":
         """Return the posts that were once published under this slug and now have a different one.
@@ -273,7 +277,7 @@ class Post(EventDetails, CallDetails, PageDetails):
     corrections = Bilingual()
     # pghistory adds this manager of the post's history rows. They have nothing to do with the event kind.
     events: models.Manager
-    # Only `for_tiles` fills this in.
+    # Only `with_places_taken` fills this in.
     places_taken: int | None = None
 
     class Meta:
