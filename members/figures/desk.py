@@ -1,6 +1,7 @@
 """The desk's page of a year's figures: the totals, who has answered, and the table into which staff type."""
 
 from functools import partial
+from operator import attrgetter
 
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse, QueryDict
@@ -9,6 +10,7 @@ from django.urls import URLPattern, path
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from cluster_portal.desk import paging
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
@@ -54,18 +56,23 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     rows = figures_by_member(year)
     missing = [figures for figures in rows if figures.answered_at is None]
     shows_missing = request.GET.get("show") == MISSING
+    if shows_missing:
+        # Saved rows leave this list, so the next page would skip as many others.
+        page = paging.TablePage(missing)
+    else:
+        page = paging.table_page(request, rows, key=attrgetter("member_id"))
 
     if request.method == "POST":
         forms = _submitted_forms(request.POST, rows)
         _warn_of_removed_members(request, rows)
         if all(form.is_valid() for form in forms):
             _save(request, forms)
-            return redirect(table_url(year))
+            return redirect(table_url(year, page=request.POST.get("p", page.name)))
         table = submitted_rows(forms)
     else:
-        table = stored_rows(missing if shows_missing else rows)
+        table = stored_rows(page.rows)
 
-    waiting = unanswered(rows)
+    has_asked = any(figures.asked_at for figures in rows)
     return member_admin.show(
         request,
         "admin/members/figures/table.html",
@@ -74,13 +81,20 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         years=selectable_years(),
         totals=totals(year),
         rows=table,
+        page=page,
         refused=request.method == "POST",
         member_count=len(rows),
         missing_count=len(missing),
         shows_missing=shows_missing,
-        has_asked=any(figures.asked_at for figures in rows),
-        has_first_requests=any(figures.asked_at is None for figures, _recipients in waiting.to_email),
+        has_asked=has_asked,
+        only_reminds=has_asked and not _has_first_requests(missing),
     )
+
+
+def _has_first_requests(missing: list[YearlyFigures]) -> bool:
+    """Return whether the step that asks for figures would email a member that has not been asked yet."""
+    not_asked = [figures for figures in missing if figures.asked_at is None]
+    return bool(not_asked and unanswered(not_asked).to_email)
 
 
 def _is_on_page(data: QueryDict, member_id: int) -> bool:
@@ -112,7 +126,9 @@ def _save(request: HttpRequest, forms: list[FiguresForm]) -> None:
     for form in changed:
         form.save_at_desk()
     if not changed:
-        messages.info(request, _("No figure was changed."))
+        # A user who only goes to another page expects no change.
+        if "p" not in request.POST:
+            messages.info(request, _("No figure was changed."))
         return
     message = ngettext(
         "The figures of %(count)d member have been saved.",

@@ -28,10 +28,13 @@ def figures_of_year(year: int) -> QuerySet[YearlyFigures]:
 
 
 def figures_by_member(year: int) -> list[YearlyFigures]:
-    """Return the figures of each of the year's members, in the directory's order. Missing ones are new and unsaved."""
+    """Return the figures of each of the year's members, in the directory's order. Missing ones are new and unsaved.
+
+    Only the name, the slug and the status of each member are loaded.
+    """
     stored = {figures.member_id: figures for figures in YearlyFigures.objects.filter(year=year)}
     rows = []
-    for member in members_of(year):
+    for member in members_of(year).only("name", "slug", "status"):
         figures = stored.get(member.pk) or YearlyFigures(year=year)
         figures.member = member
         rows.append(figures)
@@ -72,6 +75,9 @@ def chosen_year(request: HttpRequest) -> int:
     return int(text)
 
 
-def table_url(year: int) -> str:
-    """Return the URL of the desk's table of the year's figures."""
-    return f"{reverse('admin:figures')}?year={year}"
+def table_url(year: int, page: str = "") -> str:
+    """Return the URL of the desk's table of the year's figures, or of one of its pages."""
+    query = {"year": str(year)}
+    if page:
+        query["p"] = page
+    return reverse("admin:figures", query=query)

@@ -19,6 +19,11 @@ def year_url(year: int) -> str:
     return f"{reverse('admin:fees')}?year={year}"
 
 
+def row_url(fee: Fee) -> str:
+    """Return the URL of the fee's row in the table of its year."""
+    return f"{year_url(fee.year)}&row={fee.pk}#fee-{fee.pk}"
+
+
 class FeeStep(Step[Fee]):
     """A step on one fee. It is refused once if the fee was changed or paid while its page was open."""
 
@@ -29,7 +34,7 @@ class FeeStep(Step[Fee]):
 
     def back_url(self) -> str:
         """Return the URL of the fee's row on the page of its year."""
-        return f"{year_url(self.record.year)}#fee-{self.record.pk}"
+        return row_url(self.record)
 
     def success_url(self) -> str:
         """Return the URL of the page of the fee's year. It has no anchor, so that the message at the top is seen."""

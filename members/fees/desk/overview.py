@@ -11,7 +11,7 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.timeline import Timeline
 from members.fees import ledger
-from members.fees.desk.base import year_url
+from members.fees.desk.base import row_url
 from members.fees.desk.rows import rows_of
 from members.fees.history import fee_entries
 from members.fees.recipients import payer_of
@@ -32,7 +32,7 @@ def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpRe
         "recipients": payer_of(fee.member_id).recipients,
         "from_overpayment": max(fee.paid - received, ZERO),
         "timeline": Timeline(request, fee, fee_entries(fee)),
-        "back_link": Link(_("Fees for %(year)s") % {"year": fee.year}, f"{year_url(fee.year)}#fee-{fee.pk}"),
+        "back_link": Link(_("Fees for %(year)s") % {"year": fee.year}, row_url(fee)),
     }
     if received > fee.amount:
         context |= {

@@ -1,6 +1,7 @@
 """How the desk describes a fee: in the year's table, on the fee's overview and on the member's."""
 
 from collections import defaultdict
+from collections.abc import Collection
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
@@ -15,7 +16,6 @@ from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import euros
 from cluster_portal.desk.navigation import Link
 from members.models import Fee, Member, Payment, PaymentNotice
-from members.models.fees import FeeQuerySet
 
 
 class Badge(NamedTuple):
@@ -30,7 +30,7 @@ class Badge(NamedTuple):
 class FeeRow:
     """A fee with its state in words, and with the steps that it allows. Load many with `rows_of`.
 
-    The URLs come from a cache, because a year's table has some fifteen hundred links.
+    The URLs come from a cache, because each row of a year's table has five links.
     """
 
     fee: Fee
@@ -160,8 +160,8 @@ class FeeRow:
         return None
 
 
-def rows_of(fees: FeeQuerySet) -> list[FeeRow]:
-    """Return a row for each fee, using three queries. Prefetching would be slower, as it builds querysets per fee."""
+def rows_of(fees: Collection[Fee]) -> list[FeeRow]:
+    """Return a row for each fee, using two queries. Prefetching would be slower, as it builds querysets per fee."""
     pks = [fee.pk for fee in fees]
     notices = defaultdict(list)
     for notice in PaymentNotice.objects.filter(fee__in=pks):

@@ -1,11 +1,11 @@
 """The desk's page of a year's fees."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from decimal import Decimal
 from operator import attrgetter
 
-from django.db.models import F, Q
+from django.db.models import F, Prefetch, Q, prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -16,6 +16,7 @@ from django.utils.translation import pgettext_lazy
 
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.desk.paging import table_page
 from members.fees import ledger
 from members.fees.desk.base import YEARS, year_url
 from members.fees.desk.rows import FeeRow, rows_of
@@ -33,26 +34,31 @@ FILTERS: dict[str, tuple[str | Promise, set[str]]] = {
     "paid": (pgettext_lazy("fees", "Paid"), {Standing.PAID}),
 }
 # The table loads only these columns of a member, whose row also holds long texts.
-MEMBER_COLUMNS = ["member__name", "member__status", "member__logo"]
+MEMBER_COLUMNS = ["name", "status", "logo"]
 
 
 @dataclass(frozen=True)
 class FeeList:
-    """Some rows of fees, and their sums."""
+    """Some fees with their states, and their sums."""
 
-    rows: Sequence[FeeRow]
+    # Each fee has its state, which is slow to work out again for every filter. The most urgent comes first.
+    states: dict[Fee, Standing]
 
     def __len__(self) -> int:
         """Return the number of fees."""
-        return len(self.rows)
+        return len(self.states)
+
+    def __iter__(self) -> Iterator[Fee]:
+        """Iterate over the fees."""
+        return iter(self.states)
 
     def showing(self, name: str) -> "FeeList":
-        """Return a list of only those rows whose state belongs to the filter with this name in `FILTERS`."""
-        _title, states = FILTERS[name]
-        return FeeList([row for row in self.rows if row.state in states])
+        """Return a list of only those fees whose state belongs to the filter with this name in `FILTERS`."""
+        _title, wanted = FILTERS[name]
+        return FeeList({fee: state for fee, state in self.states.items() if state in wanted})
 
     def _sum(self, part: Callable[[Fee], Decimal]) -> Decimal:
-        return sum((part(row.fee) for row in self.rows), ZERO)
+        return sum((part(fee) for fee in self), ZERO)
 
     @property
     def amount(self) -> Decimal:
@@ -72,7 +78,7 @@ class FeeList:
     @property
     def members(self) -> int:
         """Return the number of members that these fees charge something."""
-        return len({row.fee.member_id for row in self.rows if row.fee.amount})
+        return len({fee.member_id for fee in self if fee.amount})
 
 
 def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
@@ -85,8 +91,11 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     if show not in FILTERS:
         show = ""
 
-    rows = _rows_until(year)
-    fees = FeeList([row for row in rows if row.fee.year == year])
+    states = _states_until(year)
+    fees = FeeList({fee: state for fee, state in states.items() if fee.year == year})
+    earlier = FeeList({fee: state for fee, state in states.items() if fee.year < year})
+    shown = fees.showing(show)
+    page = table_page(request, list(shown), key=attrgetter("pk"))
     unpaid = fees.showing("unpaid")
     overdue = fees.showing("overdue")
     counts = {
@@ -105,15 +114,18 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         show=show,
         filters=[(name, title, len(fees.showing(name))) for name, (title, _states) in FILTERS.items()],
         fees=fees,
-        shown=fees.showing(show),
+        shown=shown,
+        page=page,
+        rows=_rows(page.rows),
         unpaid=unpaid,
         overdue=overdue,
         not_overdue=unpaid.left - overdue.left,
         paid_up=fees.members - unpaid.members,
-        earlier=FeeList([row for row in rows if row.fee.year < year]),
+        earlier=earlier,
+        earlier_rows=_rows(earlier),
         overpayments=_overpayments(),
         statement_until=fee_settings.statement_until,
-        awaits_money=any(row.fee.left for row in rows),
+        awaits_money=any(fee.left for fee in states),
         can_remind=to_remind(year).exists(),
         **counts,
     )
@@ -134,12 +146,18 @@ def _selectable_years(chosen: int) -> list[int]:
     return sorted({*with_fees, current, current + 1, chosen}, reverse=True)
 
 
-def _rows_until(year: int) -> list[FeeRow]:
+def _states_until(year: int) -> dict[Fee, Standing]:
     """Return the year's fees and the unpaid ones of earlier years. The most urgent state comes first, then the name."""
     fees = Fee.objects.filter(Q(year=year) | Q(year__lt=year, paid__lt=F("amount")))
-    own_columns = [field.name for field in Fee._meta.concrete_fields]
-    fees = fees.select_related("member").only(*own_columns, *MEMBER_COLUMNS).order_by("member", "year", "pk")
-    return sorted(rows_of(fees), key=attrgetter("urgency"))
+    states = {fee: fee.state for fee in fees.order_by("member", "year", "pk")}
+    return {fee: state for standing in Standing for fee, state in states.items() if state == standing}
+
+
+def _rows(fees: Iterable[Fee]) -> list[FeeRow]:
+    """Return the table's rows for these fees, after loading their members."""
+    fees = list(fees)
+    prefetch_related_objects(fees, Prefetch("member", Member.objects.only(*MEMBER_COLUMNS)))
+    return rows_of(fees)
 
 
 def _overpayments() -> list[tuple[Member, Decimal, str]]:

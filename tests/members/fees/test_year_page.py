@@ -13,6 +13,7 @@ from django.urls import reverse
 from django.utils import timezone
 from openpyxl import load_workbook
 
+from cluster_portal.desk import paging
 from members.fees import ledger
 from members.models import BankEntry, Billing, Fee, Member, Payment
 from tests import factories
@@ -115,6 +116,21 @@ def test_the_rows_the_filters_and_the_sums_agree(desk):
     assert listed(page(desk, show="unpaid")) == [late.pk, unsent.pk, due.pk]
     assert listed(page(desk, show="overdue")) == [late.pk]
     assert listed(page(desk, show="paid")) == [paid.pk]
+
+
+def test_a_long_table_has_pages_with_the_total_of_all_and_a_fee_leads_back_to_its_own(desk, monkeypatch):
+    monkeypatch.setattr(paging, "ROWS_ON_PAGE", 2)
+    monkeypatch.setattr(paging, "ORPHANS", 0)
+    fees = [fee(factories.member(name), "100") for name in ("Alfa", "Beta", "Gama")]
+    pks = [one.pk for one in fees]
+
+    first = page(desk, show="unpaid")
+    assert listed(first) == pks[:2]
+    assert text(first, "<tfoot", "</tfoot>") == "Total of all pages €300"
+    assert re.findall(r'href="(\?[^"]+)"', unescape(first)) == ["?show=unpaid&p=2", "?show=unpaid&p=all"]
+    assert [listed(page(desk, p=name)) for name in ("2", "99", "x", "all")] == [pks[2:], pks[2:], pks[:2], pks]
+    back = desk.get(reverse("admin:fee-pay", args=[pks[2]])).context["back"]
+    assert listed(markup(desk.get(back))) == pks[2:]
 
 
 def test_earlier_debts_and_overpayments_show_in_a_year_without_fees(desk):

@@ -7,6 +7,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
+from cluster_portal.desk import paging
 from members.figures.forms import FiguresForm
 from members.models import Member, YearlyFigures, YearlyFiguresEvent
 from tests import factories
@@ -76,6 +77,24 @@ def test_saving_writes_only_the_edited_rows_and_logs_who_did_it_without_the_valu
     overview = markup(desk.get(f"/admin/members/member/{alfa.pk}/"))
     assert f"Išsaugoti {YEAR} m. rodikliai" in overview
     assert "987\xa0654\xa0€" in overview
+
+
+def test_going_to_another_page_saves_what_was_typed_or_shows_its_errors(desk, monkeypatch):
+    monkeypatch.setattr(paging, "ROWS_ON_PAGE", 1)
+    monkeypatch.setattr(paging, "ORPHANS", 0)
+    alfa = member("Alfa")
+    beta = member("Beta")
+    first = desk.get(TABLE)
+    assert f"{beta.pk}-seen" not in inputs(first)
+    assert 'form="figures" name="p" value="2"' in markup(first)
+
+    refused = desk.post(TABLE, inputs(first) | {f"{alfa.pk}-employees": "daug", "p": "2"})
+    assert inputs(refused)[f"{alfa.pk}-employees"] == "daug"
+    second = desk.post(TABLE, inputs(refused) | {f"{alfa.pk}-employees": "5", "p": "2"}, follow=True)
+    assert known(alfa) == {"employees": 5}
+    assert f"{beta.pk}-seen" in inputs(second)
+    assert f'action="?year={YEAR}&amp;p=2"' in markup(second)
+    assert desk.post(f"{TABLE}&p=2", inputs(second)).url == f"{TABLE}&p=2"
 
 
 def test_an_answer_that_arrived_while_the_page_was_open_is_kept(desk):
