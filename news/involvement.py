@@ -4,7 +4,7 @@ from datetime import datetime
 from itertools import groupby
 from operator import attrgetter
 
-from django.db.models import Case, Count, DateTimeField, F, Max, Q, QuerySet, When
+from django.db.models import Case, DateTimeField, F, QuerySet, When
 from django.db.models.functions import Cast
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -30,11 +30,14 @@ def _attendances() -> QuerySet:
     return Registration.objects.filter(attended=True, post__in=Post.objects.held()).annotate(at=F("post__starts_at"))
 
 
-def _events_turnout(member: Member, since: datetime) -> Turnout:
+def _events_turnout(member: Member, entries: list[Entry], since: datetime) -> Turnout:
     """Count the events at which somebody from the member was present, out of all that were held."""
     held = Post.objects.held()
-    attended = held.filter(pk__in=member.registrations.listed().filter(attended=True).values("post"))
-    return _turnout(attended.annotate(at=F("starts_at")), since, out_of=held.filter(starts_at__gte=since).count())
+    moments = []
+    if entries:
+        attended = held.filter(pk__in=member.registrations.listed().filter(attended=True).values("post"))
+        moments = [required(start) for start in attended.values_list("starts_at", flat=True)]
+    return _turnout(moments, since, out_of=held.filter(starts_at__gte=since).count())
 
 
 def _event_entries(member: Member) -> list[Entry]:
@@ -57,11 +60,6 @@ def _event_entry(event: Post, people: list[Registration]) -> Entry:
 def _answers() -> QuerySet:
     """Return the standing answers to calls, each dated by its last change."""
     return CallAnswer.objects.standing().annotate(at=F("changed_at"))
-
-
-def _calls_turnout(member: Member, since: datetime) -> Turnout:
-    """Count the calls that the member answered."""
-    return _turnout(_answers().filter(member=member), since)
 
 
 def _call_entries(member: Member) -> list[Entry]:
@@ -89,21 +87,21 @@ def _posts() -> QuerySet:
     return Post.objects.live().in_news().annotate(at=F("published_at"))
 
 
-def _posts_turnout(member: Member, since: datetime) -> Turnout:
-    """Count the published posts about the member."""
-    return _turnout(_posts().filter(member=member), since)
-
-
 def _post_entries(member: Member) -> list[Entry]:
     """Return an entry for each published post about the member."""
     posts = member.posts.live().in_news()
     return [_entry(post, post.published_at, "newspaper", _("Post published:")) for post in posts]
 
 
-def _turnout(rows: QuerySet, since: datetime, out_of: int = 0) -> Turnout:
-    """Count the rows whose time `at` is `since` or later, and find the latest time of all."""
-    found = rows.aggregate(count=Count("pk", filter=Q(at__gte=since)), last=Max("at"))
-    return Turnout(found["count"], found["last"], out_of)
+def _count_entries(member: Member, entries: list[Entry], since: datetime) -> Turnout:
+    """Count each of the member's entries as one time that it took part."""
+    return _turnout([entry.at for entry in entries], since)
+
+
+def _turnout(moments: list[datetime], since: datetime, out_of: int = 0) -> Turnout:
+    """Count the moments that are `since` or later, and find the latest of all."""
+    recent = [moment for moment in moments if moment >= since]
+    return Turnout(len(recent), max(moments, default=None), out_of)
 
 
 def _entry(post: Post, at: datetime, icon: str, what: str, who: str = "") -> Entry:
@@ -122,6 +120,7 @@ ACTIVITIES = [
         title=gettext_lazy("Events"),
         area=DeskArea.NEWS,
         signs=_registrations,
+        relation="registrations",
         contributions=_attendances,
         turnout=_events_turnout,
         entries=_event_entries,
@@ -131,8 +130,9 @@ ACTIVITIES = [
         title=gettext_lazy("Calls"),
         area=DeskArea.NEWS,
         signs=_answers,
+        relation="call_answers",
         contributions=_answers,
-        turnout=_calls_turnout,
+        turnout=_count_entries,
         entries=_call_entries,
     ),
     Activity(
@@ -140,6 +140,7 @@ ACTIVITIES = [
         title=gettext_lazy("Joint projects"),
         area=DeskArea.NEWS,
         signs=_partnerships,
+        relation="partnerships",
         contributions=_partnerships,
         entries=_project_entries,
     ),
@@ -148,7 +149,8 @@ ACTIVITIES = [
         title=gettext_lazy("Posts"),
         area=DeskArea.NEWS,
         signs=_posts,
-        turnout=_posts_turnout,
+        relation="posts",
+        turnout=_count_entries,
         entries=_post_entries,
     ),
 ]

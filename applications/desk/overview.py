@@ -47,6 +47,7 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "clarifications": clarifications(application),
         "timeline": Timeline(request, application, _timeline_entries(application)),
         "mails": mails,
+        "mail_total": sum(count for _status, count in counts),
         "mail_counts": [(OutgoingMail.Status(status).label, count) for status, count in counts],
     }
 

@@ -1,6 +1,6 @@
 """PostgreSQL helpers that the ORM lacks: switching roles, locks, keys, counting subqueries and constraints' names."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
@@ -82,6 +82,20 @@ def violated_constraint(error: IntegrityError) -> str:
     """
     diagnostics = getattr(error.__cause__, "diag", None)
     return getattr(diagnostics, "constraint_name", None) or ""
+
+
+def filled_relations(record: models.Model, names: Sequence[str]) -> set[str]:
+    """Return those of the record's reverse foreign keys that have any rows, such as "photos", using one query.
+
+    A page on which most of them are empty saves building and running a query for each.
+    """
+    model = type(record)
+    conditions = []
+    for name in names:
+        foreign_key = getattr(model, name).field
+        conditions.append(models.Exists(foreign_key.model._base_manager.filter(**{foreign_key.name: record.pk})))
+    answers = model._base_manager.values_list(*conditions).get(pk=record.pk)
+    return {name for name, has_rows in zip(names, answers, strict=True) if has_rows}
 
 
 def count_of(rows: models.QuerySet[Any]) -> models.Subquery:

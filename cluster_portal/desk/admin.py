@@ -17,9 +17,11 @@ from django.db.models.fields.related import RelatedField
 from django.http import Http404, HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
 from django.template.defaultfilters import linebreaksbr
+from django.template.loader import render_to_string
 from django.template.response import TemplateResponse
 from django.utils import translation
 from django.utils.functional import Promise
+from django.utils.safestring import SafeString
 from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -268,6 +270,12 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def label(self, record: Any) -> str:
         """Return the text that identifies the record in autocomplete fields and in the log."""
         return str(record)
+
+    def action_checkbox(self, obj: models.Model) -> SafeString:
+        """Render the checkbox that selects a row. Django's widget renders three templates for each row."""
+        label = gettext("Select this object for an action - {}").format(obj)
+        context = {"name": ACTION_CHECKBOX_NAME, "pk": str(obj.pk), "label": label}
+        return render_to_string("admin/action_checkbox.html", context)
 
     def get_action_choices(self, request: HttpRequest, default_choices: Any = None) -> list[tuple[str, str]]:
         """Label the empty choice "Choose an action" instead of showing dashes."""

@@ -115,7 +115,8 @@ class Trail:
         if self.is_history:
             rows = rows.select_related("pgh_context")
         rows_by_pk = rows.annotate(log_before=self._previous_row_pk()).in_bulk(keys)
-        previous_rows = rows.in_bulk({row.log_before for row in rows_by_pk.values()} - {None})
+        missing_pks = {row.log_before for row in rows_by_pk.values()} - {None, *rows_by_pk}
+        previous_rows = rows_by_pk | rows.in_bulk(missing_pks)
         for row in rows_by_pk.values():
             row.log_before = previous_rows.get(row.log_before)
         return rows_by_pk
@@ -291,15 +292,15 @@ def _without(trail: Trail, hidden: Q | None) -> Trail:
     return replace(trail, only=trail.only & ~Q(object_id__in=pks))
 
 
-def lines_about(record: Model, logged_for: type[Model] | None = None) -> list[LogLine]:
+def lines_about(record: Model, also_for: Iterable[type[Model]] = ()) -> list[LogLine]:
     """Return all of the audit log's lines about the record, newest first, except those from Django's admin log.
 
-    With `logged_for`, return instead the lines about the records of that model which concern this record.
+    The lines about the records of the models in `also_for` are included if they concern this record.
     """
-    model = logged_for or type(record)
-    trails = [trail for trail in TRAILS if trail.record is model]
+    admins = {model: desk_admin_for(model) for model in [type(record), *also_for]}
+    trails = [trail for trail in TRAILS if trail.record in admins]
     keys = _newest_keys(trails, by=None, of=Subject(type(record), record.pk), since=None, until=None)
-    return build_lines(_read_rows(trails, keys), {model: desk_admin_for(model)})
+    return build_lines(_read_rows(trails, keys), admins)
 
 
 def _newest_keys(

@@ -14,6 +14,8 @@ from django.urls import NoReverseMatch, reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.addresses import address
+
 if TYPE_CHECKING:
     from cluster_portal.desk.admin import DeskAdmin
 
@@ -56,7 +58,7 @@ class Subject(NamedTuple):
 
     def _url(self, page: str) -> str:
         """Return the URL of one of the record's admin pages, such as "change"."""
-        return reverse(f"admin:{self.model._meta.app_label}_{self.model._meta.model_name}_{page}", args=[self.key])
+        return address(f"admin:{self.model._meta.app_label}_{self.model._meta.model_name}_{page}", self.key)
 
     @property
     def log(self) -> str:
@@ -86,7 +88,7 @@ class Page:
     @cached_property
     def address(self) -> str:
         """Return the URL of the page."""
-        return reverse(self.name)
+        return address(self.name)
 
 
 @dataclass(frozen=True)

@@ -71,6 +71,9 @@ class Source:
     hidden_from: Callable[[Account], Q] = lambda user: Q()
     # The field that identifies a record in the URLs of its pages, and when it is snoozed.
     key: str = "pk"
+    # For to-do items whose query is slow to build, a function that returns a plainer query. That must find something
+    # whenever there is any record. Sources may share one function.
+    only_if: Callable[[], QuerySet] | None = None
 
     @property
     def whole_list_address(self) -> str:

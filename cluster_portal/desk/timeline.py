@@ -21,7 +21,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.forms.changes import Change
 from cluster_portal.desk.admin import desk_admin_for
-from cluster_portal.desk.log import lines_about
+from cluster_portal.desk.log import LogLine, lines_about
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.navigation import Subject
 
@@ -122,12 +122,14 @@ def topic_address(topic: str) -> str:
 
 def logged_entries(record: Model) -> list[Entry]:
     """Return an entry for each action on the record that the audit log describes."""
-    entries = []
-    for line in lines_about(record):
-        what, *details = line.sentences or [_("Details changed")]
-        who = str(line.by or line.manner)
-        entries.append(Entry(at=line.at, icon="history", what=what, who=who, details=details, changes=line.changes))
-    return entries
+    return [entry_for(line) for line in lines_about(record)]
+
+
+def entry_for(line: LogLine) -> Entry:
+    """Return the timeline's entry for a line of the audit log."""
+    what, *details = line.sentences or [_("Details changed")]
+    who = str(line.by or line.manner)
+    return Entry(at=line.at, icon="history", what=what, who=who, details=details, changes=line.changes)
 
 
 def _number_asked_for(request: HttpRequest) -> int:

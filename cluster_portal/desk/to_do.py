@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 from datetime import date, timedelta
-from functools import cached_property
+from functools import cached_property, partial
 
 from django import forms
 from django.core.exceptions import ValidationError
@@ -107,24 +107,33 @@ def waiting_for(person: Account, sources: list[Source], most: int = ROWS_SHOWN) 
     # Most sources have no snoozes. Checking for them in every source's query would take a third of the page's time.
     snoozed_sources = set(Snooze.objects.filter(person=person.pk).values_list("source", flat=True))
     found = []
-    for source in sources:
+    for source in _worth_reading(person, sources):
         records = source.records(person)
         if source.name in snoozed_sources:
             records = _without_snoozed(records, source, person)
         found.append((source, records))
-    return groups_of(_not_empty(found), most)
+    return groups_of(found, most)
 
 
-def _not_empty(found: list[tuple[Source, QuerySet]]) -> list[tuple[Source, QuerySet]]:
-    """Return the pairs of a source and its records in which there is any record, using one query.
+def _worth_reading(person: Account, sources: list[Source]) -> list[Source]:
+    """Return the sources that may have a record, using one query.
 
     Most sources are empty on most days. Asking only that is much quicker than building the query for their rows.
     """
-    if not found:
+    checks = {source.name: source.only_if or partial(source.records, person) for source in sources}
+    distinct_checks = list(dict.fromkeys(checks.values()))
+    answers = _finds_anything([check() for check in distinct_checks])
+    has_passed = dict(zip(distinct_checks, answers, strict=True))
+    return [source for source in sources if has_passed[checks[source.name]]]
+
+
+def _finds_anything(queries: list[QuerySet]) -> list[bool]:
+    """Return for each of the queries whether it has any row, using one query."""
+    if not queries:
         return []
-    first, *others = [records.order_by().values_list(Value(source.name))[:1] for source, records in found]
-    names = {name for (name,) in first.union(*others, all=True)}
-    return [(source, records) for source, records in found if source.name in names]
+    first, *others = [query.order_by().values_list(Value(index))[:1] for index, query in enumerate(queries)]
+    found = {index for (index,) in first.union(*others, all=True)}
+    return [index in found for index in range(len(queries))]
 
 
 def _without_snoozed(records: QuerySet, source: Source, person: Account) -> QuerySet:

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass, field
 
+from django.db.models import Prefetch
 from django.utils.translation import gettext as _
 from phonenumber_field.phonenumber import PhoneNumber
 
@@ -46,10 +47,15 @@ class Contact:
             self.emails.append(email.lower())
 
 
+def people_prefetch() -> Prefetch:
+    """Return the lookup that prefetches members' representatives with their accounts, in one query."""
+    return Prefetch("representatives", Representative.objects.select_related("user"))
+
+
 def contacts_of(member: Member) -> list[Contact]:
     """Return each of the member's people once: the contact person first, then by role, and closed accounts last.
 
-    The caller should prefetch `representatives__user`.
+    The caller should prefetch `people_prefetch()`.
     """
     contacts = _representatives_of(member)
     if not (member.contact_name or member.contact_email or member.contact_phone):

@@ -4,9 +4,10 @@ from typing import TypeVar
 
 from django.contrib.postgres.search import TrigramSimilarity
 from django.db.models import Q, QuerySet
+from django.db.models.lookups import In
 from django.utils.translation import gettext as _
 
-from cluster_portal.country.lt.search import domain
+from cluster_portal.country.lt.search import domain, domain_of
 from members.models import Organisation
 
 Record = TypeVar("Record", bound=Organisation)
@@ -60,15 +61,12 @@ def resembling(
     The result has at most MAX_RESULTS (record, reasons) pairs, best match first. The reasons are translated phrases
     such as "the same VAT code". Records that match the condition `besides` are returned even without a reason.
     """
-    always_included = set()
+    records = records.annotate(likeness=TrigramSimilarity("key_name", organisation.key_name))
+    condition = _may_resemble(organisation, records.model)
     if besides:
-        always_included = set(records.filter(besides).values_list("pk", flat=True))
-    likeness = TrigramSimilarity("key_name", organisation.key_name)
-    matches: list[tuple[Record, list[str]]] = []
-    for record in records.annotate(likeness=likeness).order_by("-likeness", "-pk"):
-        reasons = similarities(organisation, record)
-        if reasons or record.pk in always_included:
-            matches.append((record, reasons))
+        condition |= besides
+    candidates = records.filter(condition).order_by("-likeness", "-pk")
+    matches = [(record, similarities(organisation, record)) for record in candidates]
 
     def rank(match: tuple[Record, list[str]]) -> tuple[bool, int]:
         """Return a sort key that puts records with the same company code first, then those with the most reasons."""
@@ -76,6 +74,23 @@ def resembling(
         return record.company_code != organisation.company_code, -len(reasons)
 
     return sorted(matches, key=rank)[:MAX_RESULTS]
+
+
+def _may_resemble(organisation: Organisation, model: type[Organisation]) -> Q:
+    """Return the query condition that `similarities` finds any. It needs the annotation `likeness`."""
+    # The same words in any order have a likeness of 1.
+    condition = Q(likeness__gte=SIMILAR_NAME_THRESHOLD)
+    if organisation.key_name.strip():
+        condition |= Q(key_name=organisation.key_name)
+    if organisation.company_code:
+        condition |= Q(company_code__in=[organisation.company_code, *near_codes(organisation.company_code)])
+    if organisation.vat_code:
+        condition |= Q(vat_code=organisation.vat_code)
+    if domains := domains_of(organisation):
+        for name in FIELDS_WITH_DOMAIN:
+            if hasattr(model, name):
+                condition |= Q(In(domain_of(name), sorted(domains)))
+    return condition
 
 
 def domains_of(organisation: Organisation) -> set[str]:

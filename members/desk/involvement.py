@@ -45,10 +45,13 @@ class Activity:
     area: str
     # Returns the rows that show any member to be active. Each has a foreign key `member`, and its time as `at`.
     signs: Callable[[], QuerySet]
+    # The member's reverse foreign key to these rows, such as "registrations".
+    relation: str
     # Returns all of a member's entries for its timeline.
     entries: Callable[[Member], list[Entry]]
-    # Counts how often a member took part from the given time on. A rare activity has None, and so no figure.
-    turnout: Callable[[Member, datetime], Turnout] | None = None
+    # Counts how often a member with these entries took part from the given time on. A rare activity has None, and so
+    # no figure.
+    turnout: Callable[[Member, list[Entry], datetime], Turnout] | None = None
     # Returns rows like `signs`, but only of what a member really did, which the yearly report counts. A registration
     # without coming does not count, and neither is a post about the member.
     contributions: Callable[[], QuerySet] | None = None
@@ -58,14 +61,19 @@ class Activity:
 ACTIVITIES: list[Activity] = []
 
 
-def figures_of(member: Member) -> list[Figure]:
+def entries_by_activity(member: Member, filled: set[str]) -> dict[Activity, list[Entry]]:
+    """Return the member's entries of each activity. `filled` names those of its relations that have any rows."""
+    return {activity: activity.entries(member) if activity.relation in filled else [] for activity in ACTIVITIES}
+
+
+def figures_of(member: Member, by_activity: dict[Activity, list[Entry]]) -> list[Figure]:
     """Return the member's figure for each activity, or an empty list if all of them would say nothing."""
     since = timezone.now() - PERIOD
     figures = []
-    for activity in ACTIVITIES:
+    for activity, entries in by_activity.items():
         if activity.turnout is None:
             continue
-        turnout = activity.turnout(member, since)
+        turnout = activity.turnout(member, entries, since)
         figure = Figure(activity.title, turnout.count, total=turnout.out_of)
         if turnout.last:
             line = _("Last time: %(day)s") % {"day": day_in_words(turnout.last)}
@@ -76,11 +84,11 @@ def figures_of(member: Member) -> list[Figure]:
     return figures
 
 
-def activity_entries(member: Member, reader: Account) -> list[Entry]:
+def activity_entries(by_activity: dict[Activity, list[Entry]], reader: Account) -> list[Entry]:
     """Return the timeline's entries of all activities. Those outside the reader's areas have no links and no names."""
     entries = []
-    for activity in ACTIVITIES:
-        found = [replace(entry, topic=activity.name) for entry in activity.entries(member)]
+    for activity, own_entries in by_activity.items():
+        found = [replace(entry, topic=activity.name) for entry in own_entries]
         if not works_on(reader, activity.area):
             found = [replace(entry, address="", who="") for entry in found]
         entries += found

@@ -5,7 +5,7 @@ from typing import Any
 
 from django.contrib import admin
 from django.contrib.admin.options import IncorrectLookupParameters
-from django.contrib.admin.views.main import ChangeList
+from django.contrib.admin.views.main import ORDER_VAR, ChangeList
 from django.core.exceptions import PermissionDenied
 from django.db import models
 from django.db.models import F, Q
@@ -24,7 +24,7 @@ from cluster_portal.country.lt.search import array, query_words, searched
 from cluster_portal.desk.admin import submitted_data
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.overviews import AdminWithOverview, OverviewChangeList
-from members.desk.contacts import contacts_of
+from members.desk.contacts import contacts_of, people_prefetch
 from members.desk.filters import (
     AreaFilter,
     InactiveFilter,
@@ -44,7 +44,7 @@ from members.fees.permissions import may_open_fees
 from members.files.downloads import DownloadForm, chosen_filters
 from members.mailings import new_mailing
 from members.models import Member, Transfer
-from members.people.contact_persons import to_invite
+from members.people.contact_persons import to_invite, unrepresented
 from members.permissions import signed_in
 
 
@@ -54,7 +54,7 @@ class MemberChangeList(OverviewChangeList):
     def get_results(self, request: HttpRequest) -> None:
         """Select the page's members, together with what the columns show."""
         super().get_results(request)
-        self.result_list = self.result_list.prefetch_related("representatives__user")
+        self.result_list = self.result_list.prefetch_related(people_prefetch())
         # In the list's own query, the database would also work this out for every row of the earlier pages.
         on_page = Member.with_mistakes.filter(pk__in=[member.pk for member in self.result_list])
         moments = dict(on_page.order_by().values_list("pk", last_activity()))
@@ -122,12 +122,14 @@ class MemberList(AdminWithOverview[Member]):
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Member]:
         """Return the members, leaving out those entered by mistake unless the list is filtered by that status.
 
-        The database works out `last_activity` only for a query that sorts by it.
+        Only a list that is sorted by a column can need `last_activity`, which is slow to build.
         """
         members = super().get_queryset(request)
         if request.GET.get("status__exact") == Member.Status.MISTAKE:
             members = Member.with_mistakes.all()
-        return members.alias(last_activity=last_activity())
+        if ORDER_VAR in request.GET:
+            members = members.alias(last_activity=last_activity())
+        return members
 
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the allowed URL filter parameters, including those that links in the reports use."""
@@ -199,7 +201,11 @@ class MemberList(AdminWithOverview[Member]):
         The context covers members that have no main representative and no open invitation. `with_address` has the next
         batch whose contact person can be invited, and `without_address` has those whose contact person cannot.
         """
-        return super().changelist_view(request, {**to_invite(), **(extra_context or {})})
+        context = {}
+        # Usually nobody is left to invite, and asking only that is much quicker than building the two queries.
+        if request.GET.get("lacks") == "owner" or unrepresented().exclude(contact_email="").exists():
+            context = to_invite()
+        return super().changelist_view(request, {**context, **(extra_context or {})})
 
     @method_decorator(refused_while_busy)
     def export(self, request: HttpRequest) -> HttpResponseBase:

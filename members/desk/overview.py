@@ -5,55 +5,96 @@ from django.db.models import Exists, OuterRef, Q, prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.database import filled_relations
 from cluster_portal.desk.admin import DeskAdmin
-from cluster_portal.desk.timeline import Entry, Timeline, logged_entries
-from members.desk.contacts import contacts_of
+from cluster_portal.desk.log import lines_about
+from cluster_portal.desk.timeline import Entry, Timeline, entry_for
+from members.desk.contacts import contacts_of, people_prefetch
 from members.desk.duplicates import resembling
-from members.desk.involvement import ACTIVITIES, activity_entries, figures_of
+from members.desk.involvement import ACTIVITIES, activity_entries, entries_by_activity, figures_of
 from members.desk.steps import legal_steps
 from members.fees import history
 from members.fees.desk.register import fees_card
 from members.fees.permissions import may_open_fees
-from members.models import Departure, Mailing, Member, MemberAccessRequest, MemberInvitation, RecordChange
+from members.models import Departure, Mailing, Member, MemberAccessRequest, MemberInvitation, MemberRole, RecordChange
 from members.people.access_list import remarks_on_access
 from members.people.contact_persons import unrepresented, with_contact
 from members.people.invitations import refusal
 
 EMAILS = "emails"
+# Most members have no rows in most of these relations, so the overview loads only those that have any.
+OPTIONAL_RELATIONS = [
+    "applications",
+    "certificates",
+    "departures",
+    "memberaccessrequests",
+    "memberinvitations",
+    "merged",
+    "photos",
+    "recordchanges",
+    "yearly_figures",
+]
 
 
 def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Member) -> HttpResponse:
     """Show the member's overview. That of a merged or mistaken record offers no actions."""
-    prefetch_related_objects([member], "representatives__user")
+    prefetch_related_objects([member], people_prefetch())
+    filled = filled_relations(member, OPTIONAL_RELATIONS + [activity.relation for activity in ACTIVITIES])
+    by_activity = entries_by_activity(member, filled)
+    addresses = [role.user.email for role in member.representatives.all()]
     context = {
         "member": member,
+        "filled": filled,
         "contacts": contacts_of(member),
-        "figures": figures_of(member),
-        "timeline": _timeline(request, member),
+        "addresses": [*addresses, member.contact_email, member.email],
+        "figures": figures_of(member, by_activity),
+        "timeline": _timeline(request, member, activity_entries(by_activity, request.user)),
     }
     if may_open_fees(request):
         context["fees_card"] = fees_card(member)
     if member_admin.has_change_permission(request, member):
-        access_requests = MemberAccessRequest.waiting_for_coordinator().filter(organisation=member)
         context |= {
             "may_change": True,
             "steps": dict(legal_steps(member)),
-            "record_change": RecordChange.waiting_of(member),
-            "departure": Departure.waiting_of(member),
-            "access_requests": access_requests.select_related("person"),
             "duplicates": _likely_duplicates(member),
-            "invitations": _unanswered_invitations(member),
-            "may_invite_contact": with_contact(unrepresented()).filter(pk=member.pk).exists(),
+            "may_invite_contact": _may_invite_contact(member),
             "access_remarks": remarks_on_access(member),
+            **_open_requests(member, filled),
         }
     return member_admin.show(request, "admin/members/member/overview.html", member.name, **context)
 
 
-def _timeline(request: HttpRequest, member: Member) -> Timeline:
+def _open_requests(member: Member, filled: set[str]) -> dict[str, object]:
+    """Return the template context for the requests and invitations that wait for an answer."""
+    context: dict[str, object] = {}
+    if "recordchanges" in filled:
+        context["record_change"] = RecordChange.waiting_of(member)
+    if "departures" in filled:
+        context["departure"] = Departure.waiting_of(member)
+    if "memberaccessrequests" in filled:
+        access_requests = MemberAccessRequest.waiting_for_coordinator().filter(organisation=member)
+        context["access_requests"] = access_requests.select_related("person")
+    if "memberinvitations" in filled:
+        context["invitations"] = _unanswered_invitations(member)
+    return context
+
+
+def _may_invite_contact(member: Member) -> bool:
+    """Return whether the member has no main representative, and its contact person can be invited as one."""
+    owners = [role.user for role in member.representatives.all() if role.role == MemberRole.OWNER]
+    # These usual cases need no query, which is slow to build.
+    if not member.contact_email or any(owner.is_active for owner in owners):
+        return False
+    return with_contact(unrepresented()).filter(pk=member.pk).exists()
+
+
+def _timeline(request: HttpRequest, member: Member, activities: list[Entry]) -> Timeline:
     """Return the member's timeline. An activity is among its filters only once its figure has been opened."""
     topics = {activity.name: activity.title for activity in ACTIVITIES if activity.name == request.GET.get("show")}
-    entries = [*logged_entries(member), *activity_entries(member, request.user), *_email_entries(member)]
-    if may_open_fees(request) and (about_fees := history.member_entries(member)):
+    lines = lines_about(member, also_for=history.LOGGED_FOR if may_open_fees(request) else ())
+    logged = [entry_for(line) for line in lines if line.record.model is Member]
+    entries = [*logged, *activities, *_email_entries(member)]
+    if about_fees := history.member_entries(lines):
         entries += about_fees
         topics[history.TOPIC] = _("Fees")
     return Timeline(request, member, entries, {EMAILS: _("Emails"), **topics})

@@ -29,6 +29,8 @@ from members.models.tariff import in_groups_of_four
 
 # The name of the filter that shows only fees in a member's timeline.
 TOPIC = "fees"
+# The models for which the entries about fees are logged.
+LOGGED_FOR = [Fee, FeeSettings]
 
 
 def describe_settings(row: FeeSettingsEvent, before: FeeSettingsEvent | None) -> Words:
@@ -161,10 +163,11 @@ def fee_entries(fee: Fee) -> list[Entry]:
     return entries
 
 
-def member_entries(member: Member) -> list[Entry]:
-    """Return the entries about a member's fees for its timeline. The caller must check `sees_fees`."""
-    lines = lines_about(member, logged_for=Fee)
-    fees = Fee._base_manager.in_bulk({line.record.key for line in lines})
+def member_entries(lines: list[LogLine]) -> list[Entry]:
+    """Return the timeline's entries for those of the log's lines about a member that belong to `LOGGED_FOR`."""
+    about_fees = [line for line in lines if line.record.model is Fee]
+    about_billing = [line for line in lines if line.record.model is FeeSettings]
+    fees = Fee._base_manager.in_bulk({line.record.key for line in about_fees})
     entries = [
         Entry(
             at=line.at,
@@ -177,9 +180,9 @@ def member_entries(member: Member) -> list[Entry]:
             changes=line.changes,
             topic=TOPIC,
         )
-        for line in lines
+        for line in about_fees
     ]
-    for line in lines_about(member, logged_for=FeeSettings):
+    for line in about_billing:
         what, *details = line.sentences
         entries.append(Entry(line.at, "euro", what, who=_author(line), details=details, topic=TOPIC))
     return entries

@@ -5,7 +5,7 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from members.models import Member
-from members.people.represented import listed_address
+from members.people.represented import listed_address, was_removed
 from members.people.roles import people_of
 from members.people.shutting_out import Loss, loss_of_membership, preview
 
@@ -73,10 +73,16 @@ def remarks_on_access(member: Member) -> list[str]:
     """Return messages for staff on how members-only access differs from what the member's people suggest.
 
     The list is empty in the usual case: its representatives and its contact address, if it has one, have access, and
-    nobody else has.
+    nobody else has. The caller should prefetch the representatives and their accounts.
     """
     if member.status != Member.Status.ACTIVE:
         return [_("The membership is not active, so its representatives cannot see what is for members only.")]
+    has_representative = any(role.user.is_active for role in member.representatives.all())
+    # The usual cases come first, because the query for the listed address is slow to build.
+    if member.contact_email and not was_removed(member.contact_email, member):
+        return []
+    if not member.contact_email and has_representative:
+        return []
     sentences = []
     listed = listed_address(member)
     if member.contact_email and listed != member.contact_email:
@@ -90,7 +96,7 @@ def remarks_on_access(member: Member) -> list[str]:
         sentences.append(
             _("The public email has members’ access while there is no representative and no contact address.")
         )
-    if not listed and not member.representatives.filter(user__is_active=True).exists():
+    if not listed and not has_representative:
         sentences.append(_("Nobody has access. Add a representative, or enter a contact address."))
         if member.email:
             sentences.append(

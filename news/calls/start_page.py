@@ -61,6 +61,7 @@ WAITING = [
         name="calls-answered",
         title=_("Read the answers to the calls"),
         records=lambda user: calls_with_answers(),
+        only_if=lambda: CallAnswer.objects.filter(post__outcome=""),
         page=POST_PAGE,
         label=TITLE,
         moment="moved_at",

@@ -67,7 +67,7 @@ class AddAttendee(EventStep):
     prompts = {"name": _("Enter the first and last name.")}
 
     name = forms.CharField(label=_("First and last name"), max_length=NAME_LENGTH)
-    member = forms.ModelChoiceField(Member.objects.public(), label=_("Member"), required=False)
+    member = forms.ModelChoiceField(Member.objects.public().only("name"), label=_("Member"), required=False)
     organisation = forms.CharField(label=_("A guest’s organisation"), max_length=200, required=False)
     email = forms.EmailField(label=_("Email address"), max_length=254, required=False)
     is_here = forms.BooleanField(label=_("Is already here"), required=False, initial=True)

@@ -42,6 +42,7 @@ WAITING = [
         name="proposed-drafts",
         title=_("Publish the drafts that members have proposed"),
         records=lambda user: with_untold_author().filter(status=Post.Status.DRAFT),
+        only_if=lambda: Post.objects.filter(status=Post.Status.DRAFT, author__isnull=False),
         page=POST_PAGE,
         label=TITLE,
         moment="updated_at",

@@ -14,17 +14,12 @@ register = template.Library()
 
 
 @register.inclusion_tag("admin/mail/mails_to.html", takes_context=True)
-def mails_to(context: Context, people: QuerySet | str, path: str = "", *others: str) -> dict[str, Any]:
+def mails_to(context: Context, people: Iterable[str] | str) -> dict[str, Any]:
     """Render a link to the emails sent to some addresses, and list those that a server has permanently rejected.
 
-    `people` is either one email address or a queryset. For a queryset, `path` is the lookup of its email address
-    field, and `others` are additional email addresses.
+    `people` is either one email address or several.
     """
-    found = set(others)
-    if isinstance(people, str):
-        found.add(people)
-    else:
-        found.update(people.values_list(path, flat=True))
+    found = {people} if isinstance(people, str) else set(people)
     addresses = sorted(found - {""})
     may_see_emails = "settings" in context["areas"]
     return {

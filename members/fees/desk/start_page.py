@@ -15,7 +15,7 @@ from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, facts
 from cluster_portal.desk.start_page import FigureSource
-from members.fees.notices import to_send
+from members.fees.notices import to_remind, to_send
 from members.fees.proposals import to_propose
 from members.fees.reminders import not_reminded_lately
 from members.models import Fee, FeeSettings, Member, PaymentNotice
@@ -39,14 +39,20 @@ def unpaid_fees() -> Figure | None:
     return Figure(label=gettext("Unpaid fees"), number=euros(fees["left"]), url=url, line=line)
 
 
-def year_without_fees() -> QuerySet[FeeSettings]:
-    """Return the settings, annotated with the current year, if its fees have not been proposed yet.
+def settings_if_not_proposed() -> QuerySet[FeeSettings]:
+    """Return the settings if the current year's fees have not been proposed yet.
 
     The fee of a member that joined during the year does not count, because its admission has proposed it.
     """
     year = timezone.localdate().year
     proposed = Fee._base_manager.filter(year=year, kind=Fee.Reason.YEARLY).exclude(member__joined_on__year=year)
-    waiting = FeeSettings.objects.filter(~Exists(proposed), Exists(to_propose(year)))
+    return FeeSettings.objects.filter(~Exists(proposed))
+
+
+def year_without_fees() -> QuerySet[FeeSettings]:
+    """Return the settings, annotated with the current year, if it has no fees yet but members to charge."""
+    year = timezone.localdate().year
+    waiting = settings_if_not_proposed().filter(Exists(to_propose(year)))
     return waiting.annotate(year=Value(year), since=Value(date(year, 1, 1), DateField()))
 
 
@@ -74,6 +80,7 @@ WAITING = [
         name="fees-to-propose",
         title=_("Propose fees"),
         records=lambda person: year_without_fees(),
+        only_if=settings_if_not_proposed,
         page="admin:fees-propose",
         key="year",
         label="year",
@@ -88,6 +95,7 @@ WAITING = [
         name="fees-to-send",
         title=_("Send the payment notices"),
         records=lambda person: newest_unsent_of_each_year(),
+        only_if=to_send,
         page="admin:fees-notices",
         key="year",
         label="year",
@@ -101,6 +109,7 @@ WAITING = [
         name="fees-to-remind",
         title=_("Remind members of overdue fees"),
         records=lambda person: newest_to_remind(),
+        only_if=to_remind,
         page="admin:fees-remind",
         key="year",
         label="year",
