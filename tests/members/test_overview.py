@@ -29,6 +29,7 @@ from news.models import CallAnswer, Registration
 from tests import factories
 from tests.forms import filled_in
 from tests.markup import markup
+from tests.members.fees import factories as fees
 
 pytestmark = pytest.mark.django_db
 
@@ -172,6 +173,20 @@ def test_a_closed_record_is_read_and_offers_no_action(desk, status):
     page = desk.get(overview(closed)).text.split("<main")[1]
     assert 'id="timeline"' in page
     assert [action for action in ("<form", "?member=", "/rename/", "/step/") if action in page] == []
+
+
+def test_the_overview_of_a_member_with_a_representative_and_a_paid_fee_stays_within_its_queries(
+    desk, django_assert_max_num_queries
+):
+    alfa = factories.member(contact_email="ona@example.org")
+    represent(alfa, "ona@example.org")
+    fees.fee_settings()
+    yearly = fees.fee(alfa)
+    fees.notice(yearly)
+    fees.payment(yearly)
+    desk.get(overview(alfa))  # The first request of a process also fills Django's cache of content types.
+    with django_assert_max_num_queries(30):
+        desk.get(overview(alfa))
 
 
 def test_the_overview_asks_as_many_queries_for_a_long_life_as_for_a_short_one(desk, coordinator):

@@ -175,7 +175,9 @@ def test_more_fees_take_no_more_queries(desk):
             counts.append(len(captured))
         return counts
 
-    assert queries() == queries()
+    counts = queries()
+    assert counts == queries()
+    assert max(counts) <= 30
 
 
 def test_the_overview_shows_notices_payments_and_where_an_overpayment_went(desk):
