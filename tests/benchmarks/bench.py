@@ -9,6 +9,8 @@ import tempfile
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
+from math import inf
+from operator import attrgetter
 from pathlib import Path
 from statistics import median
 from time import monotonic
@@ -18,9 +20,13 @@ from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.folder import ROOT
 from cluster_portal.local_services.processes import Child, port_is_free, stop, wait_until
 from tests.benchmarks import load
+from tests.benchmarks.figures import Figure
 from tests.processes import free_port
 
+# These are the WSGI applications that the suites serve.
+PORTAL, REFERENCE, HELLO = "cluster_portal.wsgi", "tests.benchmarks.reference", "tests.benchmarks.hello"
 CONNECTIONS = (1, 16)
+WARM_UP_SECONDS = 1.5
 PAGE_SIZE = 24  # This must match the directory's page size. The reference project uses it.
 
 
@@ -33,9 +39,9 @@ class Effort:
     usual: int = 300  # The largest real clusters have this many members.
     ballots: int = 20  # This many ballots are open at the desk.
     large: int = 20_000
-    rounds: int = 9
+    rounds: int = 5
     count: int = 2_000
-    seconds: float = 0.6
+    seconds: float = 0.3
     warm_up: int = 60
     processes: int = 2  # Each web server has this many processes.
     delivered: tuple[int, int] = (1_000, 5_000)  # The first count measures speed, and the second memory.
@@ -78,6 +84,11 @@ class Target:
 
     server: Server
     paths: Sequence[str]
+    session: str = ""  # The requests are made by the user with this session key, or else anonymously.
+
+
+def in_words(connections: int) -> str:
+    return f"{connections} connection{'s' if connections > 1 else ''}"
 
 
 def memory(child: Child) -> dict[int, float]:
@@ -199,10 +210,12 @@ class Bench:
         stop([server.child for server in self.servers], 5)
         self.servers.clear()
 
-    def ask(self, target: Target, connections: int, count: int) -> load.Round:
-        """Run one round of requests. On a bad response, exit with the end of the server's log."""
+    def ask(self, target: Target, connections: int, count: int, seconds: float = inf) -> load.Round:
+        """Run one round of at most `count` requests. On a bad response, exit with the end of the server's log."""
         try:
-            return load.run(target.server.port, target.paths, connections, count=count, seconds=self.effort.seconds)
+            return load.run(
+                target.server.port, target.paths, connections, count=count, seconds=seconds, session=target.session
+            )
         except (load.WrongAnswer, OSError) as error:
             last_lines = target.server.child.log.read_text(errors="replace").splitlines()[-25:]
             sys.exit("\n  ".join([f"A page could not be measured: {error}", *last_lines]))
@@ -215,11 +228,18 @@ class Bench:
         The two sides take turns, and each round receives its last response before the next one starts.
         """
         for side in (ours, theirs):  # Warm up all workers of both servers.
-            self.ask(side, 8, self.effort.warm_up)
+            self.ask(side, 8, self.effort.warm_up * len(side.paths), seconds=WARM_UP_SECONDS)
         for connections in CONNECTIONS:
             rounds = [
-                [figure(self.ask(side, connections, self.effort.count)) for side in (ours, theirs)]
+                [figure(self.ask(side, connections, self.effort.count, self.effort.seconds)) for side in (ours, theirs)]
                 for _ in range(self.effort.rounds)
             ]
             mine, other = (median(values) for values in zip(*rounds, strict=True))
             yield connections, mine, other
+
+    def rates(self, name: str, ours: Target, reference: str, theirs: Target, at_least: float) -> Iterator[Figure]:
+        """Yield our requests per second beside the reference's, with the goal of reaching this share of them."""
+        for connections, mine, other in self.compare(ours, theirs, attrgetter("rate")):
+            yield Figure(
+                f"{name}, {in_words(connections)}", mine, "requests/s", reference, other, ratio_at_least=at_least
+            )

@@ -1,40 +1,52 @@
-"""Benchmark of the desk with many members and ballots, compared with a newly founded cluster."""
+"""Benchmark of the desk with many members and ballots, compared with a minimal Django view."""
 
 import json
 from collections.abc import Iterator
+from statistics import median
 
-from tests.benchmarks.bench import Bench
+from tests.benchmarks.bench import PORTAL, REFERENCE, Bench, Target
 from tests.benchmarks.figures import Figure
 
 MEMBERS = ("founded", "usual")
 FEW_BALLOTS = 2
-MOST_QUERIES, MOST_MILLISECONDS = 70, 150
-RECORDS = ("a member", "an application")  # These pages show one record rather than a list.
+MOST_QUERIES = 30
+# A page may take this many times as long as the minimal ListView.
+MOST_TIMES = 15
+# Each round requests the desk's page this often. The ListView is quicker, and so is requested more often.
+REQUESTS, REFERENCE_REQUESTS = 2, 15
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """Yield the query counts and response times of the desk's pages.
-
-    Query counts must not grow with the data. Only the lists and the start page have a time limit.
-    """
+    """Yield the query counts and response times of the desk's pages. Query counts must not grow with the data."""
     effort = bench.effort
     sizes = [f"{effort.founded}:{FEW_BALLOTS}", f"{effort.usual}:{effort.ballots}"]
-    printed = bench.run("tests.benchmarks.desk_visits", str(effort.rounds), *sizes)
-    visits = json.loads(printed.splitlines()[-1])
-    few, many = (
-        {seen["page"]: seen for seen in visits if seen["members"] == size} for size in (effort.founded, effort.usual)
-    )
-    lists = [page for page in many if page not in RECORDS and "/reports/" not in page]
-    most = max(seen["queries"] for page, seen in many.items() if page in lists)
-    growing = [page for page, seen in many.items() if seen["queries"] > few[page]["queries"]]
-    yield Figure("desk, most SQL queries of its lists", most, "queries", at_most=MOST_QUERIES)
+    few, many = json.loads(bench.run("tests.benchmarks.desk_visits", *sizes).splitlines()[-1])
+
+    growing = [name for name, page in many["pages"].items() if page["queries"] > few["pages"][name]["queries"]]
+    for name in growing:
+        bench.note(f"{name} has more queries in the larger cluster")
     yield Figure("desk, pages with more SQL queries where there is more", len(growing), "pages", at_most=0)
-    for page, seen in many.items():
-        yield Figure(
-            f"desk, {page}, {effort.usual:,} members",
-            seen["milliseconds"],
-            "ms",
-            f"at {effort.founded} members",
-            few[page]["milliseconds"],
-            at_most=MOST_MILLISECONDS if page in lists else None,
-        )
+
+    # One coordinator opens one page at a time, so one process is enough.
+    portal = bench.serve(PORTAL, many["database"], workers=1)
+    plain_list = Target(bench.serve(REFERENCE, many["database"], workers=1), ["/"])
+    bench.ask(plain_list, 1, effort.warm_up)
+    for name, page in many["pages"].items():
+        ours, theirs = times(bench, Target(portal, [page["path"]], many["session"]), plain_list)
+        # A report sums up a whole year and is opened rarely, so it has no goal.
+        if "/reports/" in page["path"]:
+            yield Figure(f"desk, {name}", ours, "ms", "minimal ListView", theirs)
+            continue
+        yield Figure(f"desk, {name}", ours, "ms", "minimal ListView", theirs, ratio_at_most=MOST_TIMES)
+        yield Figure(f"desk, {name}, SQL queries", page["queries"], "queries", at_most=MOST_QUERIES)
+
+
+def times(bench: Bench, page: Target, reference: Target) -> tuple[float, float]:
+    """Return the median milliseconds of a page and of the reference, which are requested in alternating rounds."""
+    bench.ask(page, 1, 1)  # The first request compiles the page's templates.
+    ours: list[float] = []
+    theirs: list[float] = []
+    for _round in range(bench.effort.rounds):
+        ours += bench.ask(page, 1, REQUESTS).latencies
+        theirs += bench.ask(reference, 1, REFERENCE_REQUESTS).latencies
+    return median(ours) * 1000, median(theirs) * 1000

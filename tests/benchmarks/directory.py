@@ -11,13 +11,12 @@ from urllib.parse import urlencode
 
 import psycopg2
 
-from tests.benchmarks.bench import Bench, Target
+from tests.benchmarks.bench import HELLO, PORTAL, REFERENCE, Bench, Target, in_words
 from tests.benchmarks.figures import Figure
 
 MEMBERS = ("founded", "small", "usual")
 DIRECTORY = "/nariai/"
 SAMPLE = 20  # This many member pages are requested in turn.
-PORTAL, REFERENCE, HELLO = "cluster_portal.wsgi", "tests.benchmarks.reference", "tests.benchmarks.hello"
 TYPOS = ("aedylis", "edilis")  # The search corrects both to "aedilis".
 
 # Each entry is (name, search words, highest allowed ratio of the median time to that in a small directory). Every
@@ -69,17 +68,10 @@ def throughput(bench: Bench) -> Iterator[Figure]:
     directory = Target(fresh, [DIRECTORY])
     member = Target(fresh, [f"{DIRECTORY}{slug}/" for slug in slugs])
     plain_list, plain_member = Target(django, ["/"]), Target(django, [f"/{slug}/" for slug in slugs])
-    fuller_list = Target(django, ["/facts/"])
-    pairs = (
-        (f"directory page, nothing kept, {size:,} members", directory, "minimal ListView", plain_list, 0.15),
-        ("member page, nothing kept", member, "minimal DetailView", plain_member, 0.1),
-        (f"directory page beside a fuller list, {size:,} members", directory, "ListView with areas", fuller_list, None),
-        ("directory page kept whole", Target(kept, [DIRECTORY]), "WSGI hello-world", Target(hello, ["/"]), 0.55),
-    )
-    for name, ours, reference, theirs, share in pairs:
-        for connections, mine, other in bench.compare(ours, theirs, attrgetter("rate")):
-            name_here = f"{name}, {in_words(connections)}"
-            yield Figure(name_here, mine, "requests/s", reference, other, ratio_at_least=share)
+    yield from bench.rates("directory, cache off", directory, "minimal ListView", plain_list, at_least=0.15)
+    yield from bench.rates("member's page, cache off", member, "minimal DetailView", plain_member, at_least=0.1)
+    whole = Target(kept, [DIRECTORY])
+    yield from bench.rates("directory, cached whole", whole, "WSGI hello-world", Target(hello, ["/"]), at_least=0.55)
     bench.stop_servers()
 
 
@@ -100,10 +92,6 @@ def growth(bench: Bench) -> Iterator[Figure]:
             name_here = f"{name}, p50, {large:,} members, {in_words(connections)}"
             yield Figure(name_here, mine, "ms", f"the same, {small:,} members", other, ratio_at_most=times)
     bench.stop_servers()
-
-
-def in_words(connections: int) -> str:
-    return f"{connections} connection{'s' if connections > 1 else ''}"
 
 
 def some_slugs(bench: Bench, database: str) -> list[str]:

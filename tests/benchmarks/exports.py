@@ -19,20 +19,20 @@ MEMORY = 150  # The workers together may grow by this many MB, for buffers and m
 
 def measure(bench: Bench) -> Iterator[Figure]:
     """Yield another visitor's response times during the downloads, and the server's memory growth."""
-    size, seconds = bench.effort.usual, 2 if bench.effort.quick else 20
+    size, seconds = bench.effort.usual, 2 if bench.effort.quick else 10
     # These values match the Procfile.
     server = bench.serve("cluster_portal.wsgi", f"members_{size}", workers=3, threads=4)
     bystander = Target(server, PAGES)
     for _warm_up in range(2):
         download_for(server.port, 0, 0)
         bench.ask(bystander, 8, 60)
-    alone, before = bench.ask(bystander, 1, 200).p95, sum(memory(server.child).values())
+    alone, before = bench.ask(bystander, 1, 100).p95, sum(memory(server.child).values())
     with ProcessPoolExecutor(AT_ONCE) as visitors:
         files = [visitors.submit(download_for, server.port, number, seconds) for number in range(AT_ONCE)]
         sleep(seconds / 10)
         latencies: list[float] = []
         while not any(file.done() for file in files):
-            latencies += bench.ask(bystander, 1, 20).latencies
+            latencies += bench.ask(bystander, 1, 20, bench.effort.seconds).latencies
             sleep(0.05)
         finished = sum(file.result() for file in files)
     crowded = load.Round(latencies, seconds).p95

@@ -42,13 +42,13 @@ class Round:
         return sorted(self.latencies)[int(len(self.latencies) * 0.95)] * 1000
 
 
-def run(port: int, paths: Sequence[str], connections: int, *, count: int, seconds: float) -> Round:
+def run(port: int, paths: Sequence[str], connections: int, *, count: int, seconds: float, session: str = "") -> Round:
     """Request `paths` in turn over concurrent connections, and return the timings once all have responded.
 
-    No new request starts after `count` requests or after `seconds`, whichever comes first. Raise WrongAnswer on a bad
-    response.
+    No new request starts after `count` requests, or after `seconds` once every path has been requested equally often.
+    With a session key, the requests are made by a logged-in user. Raise WrongAnswer on a bad response.
     """
-    waiting = cycle([(path, request(port, path)) for path in paths])
+    waiting = cycle([(path, request(port, path, session)) for path in paths])
     latencies: list[float] = []
     with closing(selectors.DefaultSelector()) as selector:
         begun = time.perf_counter()
@@ -79,15 +79,19 @@ def run(port: int, paths: Sequence[str], connections: int, *, count: int, second
                 connection.close()
                 check(path, b"".join(parts))
                 latencies.append(now - at)
-                if asked < count and now - begun < seconds:
+                # Paths differ in cost, so a round that left out the last ones would measure another mix.
+                if asked < count and (now - begun < seconds or asked % len(paths)):
                     ask()
                     asked += 1
         return Round(latencies, time.perf_counter() - begun)
 
 
-def request(port: int, path: str) -> bytes:
-    """Return a raw GET request without cookies or compression."""
-    return f"GET {path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\nConnection: close\r\n\r\n".encode()
+def request(port: int, path: str, session: str) -> bytes:
+    """Return a raw GET request without compression. It has a cookie only if a session key is given."""
+    lines = [f"GET {path} HTTP/1.1", f"Host: 127.0.0.1:{port}", "Connection: close"]
+    if session:
+        lines.append(f"Cookie: sessionid={session}")
+    return "\r\n".join([*lines, "", ""]).encode()
 
 
 def check(path: str, answer: bytes) -> None:

@@ -1,8 +1,7 @@
 """A minimal Django project on the portal's database, used as the reference for the portal's pages.
 
 `/` is a ListView and `/<slug>/` a DetailView, written as in a tutorial and with the middleware of `startproject`.
-`/facts/` also lists the location and areas, as a directory card does. The project has separate, unmanaged models, so
-that changes to the portal's models do not affect the reference.
+The project has a separate, unmanaged model, so that changes to the portal's models do not affect the reference.
 """
 
 import os
@@ -25,20 +24,13 @@ LIST = """{% extends "base.html" %}{% block title %}Nariai{% endblock %}
 <ul>{% for member in page_obj %}<li><h2><a href="{% url "detail" member.slug %}">{{ member.name }}</a></h2><p>{{ member.summary_lt }}</p></li>{% endfor %}</ul>
 {% include "pages.html" %}{% endblock %}
 """  # noqa: E501
-FACTS = """{% extends "base.html" %}{% block title %}Nariai{% endblock %}
-{% block content %}<h1>Nariai</h1>
-<ul>{% for member in page_obj %}<li><h2><a href="{% url "detail" member.slug %}">{{ member.name }}</a></h2><p>{{ member.summary_lt }}</p>
-<p>{{ member.kind }} · {{ member.municipality.name_lt }}</p>
-<ul>{% for area in member.areas.all %}<li>{{ area.name_lt }}</li>{% endfor %}</ul></li>{% endfor %}</ul>
-{% include "pages.html" %}{% endblock %}
-"""  # noqa: E501
 DETAIL = """{% extends "base.html" %}{% block title %}{{ member.name }}{% endblock %}
 {% block content %}<h1>{{ member.name }}</h1><p>{{ member.summary_lt }}</p>{{ member.description_lt|linebreaks }}
 <dl><dt>Pavadinimas</dt><dd>{{ member.legal_name }}</dd><dt>Kodas</dt><dd>{{ member.company_code }}</dd>
 <dt>Adresas</dt><dd>{{ member.address }}</dd><dt>Svetainė</dt><dd><a href="{{ member.website }}">{{ member.website }}</a></dd>
 <dt>El. paštas</dt><dd>{{ member.email }}</dd></dl>{% endblock %}
 """  # noqa: E501
-TEMPLATES = {"base.html": BASE, "pages.html": PAGES, "list.html": LIST, "facts.html": FACTS, "detail.html": DETAIL}
+TEMPLATES = {"base.html": BASE, "pages.html": PAGES, "list.html": LIST, "detail.html": DETAIL}
 
 database = environ.Env().db_url_config(os.environ["DATABASE_URL"])
 database.update(CONN_MAX_AGE=60, CONN_HEALTH_CHECKS=True)  # These match the portal's settings.
@@ -97,33 +89,6 @@ from django.urls import path  # noqa: E402
 from django.views.generic import DetailView, ListView  # noqa: E402
 
 
-class Municipality(models.Model):
-    code = models.CharField(max_length=5, primary_key=True)
-    name_lt = models.CharField(max_length=50)
-
-    class Meta:
-        app_label = "reference"
-        managed = False
-        db_table = "members_municipality"
-
-    def __str__(self) -> str:
-        return self.name_lt
-
-
-class Area(models.Model):
-    name_lt = models.CharField(max_length=100)
-    position = models.PositiveSmallIntegerField()
-
-    class Meta:
-        app_label = "reference"
-        managed = False
-        db_table = "members_area"
-        ordering = ["position"]
-
-    def __str__(self) -> str:
-        return self.name_lt
-
-
 class Member(models.Model):
     slug = models.SlugField()
     status = models.CharField(max_length=10)
@@ -137,8 +102,7 @@ class Member(models.Model):
     website = models.URLField()
     email = models.EmailField()
     sort_key = models.TextField()
-    municipality = models.ForeignKey(Municipality, models.DO_NOTHING, null=True)
-    areas = models.ManyToManyField(Area, db_table="members_member_areas")
+    municipality_id = models.CharField(max_length=5)
 
     class Meta:
         app_label = "reference"
@@ -156,11 +120,6 @@ class Members(ListView):
     template_name = "list.html"
 
 
-class MembersWithFacts(Members):
-    queryset = Members.queryset.select_related("municipality").prefetch_related("areas")
-    template_name = "facts.html"
-
-
 class OneMember(DetailView):
     queryset = Members.queryset
     template_name = "detail.html"
@@ -168,6 +127,5 @@ class OneMember(DetailView):
 
 urlpatterns = [
     path("", Members.as_view()),
-    path("facts/", MembersWithFacts.as_view()),
     path("<slug:slug>/", OneMember.as_view(), name="detail"),
 ]

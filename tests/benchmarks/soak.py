@@ -180,21 +180,20 @@ def create_records(members: int, seconds: float) -> dict[str, list[tuple[str, st
     """Create a database copy with users and ballots, and return the (session key, path) pairs by kind of visit."""
     from datetime import timedelta
 
-    from django.test import Client
     from django.urls import reverse
     from django.utils import timezone, translation
 
     from applications.models import Application
     from cluster_portal.base.required import required
     from cluster_portal.mail.models import Subscription
-    from members.models import Member, Representative, User
+    from members.models import Member, Representative
     from news.models import Post
-    from tests.benchmarks.desk_visits import create_records as fill_desk
+    from tests.benchmarks.activity import create_activity, session_key
     from tests.benchmarks.prepare import copy, use
 
     copy(f"members_{members}", DATABASE)
     use(DATABASE)
-    coordinator = fill_desk(10)
+    coordinator = create_activity(ballots=10)
     Subscription.objects.bulk_create(
         Subscription(address=f"skaito{number}@example.org", announcement="news", wanted=True, language="lt")
         for number in range(SUBSCRIBERS)
@@ -206,11 +205,6 @@ def create_records(members: int, seconds: float) -> dict[str, list[tuple[str, st
         status="published",
         published_at=timezone.now() + timedelta(seconds=seconds / 3),
     )
-
-    def session(user: User) -> str:
-        client = Client()
-        client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
-        return required(client.session.session_key)
 
     everybody: dict[str, list[str]] = {
         "public page": [],
@@ -234,10 +228,10 @@ def create_records(members: int, seconds: float) -> dict[str, list[tuple[str, st
     visits = {kind: [("", path) for path in paths] for kind, paths in everybody.items()}
 
     entries = [
-        (session(one.user), reverse("edit-organisation", args=[one.member.slug]))
+        (session_key(one.user), reverse("edit-organisation", args=[one.member.slug]))
         for one in Representative.objects.filter(role="owner").select_related("user", "member")[:50]
     ]
-    voter = session(required(Member.objects.founders().first()).representatives.get().user)
+    voter = session_key(required(Member.objects.founders().first()).representatives.get().user)
     ballots = [
         reverse("ballots:list"),
         *(reverse("ballots:detail", args=[one.pk]) for one in Application.objects.all()),
@@ -247,7 +241,7 @@ def create_records(members: int, seconds: float) -> dict[str, list[tuple[str, st
     visits["page of somebody logged in"] = [
         *entries,
         *5 * [(voter, path) for path in ballots],
-        *10 * [(session(coordinator), path) for path in desk],
+        *10 * [(session_key(coordinator), path) for path in desk],
     ]
     visits["form"] = [*entries, *len(entries) * [("", reverse("news:subscribe"))]]
     return visits

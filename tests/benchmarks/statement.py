@@ -18,7 +18,6 @@ from django.test import Client
 from django.urls import reverse
 
 from tests.benchmarks.bench import Bench
-from tests.benchmarks.desk_visits import create_fees
 from tests.benchmarks.figures import Figure
 from tests.benchmarks.prepare import copy, use
 
@@ -47,6 +46,7 @@ def main(members: int, rounds: int, sizes: Sequence[int]) -> None:
     """Upload and save statements of these sizes in turn. Each round is rolled back, so that all its credits are new."""
     from cluster_portal.identity.models import Identity, SecondFactor
     from tests import factories
+    from tests.benchmarks.activity import create_fees
 
     copy(f"members_{members}", "statement")
     use("statement")

@@ -28,6 +28,7 @@ from tests.benchmarks import (
     directory,
     exports,
     load,
+    logged_in,
     mail_work,
     prepare,
     queries,
@@ -71,7 +72,7 @@ def test_a_quick_run_writes_every_figure_and_leaves_nothing_behind(tmp_path, sho
 @pytest.fixture
 def portal(transactional_db, monkeypatch, settings):
     """Make the suites use the test database, with a few extra members, and send emails immediately."""
-    for module in (prepare, desk_visits, queries, statement):
+    for module in (prepare, desk_visits, logged_in, queries, statement):
         for name in ("copy", "use"):
             monkeypatch.setattr(module, name, lambda *databases: None, raising=False)
     monkeypatch.setattr(django, "setup", lambda: None)
@@ -91,7 +92,7 @@ def portal(transactional_db, monkeypatch, settings):
         (mail_work.main, ["bulk_create", 2]),
         (mail_work.main, ["deliver", 2]),
         (mail_work.main, ["reference", 2]),
-        (desk_visits.main, [1, ["10:1"]]),
+        (desk_visits.main, [["10:1"]]),
         (statement.main, [10, 1, [10]]),
         (backups.create_records, [1, 1]),
         (queries.main, [[*dict(directory.PAGES).values(), *exports.FILES, *exports.PAGES], ["one"]]),
@@ -102,19 +103,28 @@ def test_what_a_suite_does_in_the_portal_works(program, arguments, portal):
 
 
 def test_what_the_portal_is_compared_with_reads_its_tables(portal):
-    member = Member.objects.exclude(municipality=None).filter(areas__isnull=False).first()
+    member = Member.objects.first()
     asks = (
         "import sys; from tests.benchmarks.reference import application; from django.test import Client;"
         "print(*[Client().get(path, headers={'host': '127.0.0.1'}).status_code for path in sys.argv[1:]])"
     )
     answers = subprocess.run(
-        [sys.executable, "-c", asks, "/", "/facts/", f"/{member.slug}/"],
+        [sys.executable, "-c", asks, "/", f"/{member.slug}/"],
         env={**os.environ, "DATABASE_URL": database_url()},
         cwd=ROOT,
         capture_output=True,
         text=True,
     )
-    assert answers.stdout.split() == 3 * ["200"], answers.stderr
+    assert answers.stdout.split() == 2 * ["200"], answers.stderr
+
+
+def test_the_pages_for_a_member_are_measured_logged_in(portal, live_server):
+    session = logged_in.create_records(10)
+    paths = [path for _name, its_paths, _share in logged_in.PAGES for path in its_paths]
+    port = urlsplit(live_server.url).port
+    assert len(load.run(port, paths, 1, count=len(paths), seconds=0, session=session).latencies) == len(paths)
+    with pytest.raises(load.WrongAnswer, match="302"):
+        load.run(port, ["/nariams/"], 1, count=1, seconds=0)
 
 
 def test_a_soak_finds_its_pages_and_forms(portal, live_server):

@@ -1,0 +1,107 @@
+"""The records of a cluster that is in use: people, ballots, fees, yearly figures, events and partner searches."""
+
+from datetime import timedelta
+from decimal import Decimal
+
+from django.db import connection
+from django.test import Client
+from django.utils import timezone
+
+from cluster_portal.base.required import required
+from cluster_portal.identity.models import Identity, SecondFactor
+from members.models import Fee, Member, Representative, User, YearlyFigures
+from members.people.voters import create_voter
+from news.models import CallAnswer, Registration
+from tests import factories
+from tests.members.fees import factories as fees
+
+# There are this many coming events, and as many open partner searches.
+POSTS = 3
+# At most this many members have registered for each event, and have answered each partner search.
+RESPONDENTS = 30
+
+
+def create_activity(ballots: int) -> User:
+    """Give the members of the current database their activity, with this many open ballots. Return the coordinator."""
+    coordinator = factories.person("coordinator@example.org", is_staff=True, is_superuser=True, language="lt")
+    Identity.objects.update(second_factor=SecondFactor.OFFERED)
+    owners = _create_people()
+    applicant = factories.person("applicant@example.org")
+    for _ in range(ballots):
+        factories.voting(applicant, coordinator)
+    create_fees()
+    _pay_some_fees()
+    _create_yearly_figures(owners)
+    for number in range(POSTS):
+        _create_event(number, owners[:RESPONDENTS])
+        _create_call(number, owners[:RESPONDENTS])
+    with connection.cursor() as cursor:
+        cursor.execute("VACUUM (ANALYZE)")
+    return coordinator
+
+
+def session_key(user: User) -> str:
+    """Log the user in, and return the value of their session cookie."""
+    client = Client()
+    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
+    return required(client.session.session_key)
+
+
+def create_fees() -> None:
+    """Give every member this year's fee with a notice. Every second one is overdue."""
+    fees.fee_settings()
+    for number, member in enumerate(Member.objects.all()):
+        fees.notice(fees.fee(member), due_in=-10 if number % 2 else 10)
+
+
+def _create_people() -> list[Representative]:
+    """Give each founder a voter, and every second of the other members an owner. Return the owners."""
+    for founder in Member.objects.founders():
+        create_voter(founder, factories.person(f"{founder.slug}@example.org"))
+    owned = list(Member.objects.filter(is_founder=False)[::2])
+    people = User.objects.bulk_create(User(email=f"owner{member.pk}@example.org") for member in owned)
+    return Representative.objects.bulk_create(
+        Representative(member=member, user=user, role="owner") for member, user in zip(owned, people, strict=True)
+    )
+
+
+def _pay_some_fees() -> None:
+    """Pay a third of the fees in full, and another third in part."""
+    for number, fee in enumerate(Fee.objects.all()):
+        if number % 3:
+            fees.payment(fee, fee.amount / (number % 3))
+
+
+def _create_yearly_figures(owners: list[Representative]) -> None:
+    """Store last year's figures for the members of these owners."""
+    now = timezone.now()
+    YearlyFigures.objects.bulk_create(
+        YearlyFigures(member=owner.member, year=now.year - 1, employees=40, turnover=Decimal(10**6), answered_at=now)
+        for owner in owners
+    )
+
+
+def _create_event(number: int, owners: list[Representative]) -> None:
+    """Publish an event with a document, and register these owners for it."""
+    starts_at = timezone.now() + timedelta(weeks=number + 1)
+    event = factories.event(f"renginys-{number}", starts_at=starts_at, places=2 * RESPONDENTS)
+    factories.document(event)
+    Registration.objects.bulk_create(
+        Registration(
+            post=event,
+            name=f"Dalyvis {owner.pk}",
+            email=owner.user.email,
+            language="lt",
+            member=owner.member,
+            status=Registration.State.COMING,
+        )
+        for owner in owners
+    )
+
+
+def _create_call(number: int, owners: list[Representative]) -> None:
+    """Publish a partner search, which the members of these owners have answered."""
+    call = factories.call(f"paieska-{number}")
+    CallAnswer.objects.bulk_create(
+        CallAnswer(post=call, member=owner.member, text="Galime prisidėti.") for owner in owners
+    )
