@@ -9,7 +9,7 @@ import os
 import shutil
 import tempfile
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -27,6 +27,10 @@ hypothesis.settings.register_profile(
     "portal", derandomize=True, deadline=None, suppress_health_check=[hypothesis.HealthCheck.too_slow]
 )
 hypothesis.settings.load_profile("portal")
+# Python looks for garbage after every 700 new objects, and one request makes thousands that are freed without it.
+gc.set_threshold(50_000)
+# These files have very long tests. The first needs no test database, so it runs while another worker migrates.
+SLOWEST = ["test_package.py", "test_bench.py", "test_data.py"]
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -58,15 +62,16 @@ def pytest_configure(config: pytest.Config) -> None:
     django.setup()
     from django.db.models.signals import post_init, post_migrate
 
-    from tests import logs
+    from tests import database, logs
 
-    post_migrate.connect(load_the_cluster)
+    post_migrate.connect(database.load_the_cluster)
     post_init.connect(logs.remember_content, "mail.Content")
     logs.write_to(Path(os.environ["DATA_DIR"], "tests.log"))
     settle_for_tests()
     if config.getoption("numprocesses", None):
         # Otherwise pytest-django would load the settings in each worker before `take_a_share` has run there.
         del os.environ["DJANGO_SETTINGS_MODULE"]
+        database.share_a_template(config)
 
 
 def settle_for_tests() -> None:
@@ -92,8 +97,8 @@ def settle_for_tests() -> None:
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Run the slowest test first, so that one xdist worker is not left running it alone at the end."""
-    items.sort(key=lambda item: item.path.name != "test_bench.py")
+    """Run the slowest tests first, so that one xdist worker is not left running one of them alone at the end."""
+    items.sort(key=lambda item: SLOWEST.index(item.path.name) if item.path.name in SLOWEST else len(SLOWEST))
 
 
 def pytest_collection_finish() -> None:
@@ -171,101 +176,22 @@ def start_services(config: pytest.Config) -> None:
     (folder / "data" / "static").mkdir(parents=True)
 
 
-def load_the_cluster(sender, **details):
-    """Load the places and our cluster's identity and areas after `migrate` and after a database flush.
-
-    Members and posts are not loaded, because the tests create their own.
-    """
-    from importlib import import_module
-
-    from django.apps import apps
-
-    from cluster_portal.identity import cluster_file
-    from cluster_portal.identity.models import Identity
-
-    if sender is not apps.get_app_config("identity") or Identity.objects.exists():
-        return
-    import_module("members.migrations.0003_places").load(apps, None)
-    file = cluster_file.read_file(cluster_file.OWN_FILE)
-    loaded: dict[str, int] = {}
-    for table in ("identity", "areas"):
-        cluster_file.load_table(cluster_file.TABLES[table], file, loaded)
-
-
 @pytest.fixture(scope="session")
-def django_db_setup(django_db_setup, django_db_blocker):
-    """Create the test database with its guards, and close leftover connections before it is dropped.
-
-    Killed processes and open browsers can leave connections behind.
-    """
-    from django.db import connection
-
+def django_db_setup(request, django_db_blocker):
+    """Create the test database with its guards, and close leftover connections before it is dropped."""
     from cluster_portal.local_services.postgres import RUNTIME_ROLE
     from cluster_portal.operations.management.commands.migrate import create_guards
+    from tests import database
 
+    is_worker = hasattr(request.config, "workerinput")
     with django_db_blocker.unblock():
+        with database.migrated_once() if is_worker else nullcontext():
+            request.getfixturevalue("django_db_setup")
         create_guards(RUNTIME_ROLE)
-        put_back_quickly()
+        database.put_back_quickly()
     yield
-
-    database = connection.settings_dict["NAME"]
-    # Use a new connection, because an outage test may have cut the usual one.
-    with django_db_blocker.unblock(), connection._nodb_cursor() as cursor:
-        cursor.execute(f'ALTER DATABASE "{database}" ALLOW_CONNECTIONS false')
-        cursor.execute(
-            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s"
-            " AND usename = current_user AND backend_type = 'client backend'",
-            [database],
-        )
-
-
-def put_back_quickly():
-    """Make transactional tests restore the freshly migrated rows from copies instead of flushing.
-
-    Django would empty all tables and load the cluster again, which takes a second per test. Only a PostgreSQL superuser
-    may bypass triggers and foreign keys, so any other database user gets Django's flush.
-    """
-    from django.db import OperationalError, connection, transaction
-    from django.test import TransactionTestCase
-
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT usesuper FROM pg_user WHERE usename = current_user")
-        if cursor.fetchone() != (True,):
-            cursor.execute("DROP FUNCTION never_emptied CASCADE")  # These triggers would forbid the flush.
-            return
-        tables = connection.introspection.django_table_names(only_existing=True, include_views=False)
-        cursor.execute("CREATE SCHEMA as_migrated")
-        # Locking the tables waits for any writes that the test's server or worker has not finished.
-        script = [
-            "SET LOCAL session_replication_role = replica",
-            f"LOCK TABLE {', '.join(tables)}, public_mark IN ACCESS EXCLUSIVE MODE",
-            *(f"DELETE FROM {table}" for table in tables),
-            "DELETE FROM public_mark",
-            "INSERT INTO public_mark DEFAULT VALUES",
-        ]
-        for table in tables:
-            cursor.execute(f"CREATE TABLE as_migrated.{table} AS TABLE public.{table}")
-            if cursor.rowcount:
-                cursor.execute(
-                    "SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute WHERE attrelid = %s::regclass"
-                    " AND attnum > 0 AND NOT attisdropped AND attgenerated = ''",
-                    [table],
-                )
-                columns = cursor.fetchone()[0]
-                script.append(f"INSERT INTO {table} ({columns}) SELECT {columns} FROM as_migrated.{table}")
-
-    def put_back(test):
-        while True:
-            try:
-                with transaction.atomic(), connection.cursor() as cursor:
-                    cursor.execute("; ".join(script))
-                return
-            except OperationalError as error:
-                # Retry after a deadlock (40P01) with a request that was still running when the browser test ended.
-                if getattr(error.__cause__, "pgcode", "") != "40P01":
-                    raise
-
-    pytest.MonkeyPatch().setattr(TransactionTestCase, "_fixture_teardown", put_back)
+    with django_db_blocker.unblock():
+        database.disconnect_all()
 
 
 @pytest.fixture(scope="module")

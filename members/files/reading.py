@@ -474,8 +474,9 @@ def decode_csv(content: bytes) -> tuple[str, str]:
 def guess_separator(text: str) -> str:
     """Return the CSV separator (semicolon, tab or comma) that splits the header line into the most known titles."""
     top_lines = text.split("\n", HEADER_SEARCH_ROWS)[:HEADER_SEARCH_ROWS]
-    header = max(top_lines, key=lambda line: count_known_titles(re.split(r"[,;\t]", line)))
-    return max(";\t,", key=lambda separator: (count_known_titles(header.split(separator)), header.count(separator)))
+    # A file that is not a table may be a single line with a million cells, so only the first ones are looked at.
+    header = max(top_lines, key=lambda line: count_known_titles(re.split(r"[,;\t]", line, maxsplit=COLUMNS_MAX)))
+    return max(";\t,", key=lambda mark: (count_known_titles(header.split(mark, COLUMNS_MAX)), header.count(mark)))
 
 
 def csv_rows(text: str, by_line: bool) -> list[Row]:

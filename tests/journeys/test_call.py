@@ -16,7 +16,7 @@ from tests.processes import eventually
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
-def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinator, live_server, settings):
+def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinator, live_server, settings, tmp_path):
     settings.SITE_URL = live_server.url
     for name, offer in (("alfa", "lazerinis pjovimas"), ("beta", "dažymas")):
         member = factories.member(name.title(), offers=[offer])
@@ -34,8 +34,10 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     desk.locator("#id_body_lt_editor").fill("Važiuojame į parodą.")
     terms = {"name": "Sąlygos.pdf", "mimeType": "application/pdf", "buffer": b"%PDF-1.4 %%EOF"}
     files = desk.locator("[name=new_files]")
-    # Together these files exceed the web server's upload limit.
-    files.set_input_files([{**terms, "buffer": bytes(9 * 1024**2)}] * 3)
+    # Together these files exceed the web server's upload limit. Playwright takes half a minute to pass them in memory.
+    large = tmp_path / "didelis.pdf"
+    large.write_bytes(bytes(9 * 1024**2))
+    files.set_input_files([large] * 3)
     hand.press("button", "Paskelbti…")
     assert "25" in files.evaluate("field => field.validationMessage")
     files.set_input_files(terms)

@@ -1,5 +1,8 @@
 """Runs Django's `migrate` as the owner of the tables, and protects the history."""
 
+import gc
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -54,9 +57,25 @@ class Command(migrate.Command):
                 breaking = ", ".join(breaking_migrations())
                 if breaking:
                     raise CommandError(f"The old code cannot serve beside {breaking}.", returncode=MUST_PAUSE)
-            super().handle(*args, **options)
+            with _rare_garbage_collection():
+                super().handle(*args, **options)
             if not options["plan"]:
                 create_guards(runtime_role)
+
+
+@contextmanager
+def _rare_garbage_collection() -> Iterator[None]:
+    """Make Python look for garbage less often during the block.
+
+    Django builds thousands of model classes while it migrates. At the usual rate, looking through them again and again
+    takes a quarter of the time.
+    """
+    usual = gc.get_threshold()
+    gc.set_threshold(100_000)
+    try:
+        yield
+    finally:
+        gc.set_threshold(*usual)
 
 
 @transaction.atomic

@@ -1,0 +1,126 @@
+"""Creating the test databases, and restoring their rows after a test that commits."""
+
+import fcntl
+import os
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from importlib import import_module
+from pathlib import Path
+from uuid import uuid4
+
+import psycopg2
+import pytest
+from django.apps import apps
+from django.db import OperationalError, connection, transaction
+from django.test import TransactionTestCase
+
+from cluster_portal.identity import cluster_file
+from cluster_portal.identity.models import Identity
+
+
+def share_a_template(config: pytest.Config) -> None:
+    """Name the template database for the xdist workers of this run, and drop it when the tests end."""
+    template = os.environ["TEST_TEMPLATE"] = f"test_template_{uuid4().hex}"
+    server = {**connection.get_connection_params(), "dbname": "postgres"}
+
+    def drop() -> None:
+        # pytest-django blocks Django's own connections outside tests.
+        with closing(psycopg2.connect(**server)) as direct, direct.cursor() as cursor:
+            direct.autocommit = True
+            cursor.execute(f"DROP DATABASE IF EXISTS {template}")
+
+    config.add_cleanup(drop)
+
+
+@contextmanager
+def migrated_once() -> Iterator[None]:
+    """Wrap the creation of an xdist worker's database, so that only the first worker has to run the migrations.
+
+    That worker leaves a template behind. The others wait for it and copy it.
+    """
+    template = os.environ["TEST_TEMPLATE"]
+    with Path(os.environ["DATA_DIR"]).with_name("template.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        with connection._nodb_cursor() as cursor:
+            cursor.execute("SELECT FROM pg_database WHERE datname = %s", [template])
+            is_first = cursor.rowcount == 0
+        if not is_first:
+            connection.settings_dict["TEST"]["TEMPLATE"] = template
+        yield
+        if is_first:
+            connection.close()
+            with connection._nodb_cursor() as cursor:
+                cursor.execute(f'CREATE DATABASE {template} TEMPLATE "{connection.settings_dict["NAME"]}"')
+
+
+def load_the_cluster(sender, **details):
+    """Load the places and our cluster's identity and areas after `migrate` and after a database flush.
+
+    Members and posts are not loaded, because the tests create their own.
+    """
+    if sender is not apps.get_app_config("identity") or Identity.objects.exists():
+        return
+    import_module("members.migrations.0003_places").load(apps, None)
+    file = cluster_file.read_file(cluster_file.OWN_FILE)
+    loaded: dict[str, int] = {}
+    for table in ("identity", "areas"):
+        cluster_file.load_table(cluster_file.TABLES[table], file, loaded)
+
+
+def put_back_quickly():
+    """Make transactional tests restore the freshly migrated rows from copies instead of flushing.
+
+    Django would empty all tables and load the cluster again, which takes a second per test. Only a PostgreSQL superuser
+    may bypass triggers and foreign keys, so any other database user gets Django's flush.
+    """
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT usesuper FROM pg_user WHERE usename = current_user")
+        if cursor.fetchone() != (True,):
+            cursor.execute("DROP FUNCTION never_emptied CASCADE")  # These triggers would forbid the flush.
+            return
+        tables = connection.introspection.django_table_names(only_existing=True, include_views=False)
+        cursor.execute("CREATE SCHEMA as_migrated")
+        # Locking the tables waits for any writes that the test's server or worker has not finished.
+        script = [
+            "SET LOCAL session_replication_role = replica",
+            f"LOCK TABLE {', '.join(tables)}, public_mark IN ACCESS EXCLUSIVE MODE",
+            *(f"DELETE FROM {table}" for table in tables),
+            "DELETE FROM public_mark",
+            "INSERT INTO public_mark DEFAULT VALUES",
+        ]
+        for table in tables:
+            cursor.execute(f"CREATE TABLE as_migrated.{table} AS TABLE public.{table}")
+            if cursor.rowcount:
+                cursor.execute(
+                    "SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute WHERE attrelid = %s::regclass"
+                    " AND attnum > 0 AND NOT attisdropped AND attgenerated = ''",
+                    [table],
+                )
+                columns = cursor.fetchone()[0]
+                script.append(f"INSERT INTO {table} ({columns}) SELECT {columns} FROM as_migrated.{table}")
+
+    def put_back(test):
+        while True:
+            try:
+                with transaction.atomic(), connection.cursor() as cursor:
+                    cursor.execute("; ".join(script))
+                return
+            except OperationalError as error:
+                # Retry after a deadlock (40P01) with a request that was still running when the browser test ended.
+                if getattr(error.__cause__, "pgcode", "") != "40P01":
+                    raise
+
+    pytest.MonkeyPatch().setattr(TransactionTestCase, "_fixture_teardown", put_back)
+
+
+def disconnect_all() -> None:
+    """Close the connections that killed processes and open browsers have left, so that the database can be dropped."""
+    database = connection.settings_dict["NAME"]
+    # Use a new connection, because an outage test may have cut the usual one.
+    with connection._nodb_cursor() as cursor:
+        cursor.execute(f'ALTER DATABASE "{database}" ALLOW_CONNECTIONS false')
+        cursor.execute(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = %s"
+            " AND usename = current_user AND backend_type = 'client backend'",
+            [database],
+        )
