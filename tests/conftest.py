@@ -206,13 +206,15 @@ def module_rows(django_db_setup, django_db_blocker, module_folder):
     A module-scoped fixture creates the shared data inside `with module_rows():`. Each test then runs in a savepoint. Do
     not use this in a module whose tests commit.
     """
-    from django.db import transaction
+    from django.db import connection, transaction
     from django.test import override_settings
 
     @contextmanager
     def opened():
         with django_db_blocker.unblock(), override_settings(STORAGES=storages_in(module_folder)):
             yield
+            # Checks that are still pending would be repeated after every test, and would forbid emptying the tables.
+            connection.check_constraints()
 
     with django_db_blocker.unblock(), transaction.atomic():
         with django_db_blocker.block():

@@ -4,13 +4,15 @@ All code that needs the cluster's name, texts or colours calls `identity()`. A p
 unsaved identity.
 """
 
+import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from functools import lru_cache
 from typing import Any
 
 from django.db import connection
-from django.db.models import Func, Subquery, TextField
+from django.db.models import Func, QuerySet, Subquery, TextField
 from django.db.models.signals import post_save
 from django.dispatch import receiver
 
@@ -22,7 +24,8 @@ _cached: ContextVar[list[Identity] | None] = ContextVar("identity shown", defaul
 # The identity that this process read last, as a list of at most one item. Error pages use it.
 _last: list[Identity] = []
 # Subqueries for other values that the base template needs, by attribute name. They are annotated onto the identity's
-# query, which is a cached part and so may read only public content. `contents.py` registers them.
+# query, which is a cached part and so may read only public content. They are cached, so they must take the
+# time from `CurrentTime`. `contents.py` registers them.
 READ_ALONG: dict[str, Callable[[], Subquery]] = {}
 
 
@@ -50,14 +53,23 @@ def _read() -> Identity:
     The same query fetches `row_version`, which changes with every update, and the values that other apps have
     registered in `READ_ALONG`.
     """
-    # Every update gives a PostgreSQL row a new location (ctid) or a new transaction ID (xmin).
-    version = Func(template="concat(ctid, xmin)", output_field=TextField())
-    annotations = {name: subquery() for name, subquery in READ_ALONG.items()}
-    cluster = Identity.objects.annotate(version=version, **annotations).first()
+    cluster = _query(threading.get_ident()).first()
     if cluster is None:
         return Identity.unnamed()
     cluster.row_version = cluster.version
     return cluster
+
+
+@lru_cache
+def _query(thread: int) -> QuerySet[Identity]:
+    """Return the unevaluated query of `_read`. It is cached, because building it takes as long as running it.
+
+    Each thread has its own, because Django changes a subquery for a moment while it compiles it.
+    """
+    # Every update gives a PostgreSQL row a new location (ctid) or a new transaction ID (xmin).
+    version = Func(template="concat(ctid, xmin)", output_field=TextField())
+    annotations = {name: subquery() for name, subquery in READ_ALONG.items()}
+    return Identity.objects.annotate(version=version, **annotations)
 
 
 def last_known() -> Identity:

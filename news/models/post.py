@@ -18,6 +18,7 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.database import CurrentTime
 from cluster_portal.base.dates import day_or_moment_to_come
 from cluster_portal.base.slugs import PageSlugField, free_slug
 from cluster_portal.base.text import rendering
@@ -59,7 +60,7 @@ class PostQuerySet(SearchQuerySet):
 
         Do not show the result to anonymous visitors.
         """
-        return self.exclude(status=Post.Status.DRAFT).filter(published_at__lte=timezone.now())
+        return self.exclude(status=Post.Status.DRAFT).filter(published_at__lte=CurrentTime())
 
     def visible_to(self, user: User | AnonymousUser) -> "PostQuerySet":
         """Return the posts that the user may read.

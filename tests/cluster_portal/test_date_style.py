@@ -7,7 +7,6 @@ from io import StringIO
 import pytest
 from django.conf import settings
 from django.core.management import call_command
-from django.db import connection
 from django.urls import reverse
 from django.utils import translation
 
@@ -32,7 +31,6 @@ ATTRIBUTE = re.compile(r'\b(?:datetime|value|min|max)="[^>]*')
 def demo(module_rows):
     with module_rows():
         call_command("seed_demo", stdout=StringIO(), stderr=StringIO())
-        connection.check_constraints()  # Otherwise the tables could not be emptied afterwards.
 
 
 def _dates_in_other_styles(client, urls):

@@ -10,6 +10,7 @@ import pytest
 from django.contrib.admin import site
 from django.contrib.admin.helpers import ActionForm
 from django.core.management import call_command
+from django.db import connection
 from django.forms import BaseForm, BaseFormSet
 from django.forms.formsets import ManagementForm
 from django.urls import reverse
@@ -65,13 +66,13 @@ def first_pages(person: User) -> Iterator[str]:
 
 def test_whatever_a_form_of_the_desk_refuses_its_page_says(db, client, refused):
     call_command("seed_demo", stdout=StringIO(), stderr=StringIO())
+    connection.check_constraints()  # Otherwise the demo's rows would be checked again after every form.
     person = User.objects.get(email="coordinator@example.org")
     client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
     waiting = [*first_pages(person), reverse("admin:index")]
     seen: Counter[str] = Counter()
     silent = []
-    while waiting:
-        address = waiting.pop(0)
+    for address in waiting:
         name = name_of(urlsplit(address).path)
         if not name.startswith("admin:") or seen[name] >= STAGES.get(name, 1):
             continue
@@ -82,7 +83,7 @@ def test_whatever_a_form_of_the_desk_refuses_its_page_says(db, client, refused):
             continue
         seen[name] += 1
         page = Page(address, answer.content.decode(), "a")
-        waiting += page.links
+        waiting += [link for link in dict.fromkeys(page.links) if link not in waiting]
         for form in page.forms:
             if form.method == "post" and name_of(urlsplit(form.address).path).startswith("admin:"):
                 form.fields.pop("_preview", None)  # A browser submits only one of the buttons.

@@ -17,7 +17,6 @@ from django.conf import settings
 from django.contrib import admin
 from django.contrib.admin.models import CHANGE, LogEntry
 from django.core.management import call_command
-from django.db import connection
 from django.forms import BaseForm, BaseFormSet
 from django.urls import URLPattern, reverse
 from django.utils import timezone
@@ -187,7 +186,6 @@ def visit(monkeypatch, our_ids, client):
 def demo(module_rows):
     with module_rows():
         call_command("seed_demo", stdout=StringIO(), stderr=StringIO())
-        connection.check_constraints()  # Otherwise the tables could not be emptied afterwards.
 
 
 def add_what_the_demo_lacks() -> None:

@@ -11,6 +11,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from copy import copy
+from functools import cache
 from io import StringIO
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
@@ -24,6 +25,7 @@ from django.db.models import F, Value
 from django.db.models.functions import Concat, Left
 from django.test import Client
 from django.urls import NoReverseMatch, Resolver404, get_resolver, resolve, reverse
+from django.utils.translation import get_language
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -216,7 +218,12 @@ def checked(answer: Any) -> str:
 
 
 def name_of(path: str) -> str:
-    """Return the URL name that the path resolves to, or "" if it does not resolve."""
+    """Return the URL name that the path resolves to in the active language, or "" if it does not resolve."""
+    return _name_in(get_language(), path)
+
+
+@cache  # The links of the menus are on every page.
+def _name_in(_language: str, path: str) -> str:
     try:
         return resolve(path).view_name
     except Resolver404:
