@@ -16,7 +16,9 @@ from math import sqrt
 from typing import Any
 from xml.etree import ElementTree
 
-from PIL import Image, ImageChops, ImageCms, ImageFilter, ImageMath, ImageOps
+# Without the import of WebPImagePlugin, Pillow would load all its plugins to find that one, which takes a third of the
+# time of a small picture.
+from PIL import Image, ImageChops, ImageCms, ImageFilter, ImageMath, ImageOps, WebPImagePlugin  # noqa: F401
 
 SRGB = ImageCms.createProfile("sRGB")
 FORMATS = ("PNG", "JPEG", "WEBP")
