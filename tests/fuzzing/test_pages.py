@@ -33,7 +33,8 @@ from applications.workflow.transitions import guard_lifted
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from cluster_portal.mail.models import OutgoingMail
-from members.models import User
+from members.models import Tag, TagName, User
+from members.models.tags import tag_key
 from tests import factories
 from tests.fuzzing.files import FILES
 from tests.fuzzing.robot import Form, Page
@@ -83,6 +84,8 @@ def write_markup_everywhere() -> None:
                         model._base_manager.update(**{field.name: Left(text, field.max_length or 10_000)})
                 except Error:
                     pass
+    # Renaming a tag also stores its new name. Each save of a member would otherwise do so, and rework the vocabulary.
+    TagName.objects.bulk_create(TagName(key=tag_key(tag.name_lt), tag=tag) for tag in Tag.objects.all())
 
 
 class Visitor:
