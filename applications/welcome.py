@@ -9,7 +9,7 @@ from news.models import Post
 
 def next_event() -> Post | None:
     """Return the soonest event at which a member can still get a place, or None. It may be for members only."""
-    for event in Post.objects.live().upcoming():
+    for event in Post.objects.live().upcoming().with_places_taken():
         if event.is_open and event.free_places() != 0:
             return event
     return None

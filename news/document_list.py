@@ -4,11 +4,15 @@ from django.contrib.auth.models import AnonymousUser
 from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString
 from django.views.decorators.http import require_safe
 
 from cluster_portal.country.lt.search import query_words, searched
+from cluster_portal.page_cache.parts import cached_part
 from members.models import User
 from members.permissions import members_only_page
+from news.models import Post
 from news.models.document import Document, DocumentQuerySet
 from news.permissions import readable_posts
 
@@ -24,9 +28,11 @@ def readable_documents(user: User | AnonymousUser) -> DocumentQuerySet:
     return Document.objects.filter(post__in=readable_posts(user)).newest_first()
 
 
-def newest_documents(user: User) -> DocumentQuerySet:
-    """Return the files for the card on the members' start page."""
-    return readable_documents(user)[:ON_START_PAGE]
+@cached_part
+def documents_card(*, is_for_member: bool) -> SafeString:
+    """Render the card of the newest files for the members' start page. Pass the reader's `may_read_for_members`."""
+    files = Document.objects.filter(post__in=Post.objects.for_reader(is_for_member=is_for_member)).newest_first()
+    return render_to_string("news/documents/newest.html", {"documents": files[:ON_START_PAGE]})
 
 
 @require_safe

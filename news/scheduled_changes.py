@@ -4,8 +4,8 @@ Each subquery takes the current time as its only parameter. When its result chan
 (see `cluster_portal.page_cache.generation`).
 """
 
-# A scheduled post appears.
-LAST_PUBLICATION = "(SELECT max(published_at) FROM news_post WHERE status = 'published' AND published_at <= %s)"
+# A scheduled post appears. One for members only counts too, because cached parts list it for members.
+LAST_PUBLICATION = "(SELECT max(published_at) FROM news_post WHERE status <> 'draft' AND published_at <= %s)"
 
 # An event starts, it ends, or its last day to register ends.
 LAST_EVENT_CHANGE = (

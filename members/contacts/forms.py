@@ -8,7 +8,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
-from members.contacts.listing import ContactEntry, entries_of, may_be_listed
+from members.contacts.listing import ContactEntry, may_be_listed, own_entry
 from members.models import User
 from members.people.forms import DetailsForm
 
@@ -36,7 +36,7 @@ class ListMeForm(Prompts, forms.ModelForm):
     @cached_property
     def entry(self) -> ContactEntry:
         """Return the entry that members would see."""
-        return entries_of([self.instance])[0]
+        return own_entry(self.instance)
 
     @property
     def invitation_to_add(self) -> str:

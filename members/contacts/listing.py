@@ -12,6 +12,7 @@ from django.utils.translation import ngettext
 from cluster_portal.country.lt.search import bare, query_words, root
 from cluster_portal.country.lt.sorting import sort_key_expression
 from members.models import Member, Representative, User
+from members.people.represented import members_of
 
 # Too many unrelated words begin with a shorter root.
 _SHORTEST_ROOT = 4
@@ -99,6 +100,12 @@ def entries_of(people: Iterable[User]) -> list[ContactEntry]:
         if role.member not in members[role.user_id]:
             members[role.user_id].append(role.member)
     return [ContactEntry(person, members[person.pk]) for person in people]
+
+
+def own_entry(user: User) -> ContactEntry:
+    """Return the entry that the user would have if they agreed. It has no members if they cannot be listed."""
+    represented = members_of(user.email)
+    return ContactEntry(user, [member for member in represented.active if member.pk in represented.with_role])
 
 
 def contact_counts() -> ContactCounts:

@@ -8,14 +8,14 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 
 from members.contacts.forms import ListMeForm
-from members.contacts.listing import may_be_listed
+from members.contacts.listing import may_be_listed, own_entry
 from members.models import User
 from members.permissions import has_member_access, members_only_refusal, signed_in
 
 
 def question_for(user: User) -> ListMeForm | None:
     """Return the form for `members/contacts/question.html`, or None if the user has answered or cannot be listed."""
-    if user.in_contacts is not None or not may_be_listed(user):
+    if user.in_contacts is not None or not own_entry(user).members:
         return None
     return ListMeForm(instance=user)
 

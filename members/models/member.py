@@ -44,6 +44,7 @@ LACKS = {
     "voter": _("a voter (founders)"),
     "confirmation": _("a yearly confirmation"),
 }
+CONFIRMATION_LASTS = timedelta(days=365)
 
 
 class _Offers(Func):
@@ -147,7 +148,7 @@ class MemberQuerySet(SearchQuerySet):
         if what == "logo":
             return self.filter(logo="")
         if what == "confirmation":
-            year_ago = timezone.now() - timedelta(days=365)
+            year_ago = timezone.now() - CONFIRMATION_LASTS
             return self.filter(created_at__lte=year_ago).exclude(confirmed_on__gt=year_ago.date())
         if what == "owner":
             return self.exclude(Exists(acting.filter(role=Representative.Role.OWNER)))
@@ -338,6 +339,14 @@ class Member(Organisation):
         This alone does not entitle it to vote on a particular ballot.
         """
         return self.is_founder and self.status == Member.Status.ACTIVE
+
+    @property
+    def needs_confirmation(self) -> bool:
+        """Return whether the member is active, and is one of those that `lacking("confirmation")` finds."""
+        year_ago = timezone.now() - CONFIRMATION_LASTS
+        if self.status != Member.Status.ACTIVE or self.created_at > year_ago:
+            return False
+        return self.confirmed_on is None or self.confirmed_on <= year_ago.date()
 
     @property
     def initials(self) -> str:

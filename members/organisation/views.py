@@ -155,7 +155,7 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
         "waiting": waiting,
         "departure": Departure.waiting_of(member),
         "is_owner": is_owner(signed_in(request), member),
-        "to_confirm": Member.objects.public().lacking("confirmation").filter(pk=member.pk).exists(),
+        "to_confirm": member.needs_confirmation,
         "missing": [(part.advice, part.url) for part in parts if not part.is_present],
         "there": sum(part.is_present for part in parts),
         "parts": len(parts),

@@ -3,12 +3,12 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from django.db.models import OuterRef
+from django.db.models import Count
 
-from cluster_portal.base.database import count_of
+from cluster_portal.page_cache.parts import cached_part
 from members.models import Member, Tag, User
+from members.permissions import may_read_for_members
 from news.models import CallAnswer, Post
-from news.permissions import readable_posts
 
 SHOWN = 4
 
@@ -18,8 +18,8 @@ class OpenCall:
     """An open call as one person sees it."""
 
     post: Post
-    # The offers of the person's members that cover what the call seeks.
-    offered: list[Tag]
+    # The offers of the person's members that cover what the call seeks, in the page's language.
+    offered: list[str]
     has_answered: bool
     # Whether one of the person's members proposed it.
     is_own: bool
@@ -34,33 +34,52 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
     `members` are those for which the user has access. Calls that match their offers come first, then their own calls,
     then the rest. Each group is ordered by the last day.
     """
-    calls = readable_posts(user).open_calls().select_related("member")
-    posts = list(calls.annotate(answer_count=count_of(CallAnswer.objects.for_author().filter(post=OuterRef("pk")))))
-    covering = Tag.covering({name for post in posts for name in post.offers})
-    own_offers = Tag.meant_by({name for member in members for name in member.offers})
-    answers = CallAnswer.objects.standing().filter(post__in=posts, member__in=members)
+    calls = _open_calls(is_for_member=may_read_for_members(user))
+    if not calls:
+        return []
+    answers = CallAnswer.objects.standing().filter(post__in=calls, member__in=members)
     answered = set(answers.values_list("post", "member"))
+    answer_counts = _count_answers([post for post in calls if post.source in members and post.author_id == user.pk])
 
     rows = []
-    for post in posts:
-        wanted = {offer for name in post.offers for offer in covering[name]}
+    for post, wanted in calls.items():
         candidates = [member for member in members if member != post.source]
-        matching = [member for member in candidates if wanted.intersection(member.offers)]
+        matching = [member for member in candidates if any(name in wanted for name in member.offers)]
         offered = dict.fromkeys(name for member in matching for name in member.offers if name in wanted)
-        is_own = post.source in members
-        answer_count = None
-        if is_own and post.author_id == user.pk:
-            answer_count = post.answer_count
         rows.append(
             OpenCall(
                 post=post,
-                offered=[own_offers[name] for name in offered],
+                offered=[wanted[name] for name in offered],
                 # An answer for another of the user's members does not settle a call that one of them matches.
                 has_answered=any((post.pk, member.pk) in answered for member in matching or candidates),
-                is_own=is_own,
+                is_own=post.source in members,
                 can_answer=bool(candidates),
-                answer_count=answer_count,
+                answer_count=answer_counts.get(post.pk),
             )
         )
     rows.sort(key=lambda row: (not row.offered, not row.is_own))
     return rows[:SHOWN]
+
+
+@cached_part
+def _open_calls(*, is_for_member: bool) -> dict[Post, dict[str, str]]:
+    """Return the open calls by their last day, each with the offers that cover what it seeks.
+
+    The offers map their Lithuanian names, as in `Member.offers`, to their names in the page's language.
+    """
+    posts = list(Post.objects.for_reader(is_for_member=is_for_member).open_calls().select_related("member"))
+    covering = Tag.covering({name for post in posts for name in post.offers})
+    tags = Tag.meant_by({offer for offers in covering.values() for offer in offers})
+    calls = {}
+    for post in posts:
+        wanted = {offer for name in post.offers for offer in covering[name]}
+        calls[post] = {offer: str(tags.get(offer, offer)) for offer in wanted}
+    return calls
+
+
+def _count_answers(posts: list[Post]) -> dict[int, int]:
+    """Return the number of answers that the author may read, by the primary key of each of these calls."""
+    if not posts:
+        return {}
+    counts = dict(CallAnswer.objects.for_author().filter(post__in=posts).values_list("post").annotate(Count("pk")))
+    return {post.pk: counts.get(post.pk, 0) for post in posts}

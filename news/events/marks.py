@@ -4,22 +4,22 @@ The state is the same for everybody. Cached pages may show it, because they are 
 and when an event closes, starts or ends. The other marks are personal, so an anonymous visitor gets none.
 """
 
-from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from django.contrib.auth.models import AnonymousUser
-from django.db.models import Count, Q
+from django.db.models import Q
 from django.utils import timezone
 from django.utils.text import get_text_list
 from django.utils.translation import gettext, ngettext, pgettext
 
-from members.models import User
-from members.people.represented import represented_by
+from cluster_portal.page_cache.parts import cached_part
+from members.models import Member, User
+from members.people.represented import members_of
+from members.permissions import may_read_for_members
 from news.events.namesakes import is_same_name
 from news.events.outsiders import is_cut_off_from_member
 from news.models import Post, Registration
-from news.permissions import readable_posts
 from news.respondents import Respondent
 
 # The members' start page shows this many events, and any later ones for which the reader has a registration.
@@ -77,15 +77,29 @@ def coming_events(user: User) -> list[MarkedEvent]:
     An event that is under way or was cancelled is included only if the user has registered somebody for it. Later
     events for which the user is registered or waiting follow the first few.
     """
-    now = timezone.now()
-    is_ahead = Q(starts_at__gt=now, cancelled_at=None)
-    is_theirs = Q(pk__in=Registration.objects.listed().filter(email=user.email.lower()).values("post"))
-    events = marked_events(readable_posts(user).agenda().filter(is_ahead | is_theirs, ends_at__gt=now), user)
+    posts = _unfinished_events(is_for_member=may_read_for_members(user))
+    theirs = _registered_by(user, [post for post in posts if not post.is_ahead])
+    events = marked_events([post for post in posts if post.is_ahead or post.pk in theirs], user)
     return events[:COMING_SHOWN] + [event for event in events[COMING_SHOWN:] if event.has_registration]
 
 
+@cached_part
+def _unfinished_events(*, is_for_member: bool) -> list[Post]:
+    """Return the events that have not ended, soonest first, even if they were cancelled."""
+    events = Post.objects.for_reader(is_for_member=is_for_member).agenda().filter(ends_at__gt=timezone.now())
+    return list(events.with_places_taken())
+
+
+def _registered_by(user: User, posts: list[Post]) -> set[int]:
+    """Return the primary keys of those of the events for which the user has registered somebody."""
+    if not posts:
+        return set()
+    rows = Registration.objects.listed().filter(email=user.email.lower(), post__in=posts)
+    return set(rows.values_list("post", flat=True))
+
+
 def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[MarkedEvent]:
-    """Return these events with their marks for the user. The number of queries does not depend on that of events.
+    """Return these events with their marks for the user. Load them `with_places_taken`, to save a query for each.
 
     Events that are over or were cancelled get no marks, because nobody goes to them.
     """
@@ -94,20 +108,22 @@ def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[Mar
     if not current or not user.is_authenticated:
         return events
 
-    current_posts = [event.post for event in current]
     person = Respondent(user.email.lower())
-    own_name = person.known_name()
-    members = list(represented_by(person.email).values_list("pk", flat=True))
-    registrations = _registrations_of(person.email, own_name, members, current_posts)
-    full = _full_events(current_posts)
+    members = members_of(user.email).active
+    rows = _registrations_around(person.email, members, [event.post for event in current])
+    own_name = user.get_full_name()
+    if rows and not own_name:
+        own_name = person.known_name()
+    # A colleague or the coordinator may have registered the person. The event's own page shows those rows too.
+    own_rows = [row for row in rows if row.email == person.email or is_same_name(own_name, row.name)]
     for event in current:
         post = event.post
-        if post.pk in registrations:
+        if registrations := [row for row in own_rows if row.post_id == post.pk]:
             event.has_registration = True
-            event.marks = _marks_of_people(registrations[post.pk], own_name)
+            event.marks = _marks_of_people(registrations, own_name)
         elif not post.is_open:
             event.marks = [Mark(pgettext("event", "Registration closed"), "neutral", "lock")]
-        elif post.pk in full:
+        elif post.free_places() == 0:
             event.marks = [Mark(pgettext("event", "Full"), "neutral", "users")]
             event.invitation = pgettext("short label", "Join waiting list")
         else:
@@ -117,28 +133,12 @@ def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[Mar
     return events
 
 
-def _registrations_of(
-    email: str, own_name: str, members: list[int], posts: list[Post]
-) -> dict[int, list[Registration]]:
-    """Return a person's registrations for these events, by the event's primary key.
-
-    They are those that the person made, and those that a colleague or the coordinator made in the person's name. The
-    event's own page shows the person all of them too. `members` are the primary keys of the person's organisations.
-    """
+def _registrations_around(email: str, members: list[Member], posts: list[Post]) -> list[Registration]:
+    """Return the registrations for these events that a person made, or that are from one of the person's members."""
     rows = Registration.objects.listed().filter(Q(email=email) | Q(member__in=members), post__in=posts)
     if not members:
         rows = rows.exclude(is_cut_off_from_member(), member__isnull=False, post__admits_guests=False)
-    by_event = defaultdict(list)
-    for row in rows:
-        if row.email == email or is_same_name(own_name, row.name):
-            by_event[row.post_id].append(row)
-    return by_event
-
-
-def _full_events(posts: list[Post]) -> set[int]:
-    """Return the primary keys of those of the events that have no free place."""
-    used = dict(Registration.objects.coming().filter(post__in=posts).values_list("post").annotate(Count("pk")))
-    return {post.pk for post in posts if post.places and used.get(post.pk, 0) >= post.places}
+    return list(rows)
 
 
 def _marks_of_people(rows: list[Registration], own_name: str) -> list[Mark]:

@@ -124,12 +124,15 @@ def test_what_is_rolled_back_or_not_yet_committed_leaves_the_generation_alone(al
     assert read() != before
 
 
-def test_a_planned_post_that_comes_due_makes_another_generation(monkeypatch):
+@pytest.mark.parametrize("members_only", [False, True])
+def test_a_planned_post_that_comes_due_makes_another_generation(monkeypatch, members_only):
     def at(moment) -> None:
         monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
 
     soon = timezone.now() + timedelta(hours=1)
-    Post.objects.create(slug="a", title_lt="A", body_lt="A", status="published", published_at=soon)
+    Post.objects.create(
+        slug="a", title_lt="A", body_lt="A", status="published", members_only=members_only, published_at=soon
+    )
     Post.objects.create(slug="b", title_lt="B", body_lt="B", published_at=soon - timedelta(seconds=0.1))
     before = read()
     at(soon - timedelta(milliseconds=1))

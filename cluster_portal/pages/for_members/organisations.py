@@ -6,7 +6,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from members.models import Member, User
-from members.permissions import organisations_of
+from members.permissions import roles_of
 
 
 @dataclass(frozen=True)
@@ -24,10 +24,10 @@ def own_organisations(user: User, members: list[Member]) -> list[OwnOrganisation
     A voter or a contact person is led to the member's public page instead. A suspended member has no public page, so
     they get no row for it.
     """
-    editable = set(organisations_of(user).values_list("pk", flat=True))
+    roles = roles_of(user)
     rows = []
     for member in members:
-        if member.pk in editable:
+        if roles.may_edit(member):
             url = reverse("edit-organisation", args=[member.slug])
             rows.append(OwnOrganisation(member, url, _("Its page and representatives")))
         elif member.status == Member.Status.ACTIVE:

@@ -4,8 +4,9 @@ An item is listed only for a person who can do it, and leads to the page on whic
 """
 
 from dataclasses import dataclass
+from operator import attrgetter
 
-from django.db.models import QuerySet
+from django.db.models import prefetch_related_objects
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.formats import date_format
@@ -14,12 +15,13 @@ from django.utils.translation import gettext as _
 from applications.ballot.waiting import waiting_for_vote_of
 from applications.models import Ballot
 from cluster_portal.base.money import ZERO, euros
+from cluster_portal.pages.for_members.proposals import proposals_of
 from members.fees.account import fees_shown_to_members
 from members.figures.answering import answer_url
 from members.figures.years import foremost_figures
 from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
-from members.permissions import organisations_of, owning, waits_until
-from news.proposals.permissions import own_proposals
+from members.people.represented import members_of
+from members.permissions import roles_of, waits_until
 
 
 @dataclass(frozen=True)
@@ -50,14 +52,16 @@ def waiting_for(user: User) -> list[WaitingItem]:
 
 def unpaid_fees(user: User) -> list[WaitingItem]:
     """Return one item for each member that has something to pay and whose main representative the user is."""
-    fees = fees_shown_to_members().unpaid().filter(member__in=_owned_by(user))
-    fees_by_member: dict[Member, list[Fee]] = {}
-    for fee in fees.select_related("member").order_by("member__sort_key", "year", "pk"):
-        fees_by_member.setdefault(fee.member, []).append(fee)
+    owned = _owned_by(user)
+    if not owned:
+        return []
+    fees_by_member: dict[int, list[Fee]] = {}
+    for fee in fees_shown_to_members().unpaid().filter(member__in=owned).order_by("year", "pk"):
+        fees_by_member.setdefault(fee.member_id, []).append(fee)
     # Without the settings there is no account to pay to, and no page that says how to pay.
     if not fees_by_member or not FeeSettings.objects.exists():
         return []
-    return [_payment(member, unpaid) for member, unpaid in fees_by_member.items()]
+    return [_payment(member, fees_by_member[member.pk]) for member in owned if member.pk in fees_by_member]
 
 
 def _payment(member: Member, fees: list[Fee]) -> WaitingItem:
@@ -82,6 +86,8 @@ def _payment(member: Member, fees: list[Fee]) -> WaitingItem:
 
 def _ballots(user: User) -> list[WaitingItem]:
     """Return the ballots that wait for the user's vote. A new voter has none until the waiting period is over."""
+    if not roles_of(user).is_voter:
+        return []
     applications = waiting_for_vote_of(user)
     if not applications or waits_until(user):
         return []
@@ -106,7 +112,10 @@ def _deadline(ballot: Ballot) -> str:
 
 def _access_requests(user: User) -> list[WaitingItem]:
     """Return the unanswered requests for access to the members whose main representative the user is."""
-    requests = MemberAccessRequest.objects.filter(organisation__in=_owned_by(user), answered_at=None)
+    owned = {member.pk: member for member in _owned_by(user)}
+    if not owned:
+        return []
+    requests = MemberAccessRequest.objects.filter(organisation__in=owned, answered_at=None).exclude(person=user)
     return [
         WaitingItem(
             icon="user-plus",
@@ -114,9 +123,9 @@ def _access_requests(user: User) -> list[WaitingItem]:
             detail=str(request.person),
             url=request.get_absolute_url(),
             action=_("Answer"),
-            member=request.organisation,
+            member=owned[request.organisation_id],
         )
-        for request in requests.exclude(person=user).select_related("person", "organisation").order_by("asked_at", "pk")
+        for request in requests.select_related("person").order_by("asked_at", "pk")
     ]
 
 
@@ -132,13 +141,14 @@ def _returned_proposals(user: User) -> list[WaitingItem]:
             member=proposal.member,
             is_excerpt=True,
         )
-        for proposal in own_proposals(user).returned().select_related("member")
+        for proposal in proposals_of(user)
+        if proposal.returned_at
     ]
 
 
 def _yearly_confirmations(user: User) -> list[WaitingItem]:
     """Return the active members that the user may edit and whose data nobody has confirmed for a year."""
-    members = Member.objects.public().lacking("confirmation").filter(pk__in=organisations_of(user))
+    roles = roles_of(user)
     return [
         WaitingItem(
             icon="building-2",
@@ -148,14 +158,17 @@ def _yearly_confirmations(user: User) -> list[WaitingItem]:
             action=_("Check and confirm"),
             member=member,
         )
-        for member in members
+        for member in members_of(user.email).active
+        if roles.may_edit(member) and member.needs_confirmation
     ]
 
 
 def _yearly_figures(user: User) -> list[WaitingItem]:
     """Return the open requests for the figures of the active members whose main representative the user is."""
+    members = [member for member in _owned_by(user) if member.status == Member.Status.ACTIVE]
+    prefetch_related_objects(members, "yearly_figures")
     items = []
-    for member in _owned_by(user).filter(status=Member.Status.ACTIVE).prefetch_related("yearly_figures"):
+    for member in members:
         figures = foremost_figures(member)
         if figures and not figures.answered_at:
             item = WaitingItem(
@@ -171,6 +184,8 @@ def _yearly_figures(user: User) -> list[WaitingItem]:
     return items
 
 
-def _owned_by(user: User) -> QuerySet[Member]:
-    """Return the members whose main representative the user is, except former members."""
-    return organisations_of(user).filter(pk__in=owning(user).values("member"))
+def _owned_by(user: User) -> list[Member]:
+    """Return the active and the suspended members whose main representative the user is, in directory order."""
+    members = members_of(user.email)
+    owned = filter(roles_of(user).owns, members.active + members.suspended)
+    return sorted(owned, key=attrgetter("sort_key"))
