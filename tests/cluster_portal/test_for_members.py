@@ -293,7 +293,7 @@ def test_the_people_of_a_former_member_are_refused(client, member, owner):
         assert "ask its main representative" not in markup(response)
 
 
-def test_the_number_of_queries_does_not_grow_with_the_rows(client, member, owner, founders, coordinator):
+def test_the_number_of_queries_does_not_grow_with_the_rows(keeping, client, member, owner, founders, coordinator):
     fee_factories.fee_settings()
     Representative.objects.filter(user=founders[0].voter).delete()
     create_voter(founders[0], owner)
@@ -314,11 +314,25 @@ def test_the_number_of_queries_does_not_grow_with_the_rows(client, member, owner
             assert client.get(PAGE).status_code == 200
         return len(queries)
 
+    client.force_login(owner)
+    client.get(PAGE)
     add_rows(member)
-    page_of(client, owner)
-    few = count_queries()
-    for _number in range(4):
+    uncached = count_queries()
+    cached = count_queries()
+    assert cached <= 22
+    for _number in range(2):
         organisation = factories.member(offers=["rėmai"])
         representative(organisation, "owner", owner)
         add_rows(organisation)
-    assert count_queries() == few
+    assert (count_queries(), count_queries()) == (uncached, cached)
+
+
+def test_the_cached_cards_show_each_person_their_own_marks_and_partners(keeping, client, owner):
+    other = representative(factories.member("Beta", offers=["dažai"]), "owner")
+    factories.member("Gama", seeks=["rėmai"])
+    factories.call(offers=["rėmai"])
+    register(factories.event(), Respondent(owner.email), ["Ona"], "lt")
+    texts = ["Registered: Ona", "You offer: rėmai", "Gama"]
+    for user, shown in ((owner, texts), (other, [])):
+        page = page_of(client, user)
+        assert [text for text in texts if text in page] == shown

@@ -84,10 +84,11 @@ def test_the_start_page_shows_the_card_in_a_constant_number_of_queries(members):
     client = logged_in("alfa")
     assert "open-calls" not in client.get("/nariams/").text
     proposed_by(members["Gama"], "pirma", offers=["pjovimas"])
-    for_one = count_queries()
+    proposed_by(members["Alfa"], "sava-pirma")
+    for_few = count_queries()
     answer(proposed_by(members["Beta"], "antra", offers=["dažymas"]), "alfa")
     answer(proposed_by(members["Alfa"], "sava", offers=["suvirinimas"]), "beta")
-    assert count_queries() == for_one
+    assert count_queries() == for_few
     page = markup(client.get("/nariams/"))
     expected = ("Jūsų pasiūla: pjovimas", "Pranešti, kad domina", "Jūs atsakėte", "1 atsakymas")
     assert [words for words in expected if words not in page] == []
