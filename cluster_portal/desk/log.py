@@ -4,6 +4,7 @@
 loaded in bulk, table by table.
 """
 
+import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
@@ -14,7 +15,6 @@ from django import forms
 from django.contrib.admin.models import DELETION, LogEntry
 from django.contrib.auth import get_user_model
 from django.contrib.contenttypes.models import ContentType
-from django.core.paginator import Page, Paginator
 from django.db.models import BigIntegerField, F, Model, OuterRef, Q, QuerySet, Subquery, TextField, Value
 from django.db.models.expressions import Combinable
 from django.db.models.functions import Cast
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
 
 # The number of rows on one page of the log.
 SHOWN = 50
+PAGE_NUMBER = re.compile(r"[1-9][0-9]{0,5}")
 # One user's changes to one record within this time count as one action.
 SAME_ACTION_WITHIN = timedelta(seconds=2)
 REMOVED = gettext_lazy("(since removed)")
@@ -259,6 +260,14 @@ class LogLine:
     changes: list[Change] = field(default_factory=list)
 
 
+@dataclass(frozen=True)
+class LogPage:
+    """The rows of one page of the log, as `_newest_keys` returns them. The last page has no `next_number`."""
+
+    keys: list[tuple[datetime, int, int]]
+    next_number: int | None
+
+
 def log(
     admins: Admins,
     number: str | None = None,
@@ -267,8 +276,8 @@ def log(
     since: date | None = None,
     until: date | None = None,
     hidden: Mapping[type[Model], Q] | None = None,
-) -> tuple[Page, list[LogLine]]:
-    """Return page `number` of the audit log as a pair: the paginator's page, and its display lines, newest first.
+) -> tuple[LogPage, list[LogLine]]:
+    """Return page `number` of the audit log as a pair: the page, and its display lines, newest first.
 
     Only the models in `admins` are included, without the records that `hidden` selects. The optional filters are the
     user (`by`), a model or a record (`of`) and a range of dates.
@@ -277,8 +286,23 @@ def log(
     trails += [trail for trail in TRAILS if trail.record in admins]
     if hidden:
         trails = [_without(trail, hidden.get(trail.record)) for trail in trails]
-    page = Paginator(_newest_keys(trails, by=by, of=of, since=since, until=until), SHOWN).get_page(number)
-    return page, build_lines(_read_rows(trails, page), admins)
+    page = _page_of(_newest_keys(trails, by=by, of=of, since=since, until=until), number)
+    return page, build_lines(_read_rows(trails, page.keys), admins)
+
+
+def _page_of(keys: QuerySet, asked_for: str | None) -> LogPage:
+    """Return the page with this number, or the first one if it is no possible number.
+
+    Django's paginator would count all rows, which takes as long as finding those of the page.
+    """
+    number = 1
+    if asked_for and PAGE_NUMBER.fullmatch(asked_for):
+        number = int(asked_for)
+    start = (number - 1) * SHOWN
+    found = list(keys[start : start + SHOWN + 1])
+    if len(found) > SHOWN:
+        return LogPage(found[:SHOWN], number + 1)
+    return LogPage(found, None)
 
 
 def _without(trail: Trail, hidden: Q | None) -> Trail:

@@ -61,12 +61,12 @@ def resembling(
     The result has at most MAX_RESULTS (record, reasons) pairs, best match first. The reasons are translated phrases
     such as "the same VAT code". Records that match the condition `besides` are returned even without a reason.
     """
-    records = records.annotate(likeness=TrigramSimilarity("key_name", organisation.key_name))
     condition = _may_resemble(organisation, records.model)
     if besides:
         condition |= besides
-    candidates = records.filter(condition).order_by("-likeness", "-pk")
-    matches = [(record, similarities(organisation, record)) for record in candidates]
+    likeness = TrigramSimilarity("key_name", organisation.key_name)
+    candidates = records.annotate(likeness=likeness).filter(condition).order_by("-likeness", "-pk")
+    matches: list[tuple[Record, list[str]]] = [(record, similarities(organisation, record)) for record in candidates]
 
     def rank(match: tuple[Record, list[str]]) -> tuple[bool, int]:
         """Return a sort key that puts records with the same company code first, then those with the most reasons."""

@@ -40,7 +40,7 @@ MIN_STAFF = 1
 
 def who_joined(year: int) -> list[ReportRow]:
     """Return a row for each member that joined in the year, in order of date."""
-    members = Member.objects.joined(date(year, 1, 1), date(year, 12, 31))
+    members = Member.objects.joined(date(year, 1, 1), date(year, 12, 31)).only("name", "joined_on")
     return _member_rows((member, _joining_date(member, year)) for member in members)
 
 
@@ -58,7 +58,8 @@ def _joining_date(member: Member, year: int) -> date:
 
 def who_left(year: int) -> list[ReportRow]:
     """Return a row for each member that left in the year, in order of date."""
-    members = Member.objects.left(date(year, 1, 1), date(year, 12, 31)).annotate(left_on=F("steps__day"))
+    members = Member.objects.left(date(year, 1, 1), date(year, 12, 31)).only("name")
+    members = members.annotate(left_on=F("steps__day"))
     return _member_rows((member, member.left_on) for member in members)
 
 
@@ -117,7 +118,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         parts.append(Prose(sentence % {"active": len(active), "count": count, "percent": percent}))
     if chart := _growth_chart(year):
         parts.append(chart)
-        if undated := Member.objects.on(_last_day(year)).filter(joined_on=None).count():
+        if undated := Member.objects.on(_last_day(year)).filter(joined_on=None).values("pk").count():
             note = _("Members whose joining date is unknown (%(count)s) count from the day they were entered.")
             notes.append(note % {"count": undated})
     named = {
@@ -192,7 +193,7 @@ def _counted_members(
 
     def count(first: date, last: date) -> int:
         """Return how many members `members_between` selects for the period from `first` to `last`."""
-        return members_between(first, last).count()
+        return members_between(first, last).values("pk").count()
 
     def url_for_year(year: int) -> str:
         """Return the URL of the desk's member list, filtered to the members that are counted for this year."""

@@ -177,6 +177,7 @@ WAITING = [
         name="members-without-owner",
         title=_("Invite the members’ main representatives"),
         records=lambda person: unrepresented(),
+        only_if=lambda: Member.objects.public().lacking("owner"),
         page=MEMBER_PAGE,
         row_title=_("Invite a main representative for %(name)s"),
         hint=_("Nobody keeps the member’s page up to date"),

@@ -86,6 +86,18 @@ def test_other_applications_come_with_the_one_that_may_be_closed(client, coordin
     assert "Tas pats įmonės kodas; tas pats PVM mokėtojo kodas" in page
 
 
+def test_the_overview_stays_within_its_queries_with_similar_records(
+    client, cast, application, django_assert_max_num_queries
+):
+    factories.member("Baltijos lazeriai")
+    factories.voting(cast.applicant, cast.coordinator)
+    client.force_login(cast.coordinator)
+    url = reverse("admin:applications_application_overview", args=[application.pk])
+    client.get(url)  # The first request of a process also fills Django's cache of content types.
+    with django_assert_max_num_queries(30):
+        assert len(client.get(url).context["alike"]) == 2
+
+
 def test_near_codes_are_one_slip_away():
     codes = near_codes("301844044")
     assert {"301844045", "901844044", "031844044"} <= codes

@@ -97,17 +97,19 @@ def test_the_pages_of_the_log_hold_every_row_once(client, coordinator, monkeypat
     everything(coordinator)
     fee_settings()  # Without fees, the page would leave out their tables.
     monkeypatch.setattr(log, "SHOWN", 10000)
-    places = [*log.log(pages())[0]]
+    places = log.log(pages())[0].keys
     monkeypatch.setattr(log, "SHOWN", 7)
     found: list[Any] = []
     address = LOG
     while address:
         page = client.get(address)
-        found += page.context["page"]
+        found += page.context["page"].keys
         older = re.search('rel="next" href="([^"]+)"', markup(page))
         address = older and LOG + older[1]
     assert found == places
     assert len(set(found)) == len(found) > 40
+    for impossible in ("0", "x", "9" * 30):
+        assert client.get(LOG, {"p": impossible}).context["page"].keys == places[:7]
 
 
 def test_the_log_is_asked_by_person_record_and_day(client, coordinator):

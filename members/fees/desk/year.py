@@ -20,7 +20,6 @@ from cluster_portal.desk.paging import table_page
 from members.fees import ledger
 from members.fees.desk.base import YEARS, year_url
 from members.fees.desk.rows import FeeRow, rows_of
-from members.fees.notices import to_remind, to_send
 from members.fees.proposals import to_propose
 from members.fees.reminders import not_reminded_lately
 from members.models import Fee, FeeSettings, Member
@@ -41,7 +40,7 @@ MEMBER_COLUMNS = ["name", "status", "logo"]
 class FeeList:
     """Some fees with their states, and their sums."""
 
-    # Each fee has its state, which is slow to work out again for every filter. The most urgent comes first.
+    # The most urgent fee comes first. The states are stored, because every filter needs them all.
     states: dict[Fee, Standing]
 
     def __len__(self) -> int:
@@ -98,10 +97,11 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     page = table_page(request, list(shown), key=attrgetter("pk"))
     unpaid = fees.showing("unpaid")
     overdue = fees.showing("overdue")
+    can_remind = Standing.OVERDUE in states.values()
     counts = {
         "to_propose": to_propose(year).count(),
-        "to_send": to_send(year).count(),
-        "to_remind": not_reminded_lately(year).values("member").distinct().count(),
+        "to_send": list(fees.states.values()).count(Standing.UNSENT),
+        "to_remind": not_reminded_lately(year).values("member").distinct().count() if can_remind else 0,
     }
     return fee_admin.show(
         request,
@@ -126,7 +126,7 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         overpayments=_overpayments(),
         statement_until=fee_settings.statement_until,
         awaits_money=any(fee.left for fee in states),
-        can_remind=to_remind(year).exists(),
+        can_remind=can_remind,
         **counts,
     )
 
